@@ -88,18 +88,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
       // Leases change with each address from an IPAM plugin.
       if (event.old && !deepEqual(event.old.leases, event.object.leases)) return undefined
       return eventOf(event, event.table, event.object.spec.name, nowMs, {})
-    case 'task':
-    case 'volume':
-    case 'volumeLocation':
-    case 'volumeMove':
-    case 'volumeBackup':
-    case 'volumeStandby':
-    case 'httpCertificate':
-    case 'acmeAccount':
-    case 'httpAuthority':
-    case 'cluster':
-    case 'commit':
-    case 'restore':
+    default:
       return undefined
   }
 }

@@ -6,9 +6,9 @@ import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { usesRelease } from './releases.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
-import { declarations, Draft, emptyState, type State } from './state.js'
+import { Draft, emptyState, type State } from './state.js'
 import type { ReadTx, Store, StoreEvent, TableName, Tables, WriteTx } from './store.js'
-import type { TableDeclaration } from './tables.js'
+import { declarations, type TableDeclaration } from './tables.js'
 import { taskProgressSince } from './task-progress.js'
 import { Transaction } from './transaction.js'
 import { View } from './view.js'
@@ -198,7 +198,7 @@ export class MemoryStore implements Store, StoreMachine {
       if (length <= transactionBytesMax || action.action === 'remove') continue
       const declaration = declarations[action.table] as TableDeclaration<Tables[TableName]>
       const name = declaration.name(action.object) ?? action.object.id
-      throw new TransactionTooLargeError(length, transactionBytesMax, `${declaration.kind} ${name}`)
+      throw new TransactionTooLargeError(length, transactionBytesMax, `${action.table} ${name}`)
     }
   }
 

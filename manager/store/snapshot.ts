@@ -1,7 +1,7 @@
 import { messageOf, StatusError } from '#base/errors.js'
 import type { ChangeCodec, ReleasedAddress, StoreAction, StoreChange } from './change.js'
-import { Draft, emptyState, tableNames, type State } from './state.js'
-import type { TableName } from './store.js'
+import { Draft, emptyState, type State } from './state.js'
+import { tableNames, type TableName } from './tables.js'
 
 /**
  * A snapshot is a stream of records, each with a 4-byte big-endian length. The first record is the format's name.

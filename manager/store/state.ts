@@ -1,62 +1,6 @@
 import { idOf, type StoreAction } from './change.js'
 import { SortedMap, type Edit } from './sorted-map.js'
-import type { TableName, Tables } from './store.js'
-import {
-  indexKey,
-  type TableDeclaration,
-  acmeAccountTable,
-  clusterTable,
-  configTable,
-  httpAuthorityTable,
-  httpCertificateTable,
-  networkTable,
-  nodeTable,
-  secretTable,
-  serviceTable,
-  taskTable,
-  volumeBackupTable,
-  volumeLocationTable,
-  volumeMoveTable,
-  volumeStandbyTable,
-  volumeTable,
-} from './tables.js'
-
-/** All tables, in the order of snapshots: objects come after those they refer to. */
-export const tableNames = [
-  'cluster',
-  'node',
-  'network',
-  'secret',
-  'config',
-  'volume',
-  'service',
-  'task',
-  'volumeLocation',
-  'volumeMove',
-  'volumeBackup',
-  'volumeStandby',
-  'httpCertificate',
-  'acmeAccount',
-  'httpAuthority',
-] as const satisfies TableName[]
-
-export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[K]> } = {
-  node: nodeTable,
-  service: serviceTable,
-  task: taskTable,
-  network: networkTable,
-  secret: secretTable,
-  config: configTable,
-  volume: volumeTable,
-  volumeLocation: volumeLocationTable,
-  volumeMove: volumeMoveTable,
-  volumeBackup: volumeBackupTable,
-  volumeStandby: volumeStandbyTable,
-  httpCertificate: httpCertificateTable,
-  acmeAccount: acmeAccountTable,
-  httpAuthority: httpAuthorityTable,
-  cluster: clusterTable,
-}
+import { declarations, indexKey, tableNames, type TableDeclaration, type TableName, type Tables } from './tables.js'
 
 interface TableState<T> {
   rows: SortedMap<T>
@@ -75,23 +19,7 @@ function emptyTable<K extends TableName>(name: K): TableState<Tables[K]> {
   return { rows: SortedMap.empty(), names: SortedMap.empty(), indexes }
 }
 
-export const emptyState: State = {
-  node: emptyTable('node'),
-  service: emptyTable('service'),
-  task: emptyTable('task'),
-  network: emptyTable('network'),
-  secret: emptyTable('secret'),
-  config: emptyTable('config'),
-  volume: emptyTable('volume'),
-  volumeLocation: emptyTable('volumeLocation'),
-  volumeMove: emptyTable('volumeMove'),
-  volumeBackup: emptyTable('volumeBackup'),
-  volumeStandby: emptyTable('volumeStandby'),
-  httpCertificate: emptyTable('httpCertificate'),
-  acmeAccount: emptyTable('acmeAccount'),
-  httpAuthority: emptyTable('httpAuthority'),
-  cluster: emptyTable('cluster'),
-}
+export const emptyState = Object.fromEntries(tableNames.map((name) => [name, emptyTable(name)])) as State
 
 /** How the index of names spells a name. */
 function foldName(name: string): string {

@@ -2,13 +2,12 @@ import type { Subscription } from '#base/watch-queue.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { Node } from '#model/node.js'
-import type { ObjectKind, ObjectsByKind } from '#model/objects.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { ReleasedAddress } from './change.js'
+import type { TableName, Tables } from './tables.js'
 
-export type Tables = ObjectsByKind
-export type TableName = ObjectKind
+export type { TableName, Tables }
 
 /** A consistent snapshot of the store that never changes. */
 export interface ReadTx {

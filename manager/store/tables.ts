@@ -1,16 +1,24 @@
+import type { Cluster } from '#model/cluster.js'
+import type { BackupRecord } from '#model/data/backup-record.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
+import type { VolumeLocation } from '#model/data/volume-location.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
+import type { VolumeStandby } from '#model/data/volume-standby.js'
+import type { AcmeAccount, HttpAuthority, HttpCertificate } from '#model/http-certificate.js'
 import { addressesOf, httpLabel, httpRoutesOf, secretsOf as routeSecretsOf, type HttpRoute } from '#model/http-route.js'
+import type { Network } from '#model/network.js'
+import type { Node } from '#model/node.js'
 import type { Meta } from '#model/object.js'
-import type { TaskSpec } from '#model/service.js'
+import type { Config, Secret } from '#model/secret.js'
+import type { Service, TaskSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
-import type { TableName, Tables } from './store.js'
+import type { Volume } from '#model/volume.js'
+import type { skep } from '#wire/gen/skep.js'
 import { storedTask } from './stored-task.js'
 
 /** The declaration of one table, without its rows. */
 export interface TableDeclaration<T> {
-  /** The name of the type in errors: `network`. */
-  readonly kind: string
   /** The name that users see, or undefined if the object has none. Compared regardless of case. */
   readonly name: (object: T) => string | undefined
   /** Whether names are unique in this table. */
@@ -27,21 +35,13 @@ interface Index<T> {
   readonly isUnchanged: (old: T, next: T) => boolean
 }
 
-/** Declares a table. */
-function table<K extends TableName>(
-  kind: K,
-  declaration: {
-    name?: (object: Tables[K]) => string | undefined
-    uniqueNames?: boolean
-    stored?: TableDeclaration<Tables[K]>['stored']
-    indexes?: Record<string, Index<Tables[K]>>
-  } = {},
-): TableDeclaration<Tables[K]> {
+function table<T extends { id: string; meta: Meta }>(
+  declaration: Partial<TableDeclaration<T>> = {},
+): TableDeclaration<T> {
   return {
-    kind,
     name: declaration.name ?? (() => undefined),
     uniqueNames: declaration.uniqueNames ?? false,
-    stored: declaration.stored ?? ((object, meta) => ({ ...object, meta }) as unknown as Tables[K]),
+    stored: declaration.stored ?? ((object, meta) => ({ ...object, meta }) as T),
     indexes: declaration.indexes ?? {},
   }
 }
@@ -61,137 +61,136 @@ function referenceKeys(kind: 'network' | 'secret' | 'config' | 'volume', ids: It
   return [...new Set(ids)].filter((id) => id !== '').map((id) => indexKey(kind, id))
 }
 
-export const clusterTable = table('cluster', { name: (cluster) => cluster.spec.name, uniqueNames: true })
-
-export const configTable = table('config', { name: (config) => config.spec.name, uniqueNames: true })
-
-/** A network that only waits for its last tasks to end no longer occupies its name. */
-export const networkTable = table('network', {
-  name: (network) => (network.pendingDelete ? undefined : network.spec.name),
-  uniqueNames: true,
-  indexes: {
-    ingress: { keysOf: ({ spec }) => (spec.ingress ? [''] : []), isUnchanged: (old, next) => old.spec === next.spec },
-  },
-})
-
-/** Several hosts may have the same name. Users then refer to nodes by id. */
-export const nodeTable = table('node', {
-  name: (node) => (node.spec.name !== '' ? node.spec.name : node.description?.hostname),
-  indexes: {
-    managers: {
-      keysOf: ({ managerStatus }) => (managerStatus ? [''] : []),
-      isUnchanged: (old, next) => old.managerStatus === next.managerStatus,
-    },
-    keys: {
-      keysOf: ({ description }) => description?.encryption?.keys.map(({ publicKey }) => publicKey) ?? [],
-      isUnchanged: (old, next) => old.description === next.description,
-    },
-  },
-})
-
-export const secretTable = table('secret', { name: (secret) => secret.spec.name, uniqueNames: true })
-
-export const serviceTable = table('service', {
-  name: (service) => service.spec.name,
-  uniqueNames: true,
-  indexes: {
-    uses: {
-      keysOf: ({ spec, previousSpec, canary }) => {
-        // Beside a canary, new tasks of the stable version still start.
-        const tasks = canary && previousSpec ? [spec.task, previousSpec.task] : [spec.task]
-        return [
-          ...referenceKeys('network', [
-            ...tasks.flatMap(networksOf),
-            ...spec.networks.map((network) => network.target),
-          ]),
-          ...referenceKeys('secret', tasks.flatMap(secretsOf)),
-          ...referenceKeys('config', tasks.flatMap(configsOf)),
-        ]
+/**
+ * The tables of the replicated store, in the order of snapshots: objects come after those they refer to. Each has the
+ * name of its field in the message `StoreAction`.
+ */
+const tables = {
+  cluster: table<Cluster>({ name: (cluster) => cluster.spec.name, uniqueNames: true }),
+  /** Several hosts may have the same name. Users then refer to nodes by id. */
+  node: table<Node>({
+    name: (node) => (node.spec.name !== '' ? node.spec.name : node.description?.hostname),
+    indexes: {
+      managers: {
+        keysOf: ({ managerStatus }) => (managerStatus ? [''] : []),
+        isUnchanged: (old, next) => old.managerStatus === next.managerStatus,
       },
-      isUnchanged: (old, next) => old.spec === next.spec && old.canary === next.canary,
+      keys: {
+        keysOf: ({ description }) => description?.encryption?.keys.map(({ publicKey }) => publicKey) ?? [],
+        isUnchanged: (old, next) => old.description === next.description,
+      },
     },
-    routes: {
-      keysOf: ({ spec }) => [...new Set(httpRoutesOf(spec.labels).flatMap(routeKeys))],
-      isUnchanged: (old, next) => old.spec.labels[httpLabel] === next.spec.labels[httpLabel],
+  }),
+  /** A network that only waits for its last tasks to end no longer occupies its name. */
+  network: table<Network>({
+    name: (network) => (network.pendingDelete ? undefined : network.spec.name),
+    uniqueNames: true,
+    indexes: {
+      ingress: { keysOf: ({ spec }) => (spec.ingress ? [''] : []), isUnchanged: (old, next) => old.spec === next.spec },
     },
-  },
-})
-
-export const taskTable = table('task', {
-  // A task's usual name ends with its id, which finds it. Only given names need an index.
-  name: (task) => (task.annotations.name !== '' ? task.annotations.name : undefined),
-  stored: storedTask,
-  indexes: {
-    slot: {
-      keysOf: (task) => (task.serviceId === '' ? [] : [indexKey(task.serviceId, slotKey(task.slot))]),
-      isUnchanged: (old, next) => old.slot === next.slot && old.serviceId === next.serviceId,
+  }),
+  secret: table<Secret>({ name: (secret) => secret.spec.name, uniqueNames: true }),
+  config: table<Config>({ name: (config) => config.spec.name, uniqueNames: true }),
+  volume: table<Volume>({ name: (volume) => volume.spec.name, uniqueNames: true }),
+  service: table<Service>({
+    name: (service) => service.spec.name,
+    uniqueNames: true,
+    indexes: {
+      uses: {
+        keysOf: ({ spec, previousSpec, canary }) => {
+          // Beside a canary, new tasks of the stable version still start.
+          const tasks = canary && previousSpec ? [spec.task, previousSpec.task] : [spec.task]
+          return [
+            ...referenceKeys('network', [
+              ...tasks.flatMap(networksOf),
+              ...spec.networks.map((network) => network.target),
+            ]),
+            ...referenceKeys('secret', tasks.flatMap(secretsOf)),
+            ...referenceKeys('config', tasks.flatMap(configsOf)),
+          ]
+        },
+        isUnchanged: (old, next) => old.spec === next.spec && old.canary === next.canary,
+      },
+      routes: {
+        keysOf: ({ spec }) => [...new Set(httpRoutesOf(spec.labels).flatMap(routeKeys))],
+        isUnchanged: (old, next) => old.spec.labels[httpLabel] === next.spec.labels[httpLabel],
+      },
     },
-    node: {
-      keysOf: ({ nodeId }) => (nodeId === '' ? [] : [nodeId]),
-      isUnchanged: (old, next) => old.nodeId === next.nodeId,
+  }),
+  task: table<Task>({
+    // A task's usual name ends with its id, which finds it. Only given names need an index.
+    name: (task) => (task.annotations.name !== '' ? task.annotations.name : undefined),
+    stored: storedTask,
+    indexes: {
+      slot: {
+        keysOf: (task) => (task.serviceId === '' ? [] : [indexKey(task.serviceId, slotKey(task.slot))]),
+        isUnchanged: (old, next) => old.slot === next.slot && old.serviceId === next.serviceId,
+      },
+      node: {
+        keysOf: ({ nodeId }) => (nodeId === '' ? [] : [nodeId]),
+        isUnchanged: (old, next) => old.nodeId === next.nodeId,
+      },
+      data: {
+        keysOf: (task) =>
+          task.slot > 0 && (writtenSources(task).length > 0 || stopOnDisconnectMs(task.spec) !== undefined)
+            ? [indexKey(task.serviceAnnotations.name, slotKey(task.slot))]
+            : [],
+        isUnchanged: (old, next) => old.spec === next.spec,
+      },
+      localVolumes: {
+        keysOf: ({ spec, slot }) =>
+          slot === 0 || !spec.container?.mounts.length
+            ? []
+            : [...new Set(localVolumeMounts(spec).map(({ source }) => source))],
+        isUnchanged: (old, next) => old.spec === next.spec,
+      },
+      uses: {
+        keysOf: ({ spec, networks, volumes }) =>
+          usesNothing(spec) && networks.length === 0 && !volumes
+            ? []
+            : [
+                ...referenceKeys('network', [
+                  ...networksOf(spec),
+                  ...networks.map((attachment) => attachment.network.id),
+                ]),
+                ...referenceKeys('secret', secretsOf(spec)),
+                ...referenceKeys('config', configsOf(spec)),
+                ...referenceKeys(
+                  'volume',
+                  (volumes?.attachments ?? []).map(({ id }) => id),
+                ),
+              ],
+        isUnchanged: (old, next) =>
+          old.spec === next.spec &&
+          old.volumes === next.volumes &&
+          usesNetworksOf(old, next) &&
+          usesNetworksOf(next, old),
+      },
     },
-    data: {
-      keysOf: (task) =>
-        task.slot > 0 && (writtenSources(task).length > 0 || stopOnDisconnectMs(task.spec) !== undefined)
-          ? [indexKey(task.serviceAnnotations.name, slotKey(task.slot))]
-          : [],
-      isUnchanged: (old, next) => old.spec === next.spec,
+  }),
+  volumeLocation: table<VolumeLocation>(),
+  volumeMove: table<VolumeMove>({
+    indexes: {
+      volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },
     },
-    localVolumes: {
-      keysOf: ({ spec, slot }) =>
-        slot === 0 || !spec.container?.mounts.length
-          ? []
-          : [...new Set(localVolumeMounts(spec).map(({ source }) => source))],
-      isUnchanged: (old, next) => old.spec === next.spec,
+  }),
+  volumeBackup: table<BackupRecord>(),
+  volumeStandby: table<VolumeStandby>({
+    indexes: {
+      volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },
     },
-    uses: {
-      keysOf: ({ spec, networks, volumes }) =>
-        usesNothing(spec) && networks.length === 0 && !volumes
-          ? []
-          : [
-              ...referenceKeys('network', [
-                ...networksOf(spec),
-                ...networks.map((attachment) => attachment.network.id),
-              ]),
-              ...referenceKeys('secret', secretsOf(spec)),
-              ...referenceKeys('config', configsOf(spec)),
-              ...referenceKeys(
-                'volume',
-                (volumes?.attachments ?? []).map(({ id }) => id),
-              ),
-            ],
-      isUnchanged: (old, next) =>
-        old.spec === next.spec &&
-        old.volumes === next.volumes &&
-        usesNetworksOf(old, next) &&
-        usesNetworksOf(next, old),
-    },
-  },
-})
+  }),
+  httpCertificate: table<HttpCertificate>(),
+  acmeAccount: table<AcmeAccount>(),
+  httpAuthority: table<HttpAuthority>(),
+} satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 
-export const volumeTable = table('volume', { name: (volume) => volume.spec.name, uniqueNames: true })
+export type TableName = keyof typeof tables
+/** The type of each table's objects. They are immutable: change a copy and write that. */
+export type Tables = { [K in TableName]: ReturnType<(typeof tables)[K]['stored']> }
 
-export const volumeLocationTable = table('volumeLocation')
-
-export const volumeBackupTable = table('volumeBackup')
-
-export const volumeMoveTable = table('volumeMove', {
-  indexes: {
-    volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },
-  },
-})
-
-export const volumeStandbyTable = table('volumeStandby', {
-  indexes: {
-    volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },
-  },
-})
-
-export const httpCertificateTable = table('httpCertificate')
-
-export const acmeAccountTable = table('acmeAccount')
-
-export const httpAuthorityTable = table('httpAuthority')
+export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[K]> } = tables
+export const tableNames = Object.keys(tables) as readonly TableName[]
 
 /** The keys for `servicesWithRoute`. */
 function routeKeys(route: HttpRoute): string[] {

@@ -1,5 +1,4 @@
-import type { Task } from '#model/task.js'
-import type { TaskProgress } from '#wire/encoding/object-codecs.js'
+import type { Task, TaskStatus } from '#model/task.js'
 import { storedTask } from './stored-task.js'
 
 /*
@@ -9,6 +8,13 @@ import { storedTask } from './stored-task.js'
 
 /** The first release whose managers read such entries. */
 export const taskProgressSince = '0.2.0'
+
+/** An update of a task in which all other fields stay. */
+export interface TaskProgress extends Pick<Task, 'desiredState'> {
+  updatedAtMs: number
+  nodeId?: Task['nodeId'] | undefined
+  status?: TaskStatus | undefined
+}
 
 /** The task's new node, status and desired state. Undefined if the log needs the whole task, as when another field has changed. */
 export function progressSince(old: Task, task: Task): TaskProgress | undefined {

@@ -1,8 +1,8 @@
 import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { StoreAction } from './change.js'
-import { declarations, Draft, type State } from './state.js'
+import { Draft, type State } from './state.js'
 import type { TableName, Tables, WriteTx } from './store.js'
-import type { TableDeclaration } from './tables.js'
+import { declarations, type TableDeclaration } from './tables.js'
 import { View } from './view.js'
 
 /**
@@ -30,7 +30,7 @@ export class Transaction extends View implements WriteTx {
 
   create<K extends TableName>(table: K, object: Omit<Tables[K], 'meta'>): void {
     this.checkOpen()
-    if (this.get(table, object.id)) throw conflict(`${declarations[table].kind} ${object.id} already exists`)
+    if (this.get(table, object.id)) throw conflict(`${table} ${object.id} already exists`)
     const meta = { version: this.provisionalVersion, createdAtMs: this.nowMs, updatedAtMs: this.nowMs }
     const created = declarations[table].stored(object, meta, undefined)
     this.checkName(table, created)
@@ -40,7 +40,7 @@ export class Transaction extends View implements WriteTx {
   update<K extends TableName>(table: K, object: Tables[K]): void {
     this.checkOpen()
     const current = this.get(table, object.id)
-    if (!current) throw notFound(`${declarations[table].kind} ${object.id} not found`)
+    if (!current) throw notFound(`${table} ${object.id} not found`)
     if (current.meta.version !== object.meta.version) {
       throw new StatusError('outOfSequence', 'update out of sequence')
     }
@@ -53,7 +53,7 @@ export class Transaction extends View implements WriteTx {
   remove(table: TableName, id: string): void {
     this.checkOpen()
     const current = this.get(table, id)
-    if (!current) throw notFound(`${declarations[table].kind} ${id} not found`)
+    if (!current) throw notFound(`${table} ${id} not found`)
     // An object that this transaction created leaves no trace.
     this.record(table, id, (earlier) => (earlier === 'create' ? undefined : { table, action: 'remove', id }))
     this.draft.drop(table, current)
@@ -97,7 +97,7 @@ export class Transaction extends View implements WriteTx {
     const name = declaration.uniqueNames ? declaration.name(object) : undefined
     if (!name || (current && declaration.name(current) === name)) return
     if (this.allByName(table, name).some((other) => other.id !== object.id)) {
-      throw conflict(`name conflicts with an existing object: ${declaration.kind} ${name} already exists`)
+      throw conflict(`name conflicts with an existing object: ${table} ${name} already exists`)
     }
   }
 

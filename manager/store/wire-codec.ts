@@ -1,8 +1,28 @@
 import { invalid } from '#base/errors.js'
-import * as wire from '#wire/encoding/object-codecs.js'
-import { idOf, type ChangeCodec, type StoreAction, type TasksBefore } from './change.js'
+import { storeChangeCodecOf } from '#wire/encoding/object-codecs.js'
+import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction, type TasksBefore } from './change.js'
 import { storedTask } from './stored-task.js'
-import { progressSince, withProgress } from './task-progress.js'
+import { declarations, tableNames, type TableName, type Tables } from './tables.js'
+import { progressSince, withProgress, type TaskProgress } from './task-progress.js'
+
+/** The message `StoreAction`. The object is in the field with the name of its table. A removal has only an `id`. */
+export interface WireAction extends Partial<Tables> {
+  action: 'create' | 'update' | 'remove' | 'progress'
+  table: TableName
+  id: string
+  progress?: TaskProgress | undefined
+}
+
+/** The message `StoreChange`. */
+interface WireChange {
+  actions: WireAction[]
+  /** The time of the leader's decision. */
+  timeMs: number
+  writeId?: string | undefined
+  released: ReleasedAddress[]
+}
+
+export const storeChangeCodec = storeChangeCodecOf<WireChange>()
 
 /** Changes as the protobuf messages of `proto/objects.proto`, which the log and snapshots contain. */
 export const wireChangeCodec: ChangeCodec = {
@@ -11,10 +31,10 @@ export const wireChangeCodec: ChangeCodec = {
     for (const action of actions)
       if (action.action !== 'remove') timeMs = Math.max(timeMs, action.object.meta.updatedAtMs)
     const written = actions.map((action) => toWire(action, before))
-    return wire.storeChangeCodec.encode({ actions: written, timeMs, released: [...released], writeId })
+    return storeChangeCodec.encode({ actions: written, timeMs, released: [...released], writeId })
   },
   decode: (data, before) => {
-    const { actions, released, writeId } = wire.storeChangeCodec.decode(data)
+    const { actions, released, writeId } = storeChangeCodec.decode(data)
     return {
       actions: actions.map((action) => toAction(action, before)),
       ...(released.length > 0 && { released }),
@@ -23,44 +43,31 @@ export const wireChangeCodec: ChangeCodec = {
   },
 }
 
-/** Always with the same fields in the same order, because encoding is several times as fast then. */
-function toWire(action: StoreAction, before: TasksBefore | undefined): wire.StoreAction {
-  const { table } = action
+/** Every action starts as a copy of this, because encoding is several times as fast if all have the same fields. */
+const blankAction = Object.fromEntries(
+  ['action', 'table', 'id', 'progress', ...tableNames].map((field) => [field, undefined]),
+) as Record<keyof WireAction, unknown>
+
+function toWire(action: StoreAction, before: TasksBefore | undefined): WireAction {
   const progress = before && progressOf(action, before)
-  const object = action.action === 'remove' || progress ? undefined : action.object
-  const objectIf = (name: typeof table): unknown => (table === name ? object : undefined)
-  return {
-    action: progress ? 'progress' : action.action,
-    table,
-    id: idOf(action),
-    node: objectIf('node'),
-    service: objectIf('service'),
-    task: objectIf('task'),
-    network: objectIf('network'),
-    secret: objectIf('secret'),
-    config: objectIf('config'),
-    volume: objectIf('volume'),
-    cluster: objectIf('cluster'),
-    volumeLocation: objectIf('volumeLocation'),
-    volumeMove: objectIf('volumeMove'),
-    volumeBackup: objectIf('volumeBackup'),
-    volumeStandby: objectIf('volumeStandby'),
-    httpCertificate: objectIf('httpCertificate'),
-    acmeAccount: objectIf('acmeAccount'),
-    httpAuthority: objectIf('httpAuthority'),
-    progress,
-  } satisfies Record<keyof wire.StoreAction, unknown> as wire.StoreAction
+  const written = { ...blankAction }
+  written.action = progress ? 'progress' : action.action
+  written.table = action.table
+  written.id = idOf(action)
+  if (progress) written.progress = progress
+  else if (action.action !== 'remove') written[action.table] = action.object
+  return written as WireAction
 }
 
-function progressOf(action: StoreAction, before: TasksBefore): wire.TaskProgress | undefined {
+function progressOf(action: StoreAction, before: TasksBefore): TaskProgress | undefined {
   if (action.table !== 'task' || action.action !== 'update') return undefined
   const old = before.get(action.object.id)
   return old && progressSince(old, action.object)
 }
 
-function toAction(written: wire.StoreAction, before: TasksBefore | undefined): StoreAction {
+function toAction(written: WireAction, before: TasksBefore | undefined): StoreAction {
   const { action, table, id } = written
-  if (!(table in wire.objectCodecs))
+  if (!Object.hasOwn(declarations, table))
     throw invalid(`a change names the unknown table ${JSON.stringify(table)}: it was written by a newer version`)
   if (action === 'remove') return { table, action, id }
   if (action === 'progress' && table === 'task' && written.progress && before) {

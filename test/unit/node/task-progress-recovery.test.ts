@@ -22,7 +22,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
 import { loopbackNode, loopbackOptions } from '#test/support/loopback-node.js'
 import { networkSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
-import { storeChangeCodec } from '#wire/encoding/object-codecs.js'
+import { storeChangeCodec } from '#manager/store/wire-codec.js'
 
 /** Real managers over loopback. Their agents do nothing, so the tests write the statuses of tasks. */
 describe('the recovery of a manager whose log has progress entries', function () {

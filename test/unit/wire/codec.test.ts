@@ -4,14 +4,17 @@ import type { Codec } from '#wire/encoding/codec.js'
 import { codec } from '#wire/encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
 import {
+  clusterCodec,
+  configCodec,
+  networkCodec,
   nodeCodec,
-  objectCodecs,
   secretCodec,
   serviceCodec,
-  storeChangeCodec,
   taskCodec,
-  taskStatusCodec,
+  volumeCodec,
 } from '#wire/encoding/object-codecs.js'
+import { storeChangeCodec } from '#manager/store/wire-codec.js'
+import type { TaskStatus } from '#model/task.js'
 import {
   anyCluster,
   anyConfig,
@@ -24,6 +27,8 @@ import {
   anyVolume,
 } from './arbitraries.js'
 
+const taskStatusCodec = codec<TaskStatus>(skep.v1.TaskStatus)
+
 describe('a codec', () => {
   const roundTrip = <T>(name: string, { encode, decode }: Codec<T>, arbitrary: fc.Arbitrary<T>) =>
     it(`preserves every ${name}`, () => {
@@ -32,15 +37,15 @@ describe('a codec', () => {
         { numRuns: 200 },
       )
     })
-  roundTrip('node', objectCodecs.node, anyNode)
-  roundTrip('service', objectCodecs.service, anyService)
-  roundTrip('task', objectCodecs.task, anyTask)
+  roundTrip('node', nodeCodec, anyNode)
+  roundTrip('service', serviceCodec, anyService)
+  roundTrip('task', taskCodec, anyTask)
   roundTrip('task status', taskStatusCodec, anyTaskStatus)
-  roundTrip('network', objectCodecs.network, anyNetwork)
-  roundTrip('secret', objectCodecs.secret, anySecret)
-  roundTrip('config', objectCodecs.config, anyConfig)
-  roundTrip('volume', objectCodecs.volume, anyVolume)
-  roundTrip('cluster', objectCodecs.cluster, anyCluster)
+  roundTrip('network', networkCodec, anyNetwork)
+  roundTrip('secret', secretCodec, anySecret)
+  roundTrip('config', configCodec, anyConfig)
+  roundTrip('volume', volumeCodec, anyVolume)
+  roundTrip('cluster', clusterCodec, anyCluster)
   roundTrip(
     'change of the store',
     storeChangeCodec,

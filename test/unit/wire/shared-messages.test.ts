@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import type { Task } from '#model/task.js'
-import { storeChangeCodec, taskCodec, type StoreAction } from '#wire/encoding/object-codecs.js'
+import { storeChangeCodec, type WireAction } from '#manager/store/wire-codec.js'
+import { taskCodec } from '#wire/encoding/object-codecs.js'
 import { clusterNetwork } from '#test/support/network-rows.js'
 import { containerSpec, task, taskSpec } from '#test/support/objects.js'
 import { anyTask } from './arbitraries.js'
@@ -10,7 +11,7 @@ const meta = { version: 0, createdAtMs: 0, updatedAtMs: 0 }
 
 describe('messages that many others contain', () => {
   it('are decoded into one object', () => {
-    const actions = ['a', 'b', 'c'].map((id, at): StoreAction => {
+    const actions = ['a', 'b', 'c'].map((id, at): WireAction => {
       const spec = taskSpec({ container: containerSpec({ env: [`N=${Math.min(at, 1)}`] }) })
       return { table: 'task', action: 'create', id, task: { ...task(id, { spec }), meta } as Task }
     })

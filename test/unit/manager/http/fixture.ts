@@ -11,7 +11,8 @@ import {
 import { httpLabel } from '#model/http-route.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { httpConfig, type HttpConfig } from '#model/http-settings.js'
-import { objectCodecs } from '#wire/encoding/object-codecs.js'
+import { codec } from '#wire/encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
 import { eventually } from '#test/support/eventually.js'
 import { issueCertificate } from '#test/support/issue-certificate.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
@@ -33,7 +34,7 @@ export function fromAcme(nowMs: number, days: number): IssuedCertificate {
 
 export function acmeAccount(directoryUrl: string): Omit<AcmeAccount, 'meta'> {
   return {
-    ...objectCodecs.acmeAccount.decode(new Uint8Array()),
+    ...codec<AcmeAccount>(skep.v1.AcmeAccount).decode(new Uint8Array()),
     id: directoryUrl,
     keyPem: 'key of the account',
     thumbprint: 'thumbprint',

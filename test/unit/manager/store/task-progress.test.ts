@@ -1,11 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
-import { wireChangeCodec } from '#manager/store/wire-codec.js'
+import { storeChangeCodec, wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { storeChangeCodec } from '#wire/encoding/object-codecs.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { cluster, task } from '#test/support/objects.js'
 

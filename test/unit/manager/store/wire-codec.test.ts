@@ -2,7 +2,8 @@ import { strict as assert } from 'node:assert'
 import type { StoreAction } from '#manager/store/change.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import type { Service } from '#model/service.js'
-import { wireChangeCodec } from '#manager/store/wire-codec.js'
+import { tableNames } from '#manager/store/tables.js'
+import { storeChangeCodec, wireChangeCodec } from '#manager/store/wire-codec.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { cluster, config, network, node, secret, service, task } from '#test/support/objects.js'
 
@@ -21,6 +22,14 @@ describe('the wire codec of changes', () => {
       { table: 'task', action: 'remove', id: 't0' },
     ]
     assert.deepEqual(wireChangeCodec.decode(wireChangeCodec.encode({ actions })), { actions })
+  })
+
+  it('writes the object of each table into the field of its name', () => {
+    for (const table of tableNames) {
+      const action = { table, action: 'create', object: { id: 'x', meta } } as StoreAction
+      const [written] = storeChangeCodec.decode(wireChangeCodec.encode({ actions: [action] })).actions
+      assert.equal(written?.[table]?.id, 'x', table)
+    }
   })
 
   it('refuses damaged bytes', () => {
