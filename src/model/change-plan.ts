@@ -25,13 +25,30 @@ export interface ChangeRequest {
   prune?: boolean
   /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
   external?: string[]
+  /** The git commit that the stack is deployed from, for its history. */
+  commit?: string
+  /**
+   * In place of any objects: gives the stack the state of this revision again. 0 stands for the last earlier one that has
+   * worked.
+   */
+  rollbackTo?: number
+}
+
+/** What plans and results say about a stack as a whole. */
+export interface StackRemarks {
+  /** The revision that a rollback brings back. */
+  rollbackTo?: number
+  /** Sentences about what a rollback leaves as it is. */
+  notes?: string[]
 }
 
 /** All changes of a request were made, or none because of the errors. */
-export interface ApplyResult {
+export interface ApplyResult extends StackRemarks {
   /** In the order of their writes. */
   changes: AppliedChange[]
   errors: string[]
+  /** The stack's new revision. Absent if nothing has changed, or the swarm keeps no history yet. */
+  revision?: number
 }
 
 export interface AppliedChange {
@@ -44,7 +61,7 @@ export interface AppliedChange {
 }
 
 /** The effects that a change would have on the cluster now. */
-export interface ChangePlan {
+export interface ChangePlan extends StackRemarks {
   /** Equal for the same changes of the same objects. It differs once somebody else has changed one of the objects. */
   id: string
   changes: PlannedChange[]
@@ -77,7 +94,7 @@ export interface PlannedChange {
   warnings: string[]
 }
 
-type Capitalized<T> = { [K in keyof T & string as Capitalize<K>]: T[K] }
+type Capitalized<T> = { [K in keyof T as Capitalize<K & string>]: T[K] }
 
 /** A `ChangePlan` in the API's JSON. */
 export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes'>> {
@@ -85,17 +102,17 @@ export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes'>>
 }
 
 /** The changes of an `ApplyResult` in the API's JSON. Errors are the answer's status and message. */
-export interface AppliedChangesJson {
+export interface AppliedChangesJson extends Capitalized<Omit<ApplyResult, 'changes' | 'errors'>> {
   Changes: Capitalized<AppliedChange>[]
 }
 
 /** The plan as JSON. */
-export function encodeChangePlan({ id, changes, errors }: ChangePlan): ChangePlanJson {
-  return { Id: id, Changes: changes.map(capitalizeKeys), Errors: errors }
+export function encodeChangePlan({ changes, ...plan }: ChangePlan): ChangePlanJson {
+  return { ...capitalizeKeys(plan), Changes: changes.map(capitalizeKeys) }
 }
 
-export function encodeAppliedChanges(changes: readonly AppliedChange[]): AppliedChangesJson {
-  return { Changes: changes.map(capitalizeKeys) }
+export function encodeAppliedChanges({ changes, errors: _, ...result }: ApplyResult): AppliedChangesJson {
+  return { ...capitalizeKeys(result), Changes: changes.map(capitalizeKeys) }
 }
 
 function capitalizeKeys<T extends object>(change: T): Capitalized<T> {

@@ -17,7 +17,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange.signal)
     const made = await control.plan(request).catch(explainOldLeader('makes no plans'))
     const changes = made.changes.map(withWarnings)
-    exchange.json(200, encodeChangePlan({ id: made.id, changes, errors: [...errors, ...made.errors] }))
+    exchange.json(200, encodeChangePlan({ ...made, changes, errors: [...errors, ...made.errors] }))
   }
 
   const apply: Handler = async (exchange) => {
@@ -33,7 +33,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
       .apply(request, planId, exchange.actor)
       .catch(explainOldLeader('cannot apply a deployment'))
     if (result.errors.length > 0) throw refusedChanges(result.errors)
-    exchange.json(200, encodeAppliedChanges(result.changes.map(withWarnings)))
+    exchange.json(200, encodeAppliedChanges({ ...result, changes: result.changes.map(withWarnings) }))
   }
 
   return [
