@@ -5,6 +5,7 @@ import { volumeKindsQuestion, type VolumeKind } from '#model/data/volume-locatio
 import { volumeRestoreQuestion } from '#model/data/volume-restore.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
 import { taskIdleQuestion } from '#model/sleep.js'
+import type { HttpSigner } from '#pki/http-authority.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { autoscaleLoop } from './activities/autoscale/autoscale-loop.js'
 import { balanceLoop } from './activities/balance/balance-loop.js'
@@ -60,6 +61,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   /** The network plugins of this host. */
   networkPlugins?: NetworkPluginCalls | undefined
   acmeNetwork?: AcmeNetwork | undefined
+  httpSigner?: HttpSigner | undefined
 }
 
 /**
@@ -76,6 +78,7 @@ export function leaderLoops({
   released,
   networkPlugins,
   acmeNetwork,
+  httpSigner,
   ...deps
 }: LeaderLoopDeps): LeaderLoop[] {
   const certificates = { ...deps, log: deps.log.child({ part: 'ca' }) }
@@ -125,7 +128,7 @@ export function leaderLoops({
       images: dispatcher.images,
       askToKeep: (nodeId, request, signal) => dispatcher.ask(nodeId, keepImageQuestion, encodeJson(request), signal),
     }),
-    certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }),
+    certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),
     ...(acmeNetwork ? [acmeLoop({ ...acme, network: acmeNetwork })] : []),
     schedulerLoop({ ...orchestration, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),
     taskReaperLoop(orchestration),

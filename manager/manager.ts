@@ -5,6 +5,7 @@ import type { IdSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import type { ClusterEvent, Control } from '#model/control.js'
 import type { ProbeHost } from '#model/unreachable-host.js'
+import type { HttpSigner } from '#pki/http-authority.js'
 import type { Client } from '#wire/service-table.js'
 import type { CaMethods } from '#wire/services/ca-service.js'
 import { TunnelClient } from '#wire/tunnel/tunnel-client.js'
@@ -49,6 +50,7 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   onPeer?: (nodeId: string, socket: TLSSocket) => void
   /** gRPC with mutual TLS, unless a test passes another. */
   network?: ManagerNetwork
+  httpSigner?: HttpSigner
 }
 
 /**
@@ -95,7 +97,7 @@ export class Manager implements AsyncDisposable {
   }
 
   private static async assemble(scope: Scope, options: ManagerOptions): Promise<Manager> {
-    const { identity, clock, rng, ids, log, network = grpcNetwork, networkPlugins, acmeNetwork } = options
+    const { identity, clock, rng, ids, log, network = grpcNetwork, networkPlugins, acmeNetwork, httpSigner } = options
     const ofRaft = scope.use(network.connections(identity, clock))
     // Raft's messages must not wait behind the messages of a thousand nodes, nor lose their connection with them:
     // HTTP/2 closes one on which very many calls are cancelled at once.
@@ -139,7 +141,9 @@ export class Manager implements AsyncDisposable {
 
     const { dispatcher, logBroker, usage } = services
     const leader = scope.use(
-      new Leader(() => leaderLoops({ ...deps, dispatcher, logBroker, usage, released, networkPlugins, acmeNetwork })),
+      new Leader(() =>
+        leaderLoops({ ...deps, dispatcher, logBroker, usage, released, networkPlugins, acmeNetwork, httpSigner }),
+      ),
     )
     const founded = options.start?.kind === 'found' ? options.start.founded : undefined
     scope.defer(

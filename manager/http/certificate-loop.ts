@@ -9,7 +9,7 @@ import {
 } from '#model/http-certificate.js'
 import { httpLabel, httpRoutesOf, type HttpRoute } from '#model/http-route.js'
 import type { Service } from '#model/service.js'
-import { createHttpRoot, extraDomainsIn, issueHttpCertificate } from '#pki/http-authority.js'
+import { httpSigner, type HttpSigner } from '#pki/http-authority.js'
 import { checkCoversName } from '#pki/own-certificate.js'
 import type { SigningCa } from '#pki/root-ca.js'
 import { batch } from '../store/batch.js'
@@ -50,6 +50,7 @@ class CertificateKeeper implements LoopHandler {
 
   constructor(
     private readonly deps: LoopDeps,
+    private readonly signer: HttpSigner,
     private readonly wake: () => void,
   ) {}
 
@@ -169,7 +170,12 @@ class CertificateKeeper implements LoopHandler {
       const isCurrent = issued?.source === 'swarm' && issued.origin === origin && issued.notBeforeMs <= nowMs
       if (isCurrent && nowMs < renewalMomentOf(issued)) continue
       if (signed.size >= signaturesMax) this.dueNames.add(name)
-      else signed.set(name, { source: 'swarm', origin, ...(await issueHttpCertificate(root, want.names, nowMs)) })
+      else
+        signed.set(name, {
+          source: 'swarm',
+          origin,
+          ...(await this.signer.issueHttpCertificate(root, want.names, nowMs)),
+        })
     }
     return signed
   }
@@ -177,8 +183,8 @@ class CertificateKeeper implements LoopHandler {
   /** The root keeps its key and name when its domains change, so browsers go on trusting it for the earlier ones. */
   private async ensureRoot(view: ReadTx, extraDomains: string[], nowMs: number): Promise<SigningCa> {
     const old = view.get('httpAuthority', httpAuthorityId)
-    if (old && deepEqual(extraDomainsIn(old.certPem), extraDomains)) return old
-    const root = await createHttpRoot({ extraDomains, keyPem: old?.keyPem, nowMs })
+    if (old && deepEqual(this.signer.extraDomainsIn(old.certPem), extraDomains)) return old
+    const root = await this.signer.createHttpRoot({ extraDomains, keyPem: old?.keyPem, nowMs })
     await this.deps.store.update((tx) => {
       useRelease(tx, httpCertificatesSince, 'a certificate for HTTPS')
       if (old) tx.update('httpAuthority', { ...old, ...root })
@@ -267,7 +273,7 @@ function warningMomentOf({ notBeforeMs, notAfterMs }: IssuedCertificate): number
 }
 
 /** The loop that keeps the records of the routes' certificates. Start it while leading. */
-export function certificateLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new CertificateKeeper(deps, () => loop.wake()))
+export function certificateLoop(deps: LoopDeps, signer = httpSigner): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new CertificateKeeper(deps, signer, () => loop.wake()))
   return loop
 }

@@ -40,8 +40,8 @@ export interface ManagerRoleDeps {
   onPeer?: ManagerOptions['onPeer']
   /** Has the cluster port while this node is a worker. */
   workerPort?: { open(): void; close(): void }
-  /** The host's own network and disk, unless a test passes others. */
-  host?: Pick<ManagerOptions, 'network' | 'storage'>
+  /** The host's own network, disk and cryptography, unless a test passes others. */
+  host?: Pick<ManagerOptions, 'network' | 'storage' | 'httpSigner'>
   clock: Clock
   rng: Rng
   ids: IdSource

@@ -16,6 +16,10 @@ export interface HttpRootOptions {
   nowMs: number
 }
 
+/** The authority's cryptography. It runs in other threads, so a simulation with its own clock hands in another. */
+export const httpSigner = { createHttpRoot, extraDomainsIn, issueHttpCertificate }
+export type HttpSigner = typeof httpSigner
+
 /**
  * The root of the swarm's authority for HTTPS. People trust it in their browsers, so its name constraints (RFC 5280,
  * section 4.2.1.10) keep a stolen key from signing for the rest of the web.
