@@ -6,6 +6,7 @@ import { checkServiceCount } from '#model/stack.js'
 import type { ControlDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { prepareDeployment } from './deployment.js'
 import { planDeployment } from './plan.js'
@@ -36,12 +37,15 @@ export async function applyChanges(
     if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }
     if (planned.plan.id !== planId) throw outdatedPlan(planId, planned.plan.id)
   }
-  const decide = (tx: WriteTx): AppliedChange[] => {
-    const { changes, errors, bases } = writeChanges(tx, deployment, deps.ids, { actor, nowMs: deps.clock.nowMs() })
+  function* decide(tx: WriteTx): Steps<AppliedChange[]> {
+    const { changes, errors, bases } = yield* writeChanges(tx, deployment, deps.ids, {
+      actor,
+      nowMs: deps.clock.nowMs(),
+    })
     if (errors.length > 0) throw new Refusal(errors)
     // Others have had their turns while the plan was made.
     if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)
-    return withEffects(tx, changes, bases, deps)
+    return yield* withEffects(tx, changes, bases, deps)
   }
   try {
     return { changes: await deps.store.update(decide, deploymentBytesMax), errors: [] }
@@ -53,25 +57,29 @@ export async function applyChanges(
 }
 
 /** Tells which updates of services change nothing, and adds the warnings about their volumes. */
-function withEffects(
+function* withEffects(
   tx: ReadTx,
   changes: AppliedChange[],
   bases: Outcome['bases'],
   deps: ControlDeps,
-): AppliedChange[] {
+): Steps<AppliedChange[]> {
   let forecast: Map<string, TaskChanges> | undefined
-  const keepsTasks = (name: string): boolean => {
-    const tasks = (forecast ??= forecastTasks(deps.store.view(), tx, deps)).get(name)
-    return !tasks || isIdle(tasks)
-  }
-  return changes.map((change) => {
-    if (change.kind !== 'service' || change.action === 'remove') return change
+  const told: AppliedChange[] = []
+  for (const change of changes) {
+    if (change.kind !== 'service' || change.action === 'remove') {
+      told.push(change)
+      continue
+    }
     const service = must(tx.get('service', change.id), 'a written service is there')
     const isSame = deepEqual(bases[`service ${change.name}`], service.spec)
-    return {
+    if (isSame) forecast ??= yield* forecastTasks(deps.store.view(), tx, deps)
+    const tasks = forecast?.get(change.name)
+    told.push({
       ...change,
-      action: isSame && keepsTasks(change.name) ? 'unchanged' : change.action,
+      action: isSame && (!tasks || isIdle(tasks)) ? 'unchanged' : change.action,
       warnings: [...change.warnings, ...(isSame ? [] : volumeRisksOf(tx, service)), ...volumeWaitsOf(tx, service)],
-    }
-  })
+    })
+    yield
+  }
+  return told
 }

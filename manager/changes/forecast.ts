@@ -16,33 +16,33 @@ import { NodeSet } from '../scheduler/node-set.js'
 import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
 import { confirm, place } from '../scheduler/place.js'
 import { routeDifferences, specDifferences } from './spec-differences.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
-
-/** Tasks that are placed before others get their turn. */
-const placedMax = 50
 
 /** Foretells what the orchestrator and the scheduler do about services that differ between two views of the store. */
 export class Forecast {
   private readonly nodes = new NodeSet()
   private readonly addresses: AddressForecast
   private readonly homes: VolumeHomes
-  private placed = 0
 
   constructor(
     private readonly before: ReadTx,
     private readonly after: ReadTx,
     private readonly deps: { ids: IdSource; clock: Clock },
   ) {
-    for (const node of before.list('node')) this.nodes.setNode(node)
-    for (const task of before.list('task')) this.nodes.setTask(task)
     this.homes = new VolumeHomes(after)
     this.addresses = new AddressForecast(before, after, deps.clock)
   }
 
   /** Removed services first, because they make room, then the others by name. */
-  async changes(): Promise<PlannedChange[]> {
+  *changes(): Steps<PlannedChange[]> {
+    for (const node of this.before.list('node')) this.nodes.setNode(node)
+    for (const tasks of this.before.listInParts('task')) {
+      for (const task of tasks) this.nodes.setTask(task)
+      yield
+    }
     const changes: PlannedChange[] = []
     const byName = (a: Service, b: Service): number => (a.spec.name < b.spec.name ? -1 : 1)
     for (const service of this.before.list('service').sort(byName)) {
@@ -52,27 +52,29 @@ export class Forecast {
       this.addresses.removeService(service)
       const differences = routeDifferences(service.spec, undefined)
       changes.push(this.change(service, 'remove', { differences, stopped: groupBySlot(service, stopped).size }))
+      yield
     }
-    const foretold = [...forecastTasks(this.before, this.after, this.deps).values()]
+    const foretold = [...(yield* forecastTasks(this.before, this.after, this.deps)).values()]
     for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
       const old = this.before.get('service', tasks.service.id)
-      if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) changes.push(await this.apply(old, tasks))
+      if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) changes.push(yield* this.apply(old, tasks))
+      yield
     }
     return changes
   }
 
-  private async apply(old: Service | undefined, tasks: TaskChanges): Promise<PlannedChange> {
+  private *apply(old: Service | undefined, tasks: TaskChanges): Steps<PlannedChange> {
     const { service, started, stopped, replaced } = tasks
     let problem = this.addresses.addService(service)
     for (const task of stopped) this.end(task)
     for (const where of started)
-      problem ||= await this.place(service.canary ? serviceForEmptySlot(this.after, service) : service, where)
+      problem ||= yield* this.place(service.canary ? serviceForEmptySlot(this.after, service) : service, where)
     const wantsStartFirst = rolloutConfigOf(service).order === UpdateOrder.startFirst
     let lacksRoom = false
     for (const slot of replaced) {
       if (problem !== '') break
       lacksRoom ||= wantsStartFirst && !this.fitsBeside(service, slot)
-      problem = await this.replace(service, slot)
+      problem = yield* this.replace(service, slot)
     }
     const { mode } = service.spec
     // Where tasks of this version run already, others follow at once.
@@ -104,18 +106,18 @@ export class Forecast {
   }
 
   /** Places the task that replaces a slot, in the room of the old one if need be. Returns why there is no node for it. */
-  private async replace(service: Service, slot: Slot): Promise<string> {
+  private *replace(service: Service, slot: Slot): Steps<string> {
     const [task] = slot
     if (!task) return ''
     for (const old of slot) this.end(old)
-    const problem = await this.place(service, placeOf(service, task))
+    const problem = yield* this.place(service, placeOf(service, task))
     // Then the old task runs on.
     if (problem !== '') for (const old of slot) this.nodes.setTask(old)
     return problem
   }
 
-  private async place(service: Service, where: Place): Promise<string> {
-    if (++this.placed % placedMax === 0) await new Promise<void>((resolve) => setImmediate(resolve))
+  private *place(service: Service, where: Place): Steps<string> {
+    yield
     const task = this.newTask(service, where)
     const withoutAddress = this.addresses.addTask(task, service)
     if (withoutAddress !== '') return withoutAddress

@@ -5,6 +5,7 @@ import { withoutCredentials } from '#model/equality.js'
 import { withoutTagTime } from '#model/fixed-image.js'
 import type { ControlDeps } from '../control/deps.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
+import { runSteps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { Forecast } from './forecast.js'
@@ -27,8 +28,8 @@ export async function planDeployment(
   const copy = deps.store.fork()
   let outcome: Outcome = { changes: [], errors: [], bases: {} }
   try {
-    await copy.update((tx) => {
-      outcome = writeChanges(tx, deployment, deps.ids, { actor: unknownActor, nowMs: deps.clock.nowMs() })
+    await copy.update(function* (tx) {
+      outcome = yield* writeChanges(tx, deployment, deps.ids, { actor: unknownActor, nowMs: deps.clock.nowMs() })
     }, deploymentBytesMax)
   } catch (thrown) {
     if (!(thrown instanceof TransactionTooLargeError)) throw thrown
@@ -36,7 +37,8 @@ export async function planDeployment(
   }
   const { errors, bases } = outcome
   const warningsOf = new Map(outcome.changes.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
-  const forecast = (await new Forecast(before, copy.view(), deps).changes()).map((change) => ({
+  const steps = new Forecast(before, copy.view(), deps).changes()
+  const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
     warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
   }))

@@ -6,6 +6,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
 import { removeFile } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 type Kind = AppliedChange['kind']
@@ -19,7 +20,7 @@ export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
  * Removes the stack's secrets, configs and networks that a request with `prune` no longer has, unless a service uses them
  * or would after a rollback. An object that something else holds stays, with a warning.
  */
-export function pruneUnused(tx: WriteTx, request: ChangeRequest): AppliedChange[] {
+export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<AppliedChange[]> {
   if (!request.prune) return []
   const specs = tx.list('service').flatMap(({ spec, previousSpec }) => (previousSpec ? [spec, previousSpec] : spec))
   const usedIds = new Set(specs.flatMap(referencesOf))
@@ -32,6 +33,7 @@ export function pruneUnused(tx: WriteTx, request: ChangeRequest): AppliedChange[
       const isGoing = 'pendingDelete' in object ? object.pendingDelete : isEarlierVersion(name)
       const isUsed = usedIds.has(id) || (kind === 'secret' && routeSecrets.has(name))
       if (isGoing || isUsed || request.external?.includes(name)) continue
+      yield
       try {
         if (kind === 'network') removeNetwork(tx, id)
         else removeFile(tx, kind, id)

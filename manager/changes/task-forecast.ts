@@ -10,6 +10,7 @@ import { reconcileReplicated } from '../orchestrator/replicated/reconcile.js'
 import { RestartSupervisor } from '../orchestrator/restart/supervisor.js'
 import { isJob, isOver, isWanted, type Slot } from '../orchestrator/slots.js'
 import { isTaskDirty, type Place } from '../orchestrator/task-factory.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
 
@@ -42,14 +43,15 @@ const reconcilers = {
  * Asks the orchestrator's own functions what they would do about each service that was written between two views of the
  * store, and about those that restart after them. Returns the answers by the names of the services.
  */
-export function forecastTasks(
+export function* forecastTasks(
   before: ReadTx,
   after: ReadTx,
   deps: { ids: IdSource; clock: Clock },
-): Map<string, TaskChanges> {
+): Steps<Map<string, TaskChanges>> {
   const found = new Map<string, TaskChanges>()
   const followers = new Map<string, Service[]>()
   for (const service of after.list('service')) {
+    yield
     const old = before.get('service', service.id)
     if (old?.meta.version !== service.meta.version) found.set(service.spec.name, reconcile(after, service, deps))
     if (!old || isJob(service) || service.updateStatus?.state.endsWith(UpdateState.paused)) continue
@@ -69,6 +71,7 @@ export function forecastTasks(
     for (const service of followers.get(dependency.name) ?? []) {
       const { spec } = service
       if (found.get(spec.name)?.replaced.length) continue
+      yield
       const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
       const changes = reconcile(after, { ...service, spec: { ...spec, task }, specVersion: after.index + 1 }, deps)
       if (changes.replaced.length === 0) continue

@@ -14,6 +14,7 @@ import { recordPresentVolumes } from '../control/present-volumes.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
 import { resolve, withFileIds } from '../store/resolve.js'
+import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
 import type { Deployment } from './deployment.js'
 import { pruneUnused, servicesToPrune } from './prune.js'
@@ -36,7 +37,7 @@ export interface Outcome {
  * Writes all changes of a request into a transaction. It goes on after a refusal, to name all of them. Services are removed
  * first, because that frees their ports and routes. The others are written in the order of the request.
  */
-export function writeChanges(tx: WriteTx, deployment: Deployment, ids: IdSource, origin: Origin): Outcome {
+export function writeChanges(tx: WriteTx, deployment: Deployment, ids: IdSource, origin: Origin): Steps<Outcome> {
   return new ChangeWriter(tx, deployment, ids, origin).write()
 }
 
@@ -56,17 +57,23 @@ class ChangeWriter {
     this.serviceNames = this.request.services.map(({ name }) => name)
   }
 
-  write(): Outcome {
+  *write(): Steps<Outcome> {
     const { tx, request } = this
-    for (const ref of new Set([...request.removedServices, ...servicesToPrune(tx, request)]))
+    for (const ref of new Set([...request.removedServices, ...servicesToPrune(tx, request)])) {
       this.attempt(`service ${ref}`, () => this.removeService(ref))
-    this.putFiles()
-    for (const spec of request.networks) this.putNetwork(spec)
+      yield
+    }
+    yield* this.putFiles()
+    for (const spec of request.networks) {
+      this.putNetwork(spec)
+      yield
+    }
     for (const spec of request.services) {
       const old = tx.byName('service', spec.name)
       if (!this.isForeign('service', old)) this.attemptOnce(`service ${spec.name}`, () => this.putService(spec, old))
+      yield
     }
-    if (this.outcome.errors.length === 0) this.outcome.changes.push(...pruneUnused(tx, request))
+    if (this.outcome.errors.length === 0) this.outcome.changes.push(...(yield* pruneUnused(tx, request)))
     return this.outcome
   }
 
@@ -76,13 +83,15 @@ class ChangeWriter {
   }
 
   /** Services outside the request get the new content too, each with one update for all files. */
-  private putFiles(): void {
+  private *putFiles(): Steps {
     const changed: ChangedFile[] = []
     for (const table of ['secret', 'config'] as const)
-      for (const spec of this.request[`${table}s`])
+      for (const spec of this.request[`${table}s`]) {
         this.attemptOnce(`${table} ${spec.name}`, () => {
           if (this.putFile(table, spec) === 'update') changed.push({ table, name: spec.name })
         })
+        yield
+      }
     this.attempt(changed.map(({ table, name }) => `${table} ${name}`).join(', '), () => {
       for (const { spec } of updateUsers(this.tx, changed, this.serviceNames, this.origin))
         this.outcome.bases[`service ${spec.name}`] = spec

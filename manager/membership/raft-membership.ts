@@ -47,6 +47,10 @@ export class RaftGroup implements Proposer, RaftMembership, Membership {
     return withTimeout(this.clock, startWaitMs, this.whenJoined, isStarting).catch(() => undefined)
   }
 
+  term(): number {
+    return this.node?.term ?? 0
+  }
+
   propose(data: Uint8Array): Promise<number> {
     return this.node ? this.node.propose(data) : Promise.reject(isStarting())
   }

@@ -156,6 +156,10 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     return this.raft.id
   }
 
+  get term(): number {
+    return this.raft.term
+  }
+
   /**
    * Whether proposals are accepted: this member leads, and has applied everything that was committed before its term.
    */

@@ -3,10 +3,12 @@ import type { Clock } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { TurnBudget } from '#base/turn-budget.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { usesRelease } from './releases.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
 import { Draft, emptyState, type State } from './state.js'
+import { finishSteps, isSteps, runSteps, type Steps } from './steps.js'
 import type { ReadTx, Store, StoreEvent, TableName, Tables, WriteTx } from './store.js'
 import { declarations, type TableDeclaration } from './tables.js'
 import { taskProgressSince } from './task-progress.js'
@@ -22,6 +24,8 @@ export interface Proposer {
    * result is known. All proposals after a failed one also fail, until the caller could know of it.
    */
   propose(data: Uint8Array): Promise<number>
+  /** The Raft term. A proposer that always leads has none. */
+  term?(): number
 }
 
 /** The largest transaction: one entry of the log must not hold up the next. */
@@ -78,6 +82,12 @@ export class MemoryStore implements Store, StoreMachine {
   private pending: Pending[] = []
   private lastVersion = 0
   private deciding = false
+  /** Whether a transaction is being decided in steps. */
+  private isPaused = false
+  /** Starts the transactions that wait for that one. */
+  private readonly waiting: (() => void)[] = []
+  /** Counts how often the newest state has changed other than by a transaction that was decided here. */
+  private interruptions = 0
   private readonly watchers: WatchQueue<StoreEvent>
   private readonly turns: TurnBudget
 
@@ -95,33 +105,18 @@ export class MemoryStore implements Store, StoreMachine {
     return new View(this.applied, this.appliedIndex)
   }
 
-  async update<T>(decide: (tx: WriteTx) => T, bytesMax = transactionBytesMax, writeId?: string): Promise<T> {
+  async update<T>(decide: (tx: WriteTx) => T | Steps<T>, bytesMax = transactionBytesMax, writeId?: string): Promise<T> {
     // A decision within another would be lost, because the outer one started without it.
     assert(!this.deciding, 'a transaction was begun while another one decides: decide first, then begin the next')
-    const head = this.pending.at(-1)?.state ?? this.applied
-    this.lastVersion--
-    const tx = new Transaction(head, this.appliedIndex, Math.floor(this.clock.nowMs()), this.lastVersion)
-    let result: T
-    this.deciding = true
-    try {
-      result = decide(tx)
-    } finally {
-      this.deciding = false
-    }
-    const { actions, state } = tx.finish()
-    if (actions.length === 0) {
-      // It may have read uncommitted changes, so its result counts only once those are committed.
-      await this.pending.at(-1)?.outcome
-      return result
-    }
-    const data = this.encode(actions, head, writeId)
-    if (data.length > bytesMax) throw new TransactionTooLargeError(data.length, bytesMax)
-    if (data.length > transactionBytesMax) this.checkObjectSizes(actions, head)
-    const pending: Pending = { data, writeId, actions, version: this.lastVersion, state, outcome: Promise.resolve() }
-    this.pending.push(pending)
-    pending.outcome = this.commit(pending)
-    await pending.outcome
-    return result
+    if (!this.isPaused) return this.transact(decide, bytesMax, writeId)
+    const checkUninterrupted = this.watchInterruptions()
+    return new Promise((resolve) => {
+      const decideIfUninterrupted: typeof decide = (tx) => {
+        checkUninterrupted()
+        return decide(tx)
+      }
+      this.waiting.push(() => resolve(this.transact(decideIfUninterrupted, bytesMax, writeId)))
+    })
   }
 
   nextTurn(): Promise<void> {
@@ -172,6 +167,7 @@ export class MemoryStore implements Store, StoreMachine {
         return eventOf(index, action, draft.perform(action))
       })
       this.applied = draft.state
+      this.interruptions++
       this.rebase()
     }
     this.appliedIndex = index
@@ -186,14 +182,100 @@ export class MemoryStore implements Store, StoreMachine {
   async restore(index: number, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<void> {
     const { state, released } = await readSnapshot(chunks, this.codec)
     this.pending = []
+    this.interruptions++
     this.applied = state
     this.appliedIndex = index
     this.watchers.publish({ table: 'restore', action: 'restore', index, released })
   }
 
+  private async transact<T>(
+    decide: (tx: WriteTx) => T | Steps<T>,
+    bytesMax: number,
+    writeId: string | undefined,
+  ): Promise<T> {
+    const head = this.pending.at(-1)?.state ?? this.applied
+    this.lastVersion--
+    const tx = new Transaction(head, this.appliedIndex, Math.floor(this.clock.nowMs()), this.lastVersion)
+    let decided: T | Steps<T>
+    this.deciding = true
+    try {
+      decided = decide(tx)
+    } finally {
+      this.deciding = false
+    }
+    const proposal = this.propose(tx, head, bytesMax, writeId)
+    if (!isSteps(decided)) {
+      await finishSteps(proposal)
+      return decided
+    }
+    const steps = decided
+    const { result, outcome } = await this.runAlone(function* () {
+      return { result: yield* steps, outcome: yield* proposal }
+    })
+    await outcome
+    return result
+  }
+
+  /** Does the steps of a transaction, while other transactions wait. */
+  private async runAlone<T>(begin: () => Steps<T>): Promise<T> {
+    const checkUninterrupted = this.watchInterruptions()
+    this.isPaused = true
+    try {
+      return await runSteps(this.guard(begin(), checkUninterrupted), this.clock, () => this.nextTurn())
+    } finally {
+      this.isPaused = false
+      while (!this.isPaused && this.waiting.length > 0) this.waiting.shift()?.()
+    }
+  }
+
+  /** The same steps, each of which counts as deciding and begins with `check`. */
+  private *guard<T>(steps: Steps<T>, check: () => void): Steps<T> {
+    for (;;) {
+      check()
+      this.deciding = true
+      try {
+        const step = steps.next()
+        if (step.done) return step.value
+      } finally {
+        this.deciding = false
+      }
+      yield
+    }
+  }
+
+  /** Returns a function that throws if the term has ended since, or the newest state has lost or gained a change. */
+  private watchInterruptions(): () => void {
+    const [term, interruptions] = [this.proposer.term?.(), this.interruptions]
+    return () => {
+      if (this.proposer.term?.() !== term || this.interruptions !== interruptions)
+        throw new NotAppliedError('this manager stopped leading before the change was proposed')
+    }
+  }
+
+  /** Ends the transaction and proposes its writes in the last step. Returns a promise of their commit. */
+  private *propose(
+    tx: Transaction,
+    head: State,
+    bytesMax: number,
+    writeId: string | undefined,
+  ): Steps<Promise<unknown> | undefined> {
+    const { actions, state } = tx.finish()
+    // It may have read uncommitted changes, so its result counts only once those are committed.
+    if (actions.length === 0) return this.pending.at(-1)?.outcome
+    yield
+    const data = this.encode(actions, head, writeId)
+    if (data.length > bytesMax) throw new TransactionTooLargeError(data.length, bytesMax)
+    if (data.length > transactionBytesMax) yield* this.checkObjectSizes(actions, head)
+    const pending: Pending = { data, writeId, actions, version: this.lastVersion, state, outcome: Promise.resolve() }
+    this.pending.push(pending)
+    pending.outcome = this.commit(pending)
+    return pending.outcome
+  }
+
   /** Loops have to be able to write each object again, in a transaction of the usual size. */
-  private checkObjectSizes(actions: readonly StoreAction[], before: State): void {
+  private *checkObjectSizes(actions: readonly StoreAction[], before: State): Steps {
     for (const action of actions) {
+      yield
       const { length } = this.encode([action], before, undefined)
       if (length <= transactionBytesMax || action.action === 'remove') continue
       const declaration = declarations[action.table] as TableDeclaration<Tables[TableName]>
@@ -227,7 +309,9 @@ export class MemoryStore implements Store, StoreMachine {
   /** Drops a failed proposal and those based on it, which the proposer fails too. */
   private abandon(failed: Pending): void {
     const at = this.pending.indexOf(failed)
-    if (at >= 0) this.pending.length = at
+    if (at < 0) return
+    this.pending.length = at
+    this.interruptions++
   }
 
   /** Applies pending transactions to a state that another change has modified. */

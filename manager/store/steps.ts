@@ -1,7 +1,8 @@
+import { types } from 'node:util'
 import type { Clock } from '#base/clock.js'
 
 /** Long work that yields wherever it can pause, such as reading a million tasks. */
-export type Steps = Generator<void, void, undefined>
+export type Steps<T = void> = Generator<void, T, undefined>
 
 /** Several loops may work in one turn of the event loop, which Raft's heartbeats have to share. */
 const sliceMsMin = 8
@@ -19,7 +20,25 @@ export function stepForAWhile(steps: Steps, clock: Clock, taskCount = 0): boolea
   return true
 }
 
+/** Does all steps, and awaits `pause` after every few milliseconds. */
+export async function runSteps<T>(steps: Steps<T>, clock: Clock, pause: () => Promise<void>): Promise<T> {
+  for (let untilMs = clock.monotonicMs() + sliceMsMin; ; ) {
+    const step = steps.next()
+    if (step.done) return step.value
+    if (clock.monotonicMs() < untilMs) continue
+    await pause()
+    untilMs = clock.monotonicMs() + sliceMsMin
+  }
+}
+
+export function isSteps<T>(value: T | Steps<T>): value is Steps<T> {
+  return types.isGeneratorObject(value)
+}
+
 /** Does all steps without a pause. */
-export function finishSteps(steps: Steps): void {
-  while (!steps.next().done);
+export function finishSteps<T>(steps: Steps<T>): T {
+  for (;;) {
+    const step = steps.next()
+    if (step.done) return step.value
+  }
 }

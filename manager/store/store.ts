@@ -6,6 +6,7 @@ import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { ReleasedAddress } from './change.js'
 import type { TableName, Tables } from './tables.js'
+import type { Steps } from './steps.js'
 
 export type { TableName, Tables }
 
@@ -106,8 +107,11 @@ export interface Store {
    * this manager does not lead, or stops leading before the commit is known. `bytesMax` replaces the usual limit of a
    * transaction's size, which still holds for each object. `writeId` names the user's write that it belongs to, and
    * reaches every manager's `commit` event.
+   *
+   * A long `decide` is a generator, and pauses where it yields. Meanwhile readers go on, and other transactions wait in
+   * the order of their calls. None is proposed in a later term than that of its call.
    */
-  update<T>(decide: (tx: WriteTx) => T, bytesMax?: number, writeId?: string): Promise<T>
+  update<T>(decide: (tx: WriteTx) => T | Steps<T>, bytesMax?: number, writeId?: string): Promise<T>
   /** Gives everything else a turn. Long work on the store calls it between its parts, and shares the time with others. */
   nextTurn(): Promise<void>
   /** The applied state as `writeSnapshot` encodes it. Later changes are not visible in it. */

@@ -23,6 +23,7 @@ export class MemoryCluster implements Proposer {
   private waiting: { data: Uint8Array; resolve: (index: number) => void; reject: (why: Error) => void }[] = []
   private held = false
   private leading = true
+  private currentTerm = 1
 
   add(machine: { apply(index: number, data: Uint8Array): void }): void {
     this.machines.push(machine)
@@ -54,6 +55,11 @@ export class MemoryCluster implements Proposer {
 
   lead(): void {
     this.leading = true
+    this.currentTerm++
+  }
+
+  term(): number {
+    return this.currentTerm
   }
 
   /** Commits an entry of another manager. */

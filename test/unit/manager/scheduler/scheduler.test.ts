@@ -52,7 +52,7 @@ describe('the scheduler', () => {
       task: taskSpec({ resources: { reservations: { nanoCpus: 0, memoryBytes: 0, generic: [device] } } }),
     })
     await planned.update((tx) => tx.create('service', service('web', { spec, specVersion: 1 })))
-    const [change] = await new Forecast(before, planned.view(), manager.deps).changes()
+    const [change] = finishSteps(new Forecast(before, planned.view(), manager.deps).changes())
     assert.equal(change?.problem, 'no suitable node (missing device vendor.com/nic=a on 2 nodes)')
   })
 
