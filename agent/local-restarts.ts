@@ -10,7 +10,7 @@ import { type Controller, type Observed, TemporaryError } from './executor/contr
 import { ForwardingController } from './executor/forwarding-controller.js'
 
 /** Without it, a container that cannot start would be tried in a tight loop. */
-const delayMsMin = 1_000
+const delayMinMs = 1_000
 
 /**
  * Restarts a task's container by its restart policy while the node has no manager. The task does not end meanwhile, so
@@ -80,7 +80,7 @@ export class LocalRestarts extends ForwardingController {
     if (signal.aborted || failure?.thrown instanceof TemporaryError) return false
     const status = { state: failure ? TaskState.failed : TaskState.complete }
     if (!conditionAllows({ ...task, status }, task.jobIteration !== undefined) || !this.hasAttemptLeft()) return false
-    if (await contact.reachesManager(Math.max(delayMsMin, restartDelayMs(task)), signal)) return false
+    if (await contact.reachesManager(Math.max(delayMinMs, restartDelayMs(task)), signal)) return false
     // The managers may have replaced the task by now.
     return !contact.isCutOffFor(stopOnDisconnectMs(task.spec) ?? Infinity)
   }

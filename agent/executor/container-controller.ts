@@ -3,22 +3,22 @@ import { unlessAborted } from '#base/abort.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
+import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { defaults } from '#model/defaults.js'
-import { buildFor } from '#model/fixed-image.js'
 import { exitCodeUnknown, hostShutDown } from '#model/host-shutdown.js'
+import { buildFor } from '#model/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
-import { taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 import type { ContainerSpec } from '#model/container-spec.js'
+import { taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 import {
   hasRun,
   type ImagePuller,
@@ -122,7 +122,7 @@ export class ContainerController implements Controller {
     signal.throwIfAborted()
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
     try {
-      const imageId = this.fixedImageId
+      const imageId = this.pinnedImageId
       const create = () => engine.create(this.name, request, undefined, imageId === undefined ? {} : { imageId })
       const { Id: id } = await this.deps.limit.run(create, signal)
       this.id = id
@@ -349,13 +349,13 @@ export class ContainerController implements Controller {
   }
 
   /** Undefined if the task runs the image that its name means on this node. */
-  private get fixedImageId(): string | undefined {
+  private get pinnedImageId(): string | undefined {
     return buildFor(this.task.spec.container?.fixedImage, this.deps.node().platform)?.id
   }
 
   private async ensureImage(spec: ContainerSpec, signal: AbortSignal, onProgress: PullListener): Promise<void> {
     const { image, registryAuth, pullPolicy } = spec
-    const id = this.fixedImageId
+    const id = this.pinnedImageId
     if (id !== undefined) {
       if (!this.deps.images.has(id)) await this.deps.puller?.fetch?.(id, image, signal, onProgress)
       return
@@ -377,7 +377,7 @@ export class ContainerController implements Controller {
     if (!gate || !puller || pullPolicy === 'never') return
     const mounted = mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
     for (const ref of [image, ...mounted]) {
-      if (!gate.lacksProof(ref, ref === image ? this.fixedImageId : undefined)) continue
+      if (!gate.lacksProof(ref, ref === image ? this.pinnedImageId : undefined)) continue
       try {
         await puller.pull(ref, registryAuth, signal)
       } catch (thrown) {

@@ -13,7 +13,7 @@ import {
   type RouteCounts,
   type TaskLoad,
 } from '#model/request-figures.js'
-import { usagePeriodMsMin } from '#model/usage.js'
+import { usagePeriodMinMs } from '#model/usage.js'
 import { parseRequest, splitTarget, type LoggedRequest } from './access-log-format.js'
 import { accessLogBytesMax, type AccessLog } from './access-log.js'
 import { sampleWorkers, type WorkerSample } from './worker-samples.js'
@@ -138,7 +138,7 @@ export class RequestMeter {
   private takeRates(loadOf: (serviceId: string, taskId: string) => TaskLoad): void {
     const nowMs = this.deps.clock.monotonicMs()
     // The first report may come right after the first request.
-    const seconds = Math.max(usagePeriodMsMin, nowMs - this.measuredMs) / 1_000
+    const seconds = Math.max(usagePeriodMinMs, nowMs - this.measuredMs) / 1_000
     this.measuredMs = nowMs
     for (const byTask of this.tallies.values()) {
       for (const tally of byTask.values()) {

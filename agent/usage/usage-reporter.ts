@@ -2,7 +2,7 @@ import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { ProxyReport } from '#model/request-figures.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { reportedTasksMax, usagePeriodMsMin, type TaskUsage } from '#model/usage.js'
+import { reportedTasksMax, usagePeriodMinMs, type TaskUsage } from '#model/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageReport, UsageReportResponse } from '#wire/services/usage-service.js'
 import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
@@ -35,7 +35,7 @@ const sliceMs = 2
 export class UsageReporter implements Disposable {
   private readonly stop = new AbortController()
   private samples = new Map<string, Sample>()
-  private periodMs = usagePeriodMsMin
+  private periodMs = usagePeriodMinMs
   private isRunning = false
 
   constructor(private readonly deps: UsageReporterDeps) {}
@@ -63,7 +63,7 @@ export class UsageReporter implements Disposable {
         })
         const { periodMs } = await send({ tasks: await this.measure(), ...(proxy && { proxy }) }, signal)
         if (proxy) requests?.acknowledge()
-        this.periodMs = Math.max(usagePeriodMsMin, periodMs)
+        this.periodMs = Math.max(usagePeriodMinMs, periodMs)
       } catch (thrown) {
         if (!signal.aborted) log.debug('cannot report the usage of tasks', { err: thrown })
       }

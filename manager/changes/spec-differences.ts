@@ -1,6 +1,6 @@
 import { deepEqual } from '#model/equality.js'
-import { fixedIdsOf, withFixedImage } from '#model/fixed-image.js'
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
+import { pinnedIdsOf, withPinnedImage } from '#model/pinned-image.js'
 import { serviceSpec, type ServiceSpec } from '#model/service.js'
 
 type Fields = Record<string, unknown>
@@ -11,7 +11,7 @@ export function specDifferences(old: ServiceSpec, next: ServiceSpec): string[] {
   const image = ({ task }: ServiceSpec): string => task.container?.image ?? ''
   const tag = (name: string): string => name.split('@', 1)[0] ?? name
   if (tag(image(old)) !== tag(image(next))) found.push(`image ${tag(image(old))} → ${tag(image(next))}`)
-  else if (image(old) !== image(next) || !deepEqual(fixedIdsOf(old.task), fixedIdsOf(next.task)))
+  else if (image(old) !== image(next) || !deepEqual(pinnedIdsOf(old.task), pinnedIdsOf(next.task)))
     found.push(`new build of image ${tag(image(next))}`)
   if (old.mode.kind === 'replicated' && next.mode.kind === 'replicated' && old.mode.replicas !== next.mode.replicas)
     found.push(`replicas ${old.mode.replicas} → ${next.mode.replicas}`)
@@ -61,8 +61,8 @@ export function routeDifferences(old: ServiceSpec | undefined, next: ServiceSpec
 
 /** The fields whose names say enough, in one object. */
 function comparable(spec: ServiceSpec): Fields {
-  const unfixed = { ...spec, task: withFixedImage(spec.task, undefined) }
-  const { TaskTemplate: task, Mode: _mode, Name: _name, Labels: all, ...rest } = serviceSpec.toJson(unfixed) as Fields
+  const unpinned = { ...spec, task: withPinnedImage(spec.task, undefined) }
+  const { TaskTemplate: task, Mode: _mode, Name: _name, Labels: all, ...rest } = serviceSpec.toJson(unpinned) as Fields
   // Docker's name for the image in the Compose file.
   const { 'com.docker.stack.image': _file, [httpLabel]: _routes, ...given } = (all ?? {}) as Fields
   const { ContainerSpec: container, Placement: placement, ...others } = task as Fields

@@ -60,8 +60,14 @@ export async function findPresentVolumes(deps: ControlDeps, services: readonly N
       const [node, second] = nodes.filter((one) => found.get(one)?.has(volume))
       if (!node || second) return []
       return {
-        ...{ id: volumeLocationId(volume, spec.name), volume, serviceId, serviceName: spec.name, slot },
-        ...{ nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const },
+        id: volumeLocationId(volume, spec.name),
+        volume,
+        serviceId,
+        serviceName: spec.name,
+        slot,
+        nodeId: node.id,
+        nodeName: nodeName(node),
+        kind: 'unchecked' as const,
       }
     }),
   )

@@ -56,14 +56,25 @@ export function recordRestoredVolumes(tx: WriteTx, { ids, clock }: MoveDeps, res
     useRelease(tx, volumeLocationsSince, 'recording where volumes are')
     const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
     const move = {
-      ...{ id: ids.objectId(), volumes: volumes.toSorted(), targetId: target.id, targetName: nodeName(target) },
-      ...{ sourceId: sourceId as NodeId, sourceName: findNodeName(tx, sourceId, volumes) },
+      id: ids.objectId(),
+      volumes: volumes.toSorted(),
+      targetId: target.id,
+      targetName: nodeName(target),
+      sourceId: sourceId as NodeId,
+      sourceName: findNodeName(tx, sourceId, volumes),
       services: [...new Set(slots.map(({ service }) => service.spec.name))].sort(),
     }
     relocateVolumes(tx, move)
     tx.create('volumeMove', {
-      ...{ ...move, cause: 'restore', phase: 'done', error: '', totalBytes: 0, copiedBytes: 0, triedNodeIds: [] },
-      ...{ endedAtMs: clock.nowMs(), uncleanNodeIds: [move.sourceId] },
+      ...move,
+      cause: 'restore',
+      phase: 'done',
+      error: '',
+      totalBytes: 0,
+      copiedBytes: 0,
+      triedNodeIds: [],
+      endedAtMs: clock.nowMs(),
+      uncleanNodeIds: [move.sourceId],
       takeover: { standbyId: '', momentMs: restored.momentMs, isSetAside: false, keptAside: [] },
     })
   }

@@ -3,7 +3,7 @@ import { conflict, notFound } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/data/volume-move.js'
 import type { ControlDeps } from './deps.js'
-import { confirmPromotion, isPrimaryLost, switchToStandby } from '../data/moves/promotions.js'
+import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from '../data/moves/promotions.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -13,7 +13,7 @@ export async function previewPromotion(deps: ControlDeps, request: PromotionRequ
     const answer = await deps.askNode(nodeId, kind, encodeJson(question), signal)
     return decodeJson(answer) as T
   }
-  return confirmPromotion({ ...deps, askNode }, findStandbyId(deps.store.view(), request))
+  return confirmStandbyPromotion({ ...deps, askNode }, findStandbyId(deps.store.view(), request))
 }
 
 export async function promoteVolume(deps: ControlDeps, request: PromotionRequest): Promise<VolumeMove> {

@@ -106,7 +106,10 @@ function backupEvents(old: BackupRecord | undefined, record: BackupRecord): Clus
   const { volume: name, nodeName: node, problem, meta } = record
   const ofProblem = problem !== '' && problem !== old?.problem ? [{ result: 'failed', error: problem }] : []
   return [...backupEventsOf(old, record), ...ofProblem].map((attributes) => ({
-    ...{ table: 'volume', action: 'backup', id: name, name },
+    table: 'volume',
+    action: 'backup',
+    id: name,
+    name,
     timeMs: meta.updatedAtMs,
     attributes: { ...attributes, node },
   }))
@@ -115,7 +118,10 @@ function backupEvents(old: BackupRecord | undefined, record: BackupRecord): Clus
 function standbyEvents(old: VolumeStandby | undefined, record: VolumeStandby): ClusterEvent[] {
   return standbyEventsOf(old, record).flatMap((attributes) =>
     record.volumes.map((name) => ({
-      ...{ table: 'volume', action: 'copy', id: name, name },
+      table: 'volume',
+      action: 'copy',
+      id: name,
+      name,
       timeMs: record.meta.updatedAtMs,
       attributes: { ...attributes, node: record.primaryName },
     })),

@@ -9,7 +9,7 @@ const floodTasks = 500
 const placingNodesPerSecond = 100
 const changingNodesPerSecond = 400
 /** With thousands of nodes there are more, so that none waits longer than this. */
-const roundMsMax = 20_000
+const roundMaxMs = 20_000
 
 /**
  * Notices when tasks are placed, started or stopped by the thousand. A message to a node and the node's report cost five
@@ -29,7 +29,7 @@ export class AssignmentPace {
   restMs(nodeCount: number): number {
     if (!this.placements.isFlood && !this.changes.isFlood) return 0
     const nodesPerSecond = this.placements.isFlood ? placingNodesPerSecond : changingNodesPerSecond
-    return messagesPerTurnMax * Math.min(1_000 / nodesPerSecond, roundMsMax / nodeCount)
+    return messagesPerTurnMax * Math.min(1_000 / nodesPerSecond, roundMaxMs / nodeCount)
   }
 
   observe(batch: readonly StoreEvent[]): void {

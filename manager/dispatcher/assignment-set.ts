@@ -153,7 +153,11 @@ function fileAssignment(tx: ReadTx, table: FileTable, id: string): Assignment | 
 function volumeAssignment(tx: ReadTx | undefined, volume: Volume, entry?: VolumePublish): VolumeAssignment {
   const { id, spec, info } = volume
   return {
-    ...{ id, name: spec.name, driver: spec.driver.name, volumeId: info?.volumeId ?? '', accessMode: spec.accessMode },
+    id,
+    name: spec.name,
+    driver: spec.driver.name,
+    volumeId: info?.volumeId ?? '',
+    accessMode: spec.accessMode,
     volumeContext: info?.volumeContext ?? {},
     publishContext: entry?.publishContext ?? {},
     ...(entry?.readOnly && { readOnly: true }),

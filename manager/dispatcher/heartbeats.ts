@@ -6,13 +6,13 @@ const jitterFraction = 0.1
 /** In a large swarm, heartbeats arrive together at this interval, so that a manager wakes once for many. */
 const heartbeatAlignmentMs = 250
 /** A shorter spacing is ignored, so that a small swarm keeps even a very short period. */
-const spacingMsMin = 500
-const sweepMsMin = 50
-const sweepMsMax = 1_000
+const spacingMinMs = 500
+const sweepMinMs = 50
+const sweepMaxMs = 1_000
 /** This many new sessions within a heartbeat period are a wave, as after the loss of a manager in a large swarm. */
 const waveSessions = 10
 /** A wave delays the news that a node is down for at most this long. */
-const waveMsMax = 600_000
+const waveMaxMs = 600_000
 /** Nodes that failed in a wave come back within this many times their usual time: see `ReconnectPace`. */
 const stragglerFactor = 4
 
@@ -89,14 +89,14 @@ export class Heartbeats {
   }
 
   private waitMs(spacingMs: number): number {
-    if (spacingMs <= Math.max(spacingMsMin, this.options.periodMs())) return 0
+    if (spacingMs <= Math.max(spacingMinMs, this.options.periodMs())) return 0
     const nowMs = this.clock.monotonicMs()
     const dueMs = nowMs + jittered(this.rng, spacingMs, jitterFraction)
     return Math.round(Math.ceil(dueMs / heartbeatAlignmentMs) * heartbeatAlignmentMs - nowMs)
   }
 
   private arm(): void {
-    const sweepMs = Math.min(sweepMsMax, Math.max(sweepMsMin, this.options.periodMs() / 10))
+    const sweepMs = Math.min(sweepMaxMs, Math.max(sweepMinMs, this.options.periodMs() / 10))
     this.expectedMs = this.clock.monotonicMs() + sweepMs
     this.timer = this.clock.setTimer(sweepMs, () => {
       this.sweep()
@@ -114,7 +114,7 @@ export class Heartbeats {
     }
     const isWave = nowMs < this.waveUntilMs
     for (const [nodeId, deadlineMs] of this.deadlines) {
-      if (deadlineMs + (isWave ? waveMsMax : 0) > nowMs) continue
+      if (deadlineMs + (isWave ? waveMaxMs : 0) > nowMs) continue
       this.deadlines.delete(nodeId)
       this.options.onExpired(nodeId)
     }

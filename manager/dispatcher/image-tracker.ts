@@ -2,11 +2,11 @@ import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { fixedIdsOf, isSameImageName } from '#model/fixed-image.js'
 import { nodeName, NodeRole, NodeState, type Node } from '#model/node.js'
+import { pinnedIdsOf, isSameImageName } from '#model/pinned-image.js'
 import { runsAtLeast } from '#model/release.js'
-import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { isTerminal, TaskState } from '#model/task-state.js'
 import type { CallContext, Handlers } from '#wire/service-table.js'
 import {
   reportedImagesMax,
@@ -18,9 +18,9 @@ import {
   type TransferOrder,
   type TransferReport,
 } from '#wire/services/images-service.js'
-import type { ReadTx, Store } from '../store/store.js'
 import { BlobTransfers, registrySource } from './blob-transfers.js'
 import { ImageHolders } from './image-holders.js'
+import type { ReadTx, Store } from '../store/store.js'
 
 interface ImageTrackerDeps {
   store: Pick<Store, 'view'>
@@ -280,7 +280,7 @@ export class ImageTracker {
 
 function needsImage({ spec, desiredState, status }: Task, image: string): boolean {
   if (!spec.container || desiredState >= TaskState.shutdown || isTerminal(status.state)) return false
-  if (digestPattern.test(image)) return fixedIdsOf(spec).includes(image)
+  if (digestPattern.test(image)) return pinnedIdsOf(spec).includes(image)
   const mounted = spec.container.mounts.flatMap(({ type, source }) => (type === 'image' ? [source] : []))
   return [spec.container.image, ...mounted].some((name) => isSameImageName(name, image))
 }

@@ -20,7 +20,7 @@ import { SilentHosts, type SilentHostsDeps } from './silent-hosts.js'
  * limit for long periods.
  */
 const reconnectGracePeriods = 2
-const reconnectGraceMsMax = 5_000
+const reconnectGraceMaxMs = 5_000
 
 /** The time that a new node has for its first session. It needs its certificate first, perhaps from an external CA. */
 const firstSessionMs = 120_000
@@ -158,7 +158,7 @@ export class NodeLiveness {
   private awaitNodes(tx: ReadTx): void {
     const graceMs =
       this.periodMs * defaults.heartbeatsMissedMax +
-      Math.min(reconnectGraceMsMax, this.periodMs * reconnectGracePeriods) +
+      Math.min(reconnectGraceMaxMs, this.periodMs * reconnectGracePeriods) +
       reconnectSpreadMsOf(tx) +
       heartbeatSpacingMsOf(tx)
     for (const node of tx.list('node')) {

@@ -1,10 +1,10 @@
 import { compileTemplate } from '#base/template/template.js'
-import { fixedIdsOf } from '#model/fixed-image.js'
 import type { Node } from '#model/node.js'
-import type { ServiceNeeds } from '#model/service-needs.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
 import { isUpdateOver, type ServiceSpec } from '#model/service.js'
-import type { TaskTemplateValues } from '#model/task-template.js'
+import type { ServiceNeeds } from '#model/service-needs.js'
 import { isPlaced } from '#model/task.js'
+import type { TaskTemplateValues } from '#model/task-template.js'
 import { workedOf } from '#model/worked.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -33,7 +33,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
       const { image, mounts = [] } = one.task.container ?? {}
       if (image !== undefined && (one === spec || isOpen)) images.add(image)
-      for (const id of fixedIdsOf(one.task)) images.add(id)
+      for (const id of pinnedIdsOf(one.task)) images.add(id)
       for (const { type, source } of mounts) {
         if (type === 'image') images.add(source)
         if (type !== 'volume') continue
@@ -44,7 +44,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
   // After several updates that did not finish, a task may be older than both specs.
   for (const task of tx.tasksByNode(node.id))
     if (isPlaced(task) && task.spec.container)
-      for (const image of [task.spec.container.image, ...fixedIdsOf(task.spec)]) images.add(image)
+      for (const image of [task.spec.container.image, ...pinnedIdsOf(task.spec)]) images.add(image)
   return { volumes: volumes.filter((name) => mounted.has(name)), images: [...images] }
 }
 

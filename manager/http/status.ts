@@ -40,8 +40,12 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
     if (!owner) owners.set(routeAddress(route), service)
     const error = owner ? `service ${owner.spec.name} has the same route: remove one of them` : usersFault(tx, route)
     return {
-      ...{ Name: route.name, Path: route.path, URL: routeUrl(route, settings), Port: route.port },
-      ...{ ServiceID: service.id, ServiceName: service.spec.name },
+      Name: route.name,
+      Path: route.path,
+      URL: routeUrl(route, settings),
+      Port: route.port,
+      ServiceID: service.id,
+      ServiceName: service.spec.name,
       ...(isAsleep(service.spec) && { Asleep: true as const }),
       Certificates: route.https === 'off' ? [] : namesOf(route).flatMap((name) => certificates.get(name) ?? []),
       ...(error !== undefined && { Error: error }),

@@ -1,12 +1,12 @@
 import type { Timer } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
-import { fixedIdsOf, fixedImagesSince, type KeepImageRequest } from '#model/fixed-image.js'
 import { Availability, NodeRole, NodeState, type Node } from '#model/node.js'
+import { pinnedIdsOf, pinnedImagesSince, type KeepImageRequest } from '#model/pinned-image.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
-import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
 interface ImageCopiesDeps extends LoopDeps {
   /** What the nodes have reported. */
@@ -177,7 +177,7 @@ function listNeeded(tx: ReadTx, known: ReadonlyMap<string, Needed>): Map<string,
 
 function requestsOf({ spec, previousSpec }: Service): KeepImageRequest[] {
   return [spec, ...(previousSpec ? [previousSpec] : [])].flatMap(({ task }) =>
-    fixedIdsOf(task).map((id) => ({ id, name: task.container?.image ?? '', service: spec.name })),
+    pinnedIdsOf(task).map((id) => ({ id, name: task.container?.image ?? '', service: spec.name })),
   )
 }
 
@@ -195,7 +195,7 @@ function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Nod
 }
 
 function canKeep(node: Node): boolean {
-  return node.status.state === NodeState.ready && runsAtLeast(node, fixedImagesSince)
+  return node.status.state === NodeState.ready && runsAtLeast(node, pinnedImagesSince)
 }
 
 function isManager({ spec }: Node): boolean {

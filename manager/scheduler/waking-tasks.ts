@@ -1,6 +1,6 @@
-import { fixedIdsOf } from '#model/fixed-image.js'
-import { TaskState } from '#model/task-state.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
 import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'
 
 /** The ids of the nodes that have the image with this id or digest. */
@@ -13,7 +13,7 @@ export type ImageHolders = (digest: string) => readonly string[]
 export function nodesToWakeOn(tx: ReadTx, task: Task, holdersOf: ImageHolders): string[] {
   if (task.slot !== 1 || tx.get('service', task.serviceId)?.sleep?.kind !== 'waking') return []
   if (tx.tasksByService(task.serviceId).some(hasFailed)) return []
-  const digests = [...fixedIdsOf(task.spec), ...(task.spec.container?.image.split('@').slice(1) ?? [])]
+  const digests = [...pinnedIdsOf(task.spec), ...(task.spec.container?.image.split('@').slice(1) ?? [])]
   return [...new Set(digests.flatMap((digest) => holdersOf(digest)))]
 }
 

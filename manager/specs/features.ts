@@ -1,9 +1,9 @@
-import { fixedIdsOf, fixedImagesSince } from '#model/fixed-image.js'
+import { pinnedIdsOf, pinnedImagesSince } from '#model/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
+import { forEach, type Check } from './check.js'
 import { checkManagersHave, managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
-import { forEach, type Check } from './check.js'
 
 /** Something that a user can ask for in a service, and that older managers would lose or misread. */
 interface ServiceFeature {
@@ -19,8 +19,8 @@ const fieldFeatures: readonly ServiceFeature[] = [
   { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
   {
     name: 'an image that no registry has',
-    since: fixedImagesSince,
-    isUsedBy: ({ task }) => fixedIdsOf(task).length > 0,
+    since: pinnedImagesSince,
+    isUsedBy: ({ task }) => pinnedIdsOf(task).length > 0,
   },
 ]
 

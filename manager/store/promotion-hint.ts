@@ -3,7 +3,7 @@ import { nodeName } from '#model/node.js'
 import type { ReadTx } from './store.js'
 
 /** Continues the remedy for a volume whose node is down or removed. Empty if the volume has no standby copy. */
-export function suggestPromotion(tx: ReadTx, nodeId: string, volume: string): string {
+export function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
   const standby = tx.standbysOfVolume(volume).find(({ primaryId }) => primaryId === nodeId)
   const copy = standby && goodCopyOf(standby)
   if (!copy || !tx.get('node', copy.nodeId)) return ''

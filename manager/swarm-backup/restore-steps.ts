@@ -57,8 +57,12 @@ function orphanTasks(tx: WriteTx, { nodeId, nowMs }: RestoreContext): string[] {
     }
     const status: Task['status'] = {
       ...task.status,
-      ...{ state: TaskState.orphaned, message: 'the swarm was restored', err: '' },
-      ...{ timestampMs: nowMs, appliedBy: nodeId, appliedAtMs: nowMs },
+      state: TaskState.orphaned,
+      message: 'the swarm was restored',
+      err: '',
+      timestampMs: nowMs,
+      appliedBy: nodeId,
+      appliedAtMs: nowMs,
     }
     // The restart policy of a job says whether its task may run twice.
     const desiredState = task.desiredState === TaskState.complete ? task.desiredState : shutDown(task)

@@ -87,7 +87,9 @@ async function signFirstManager(
     const validityMs = cluster.spec.ca.nodeCertExpiryNs / 1e6
     const certPem = await issueNodeCertificate(signer, {
       ...request,
-      ...{ clusterId: cluster.id, validityMs, nowMs: clock.nowMs() },
+      clusterId: cluster.id,
+      validityMs,
+      nowMs: clock.nowMs(),
     })
     return certPem + signer.intermediatesPem
   }

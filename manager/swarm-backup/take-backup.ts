@@ -32,7 +32,10 @@ export async function* takeBackup(
   const [cluster] = view.list('cluster')
   if (!cluster) throw unavailable("this manager has not got the swarm's state yet: try again, or use another manager")
   const header: BackupHeader = {
-    ...{ release: currentRelease, clusterId: cluster.id, timeMs: Math.floor(clock.nowMs()), index: view.index },
+    release: currentRelease,
+    clusterId: cluster.id,
+    timeMs: Math.floor(clock.nowMs()),
+    index: view.index,
     isConfirmed,
     ...(!findOwnSigner(cluster) && { identity: identity.current() }),
   }

@@ -2,7 +2,7 @@ import type { Clock } from './clock.js'
 
 const periodMs = 5_000
 /** The smallest step that counts. Corrections in small steps are slower. */
-const stepMsMin = 1_000
+const stepMinMs = 1_000
 
 /**
  * Calls `onSet` after the wall clock was set, or went on while the machine slept, with the milliseconds that it is
@@ -16,7 +16,7 @@ export function watchWallClock(clock: Clock, onSet: (byMs: number) => void): Dis
     const byMs = nowMs - lastMs
     lastMs = nowMs
     timer = clock.setTimer(periodMs, checkClock)
-    if (Math.abs(byMs) >= stepMsMin) onSet(byMs)
+    if (Math.abs(byMs) >= stepMinMs) onSet(byMs)
   }
   let timer = clock.setTimer(periodMs, checkClock)
   return { [Symbol.dispose]: () => timer.cancel() }

@@ -6,7 +6,7 @@ export const messagesPerTurnMax = 50
 const endingsPerTurnMax = 200
 /** After a full turn, the queue rests this many times as long as that took, up to a limit. */
 const restFactor = 3
-const restMsMax = 250
+const restMaxMs = 250
 
 /**
  * Wakes the streams of nodes in order, a limited number at a time. News for all nodes then does not block the event
@@ -16,10 +16,10 @@ export class WakeQueue {
   private readonly waiting = new Set<() => void>()
   private left: number
 
-  /** `restMsMin` is the least rest after a full turn. */
+  /** `restMinMs` is the least rest after a full turn. */
   constructor(
     private readonly clock: Clock,
-    private readonly restMsMin: () => number = () => 0,
+    private readonly restMinMs: () => number = () => 0,
     private readonly perTurnMax = messagesPerTurnMax,
   ) {
     this.left = perTurnMax
@@ -41,7 +41,7 @@ export class WakeQueue {
   }
 
   private pauseAfterTurn(tookMs: number): void {
-    const restMs = this.left === 0 ? Math.max(this.restMsMin(), Math.min(restMsMax, tookMs * restFactor)) : 0
+    const restMs = this.left === 0 ? Math.max(this.restMinMs(), Math.min(restMaxMs, tookMs * restFactor)) : 0
     if (restMs >= 1) this.clock.setTimer(restMs, () => this.nextTurn())
     else this.nextTurn()
   }

@@ -47,7 +47,11 @@ export function readGraph({ def, metadata }: buildkit.control.IDefinition): Buil
     const platform = os && architecture ? platformText({ os, architecture, ...(variant && { variant }) }) : undefined
     const name = description?.['llb.customname'] || nameOf(operation)
     steps.push({
-      ...{ digest, name, inputs, operation, ignoreCache: ignoreCache ?? false },
+      digest,
+      name,
+      inputs,
+      operation,
+      ignoreCache: ignoreCache ?? false,
       ...(platform !== undefined && { platform }),
     })
     indexes.set(digest, n)
@@ -106,24 +110,35 @@ function commandOf(exec: buildkit.control.IExecOp): GraphCommand {
   const { meta } = exec
   const { httpProxy, httpsProxy, ftpProxy, noProxy, allProxy } = meta?.proxyEnv ?? {}
   const proxies = Object.entries({
-    ...{ HTTP_PROXY: httpProxy, HTTPS_PROXY: httpsProxy, FTP_PROXY: ftpProxy },
-    ...{ NO_PROXY: noProxy, ALL_PROXY: allProxy },
+    HTTP_PROXY: httpProxy,
+    HTTPS_PROXY: httpsProxy,
+    FTP_PROXY: ftpProxy,
+    NO_PROXY: noProxy,
+    ALL_PROXY: allProxy,
   }).flatMap(([name, value]) => (value ? [`${name}=${value}`, `${name.toLowerCase()}=${value}`] : []))
   const words = meta?.args ?? []
   if (words.length === 0) throw invalid('a command of a compiled graph has no words')
   return {
-    ...{ kind: 'command', words, environment: [...(meta?.env ?? []), ...proxies] },
-    ...{ folder: meta?.cwd ?? '', user: meta?.user ?? '', hostName: meta?.hostname ?? '' },
+    kind: 'command',
+    words,
+    environment: [...(meta?.env ?? []), ...proxies],
+    folder: meta?.cwd ?? '',
+    user: meta?.user ?? '',
+    hostName: meta?.hostname ?? '',
     extraHosts: (meta?.extraHosts ?? []).map(({ host, ip }) => `${host ?? ''}:${ip ?? ''}`),
     ulimits: (meta?.ulimit ?? []).map(({ name, soft, hard }) => ({
-      ...{ Name: name ?? '', Soft: soft ?? 0, Hard: hard ?? 0 },
+      Name: name ?? '',
+      Soft: soft ?? 0,
+      Hard: hard ?? 0,
     })),
     cgroupParent: meta?.cgroupParent ?? '',
     network: networks[exec.network ?? 0] ?? 'none',
     exitCodes: meta?.validExitCodes ?? [],
     mounts: (exec.mounts ?? []).map(mountOf),
     secretVariables: (exec.secretenv ?? []).map(({ id, name, optional }) => ({
-      ...{ id: id ?? '', name: name ?? '', required: !optional },
+      id: id ?? '',
+      name: name ?? '',
+      required: !optional,
     })),
     devices: (exec.cdiDevices ?? []).map(({ name, optional }) => ({ name: name ?? '', required: !optional })),
   }
@@ -134,10 +149,19 @@ function mountOf(mount: buildkit.control.IMount): GraphMount {
   if (!type) throw new StatusError('unsupported', 'a compiled graph has a mount of an unknown type')
   const { id, uid, gid, mode, optional } = mount.secretOpt ?? mount.sshOpt ?? {}
   return {
-    ...{ type, input: mount.input ?? 0, output: mount.output ?? 0, selector: mount.selector ?? '' },
-    ...{ target: mount.dest ?? '', readOnly: mount.readonly ?? false, id: id ?? mount.cacheOpt?.id ?? '' },
-    ...{ sharing: sharings[mount.cacheOpt?.sharing ?? 0] ?? 'shared', sizeBytes: mount.tmpfsOpt?.size ?? 0 },
-    ...{ uid: uid ?? 0, gid: gid ?? 0, mode: mode ?? 0, required: !optional },
+    type,
+    input: mount.input ?? 0,
+    output: mount.output ?? 0,
+    selector: mount.selector ?? '',
+    target: mount.dest ?? '',
+    readOnly: mount.readonly ?? false,
+    id: id ?? mount.cacheOpt?.id ?? '',
+    sharing: sharings[mount.cacheOpt?.sharing ?? 0] ?? 'shared',
+    sizeBytes: mount.tmpfsOpt?.size ?? 0,
+    uid: uid ?? 0,
+    gid: gid ?? 0,
+    mode: mode ?? 0,
+    required: !optional,
   }
 }
 
@@ -170,18 +194,26 @@ function changeOf({ copy, mkfile, mkdir, rm, symlink }: buildkit.control.IFileAc
   if (symlink) return { ...common, kind: 'symlink', path: symlink.newpath ?? '', target: symlink.oldpath ?? '' }
   if (rm)
     return {
-      ...{ kind: 'rm', path: rm.path ?? '' },
-      ...{ mayBeMissing: rm.allowNotFound ?? false, wildcards: rm.allowWildcard ?? false },
+      kind: 'rm',
+      path: rm.path ?? '',
+      mayBeMissing: rm.allowNotFound ?? false,
+      wildcards: rm.allowWildcard ?? false,
     }
   if (!copy) throw new StatusError('unsupported', 'a compiled graph has an action of an unknown kind')
   const mode = copy.mode ?? 0
   return {
-    ...{ ...common, kind: 'copy', from: copy.src ?? '', to: copy.dest ?? '' },
+    ...common,
+    kind: 'copy',
+    from: copy.src ?? '',
+    to: copy.dest ?? '',
     mode: copy.modeStr || (mode === -1 ? '' : mode.toString(8).padStart(4, '0')),
-    ...{ contentOnly: copy.dirCopyContents ?? false, unpack: copy.unpack ?? false },
-    ...{ makeParents: copy.createDestPath ?? false, wildcards: copy.allowWildcard ?? false },
-    ...{ mayMatchNothing: copy.allowEmptyWildcard ?? false },
-    ...{ includes: copy.includePatterns ?? [], excludes: copy.excludePatterns ?? [] },
+    contentOnly: copy.dirCopyContents ?? false,
+    unpack: copy.unpack ?? false,
+    makeParents: copy.createDestPath ?? false,
+    wildcards: copy.allowWildcard ?? false,
+    mayMatchNothing: copy.allowEmptyWildcard ?? false,
+    includes: copy.includePatterns ?? [],
+    excludes: copy.excludePatterns ?? [],
   }
 }
 

@@ -89,7 +89,10 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     const before = new Map((await backend.cached()).map((entry) => [entry.ID, entry]))
     const { ids } = await backend.prune({
       ...(keepDuration > 0 && { untilMs: clock.nowMs() - keepDuration / 1e6 }),
-      ...{ all, reservedBytes, maxUsedBytes, minFreeBytes },
+      all,
+      reservedBytes,
+      maxUsedBytes,
+      minFreeBytes,
       matches,
     })
     for (const id of ids) {

@@ -99,7 +99,10 @@ export class BuildProgress {
     const warnings = found.map((one) => {
       const lines = Array.from({ length: one.lines.last - one.lines.first + 1 }, (_, n) => one.lines.first + n)
       const warning = {
-        ...{ vertex, level: 1, url: one.url, info },
+        vertex,
+        level: 1,
+        url: one.url,
+        info,
         short: Buffer.from(shortWarning(one)),
         detail: [Buffer.from(one.description)],
         ranges: lines.map((line) => ({ start: { line }, end: { line } })),

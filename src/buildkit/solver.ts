@@ -136,7 +136,12 @@ export class Solver {
   private requestOf(job: Job, platform: string | undefined, signal: AbortSignal): BuildKitRequest {
     return {
       ...readFrontend(dockerfileFrontend, platform === undefined ? {} : { platform }).options,
-      ...{ dockerfile: 'Dockerfile', attestations: {}, cacheImports: [], tags: [], steps: true, session: job.session },
+      dockerfile: 'Dockerfile',
+      attestations: {},
+      cacheImports: [],
+      tags: [],
+      steps: true,
+      session: job.session,
       credentials: (domain) => clientCredentials(this.backend, job.session, domain, signal),
     }
   }

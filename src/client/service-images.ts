@@ -1,9 +1,9 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { DistributionInspect } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { isSameImageName } from '#model/fixed-image.js'
-import { isPinnedForm, keptDigestWarning } from '#model/pinned-image.js'
 import { withLatestTag, splitReference } from '#model/image-reference.js'
+import { isSameImageName } from '#model/pinned-image.js'
+import { isPinnedForm, keptDigestWarning } from '#model/pinned-digest.js'
 import { registryAuthOf } from './config/credentials/store.js'
 import type { EngineApi } from './engine.js'
 
@@ -107,19 +107,19 @@ export async function setImage(
   return []
 }
 
-/** Has the daemon fix the image that the name means in the swarm now. Otherwise a service keeps the build that it has. */
+/** Has the daemon pin the image that the name means in the swarm now. Otherwise a service keeps the build that it has. */
 export function askForOwnImage({ TaskTemplate: task }: ServiceSpec): void {
   if (task?.ContainerSpec) task.ContainerSpec.Skep = { ...task.ContainerSpec.Skep, FixedImage: {} }
 }
 
-/** The warnings of `pinImage` for a service that was written. They are not true if the daemon has fixed its image. */
-export async function unlessFixed({ api }: ImageDeps, serviceId: string, unpinned: string[]): Promise<string[]> {
+/** The warnings of `pinImage` for a service that was written. They are not true if the daemon has pinned its image. */
+export async function unlessPinned({ api }: ImageDeps, serviceId: string, unpinned: string[]): Promise<string[]> {
   if (unpinned.length === 0) return []
   const service = await api.services.inspect(serviceId).catch(() => undefined)
-  return service && hasFixedImage(service) ? [] : unpinned
+  return service && hasPinnedImage(service) ? [] : unpinned
 }
 
-export function hasFixedImage({ Spec: spec }: SwarmService): boolean {
+export function hasPinnedImage({ Spec: spec }: SwarmService): boolean {
   return Boolean(spec?.TaskTemplate?.ContainerSpec?.Skep?.FixedImage?.Builds)
 }
 

@@ -62,8 +62,8 @@ import { backupSchedulesQuestion } from '#model/data/backup-record.js'
 import { volumeDriverQuestion } from '#model/data/volume-driver.js'
 import { volumeKindsQuestion } from '#model/data/volume-location.js'
 import { volumeRestoreQuestion, type RestoreOrder } from '#model/data/volume-restore.js'
-import { keepImageQuestion } from '#model/fixed-image.js'
-import { ImageFixer } from '#node/image-fixer.js'
+import { keepImageQuestion } from '#model/pinned-image.js'
+import { ImagePinner } from '#node/image-pinner.js'
 import { KeptImages } from '#node/kept-images.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { answerNamedImage, findNamedImage, namedImageQuestion } from '#node/named-image.js'
@@ -194,7 +194,10 @@ export async function startDaemon(
     const swarmBackups = swarmBackupsBackend(swarm, clock)
     const swarmSchedule = scope.use(
       new SwarmBackupSchedule({
-        ...{ swarm, clock, backups: swarmBackups, labels: swarmBackupLabels(config) },
+        swarm,
+        clock,
+        backups: swarmBackups,
+        labels: swarmBackupLabels(config),
         entries: parts.db.bucket('swarm-backup-schedule'),
         publishEvent: (attributes) =>
           parts.events.publish('daemon', 'swarm-backup', id, { name: hostname(), ...attributes }),
@@ -246,7 +249,11 @@ export async function startDaemon(
     await authorization.use(config['authorization-plugin'])
     const builds = buildKitBackend(parts.builder, parts.images, parts.registries)
     const buildkit = new BuildKitServer({
-      ...{ backend: builds, clock, ids, db: parts.db, version },
+      backend: builds,
+      clock,
+      ids,
+      db: parts.db,
+      version,
       log: log.child({ part: 'buildkit' }),
     })
     scope.use(buildkit)
@@ -265,7 +272,7 @@ export async function startDaemon(
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock),
       swarmBackups,
-      serviceImages: new ImageFixer({
+      serviceImages: new ImagePinner({
         manager: () => localManager(swarm),
         findHere: (name) => findNamedImage(parts.images.store, name),
         clock,

@@ -81,7 +81,7 @@ export function canarySettingsOf({ labels }: Pick<ServiceSpec, 'labels'>): Canar
 }
 
 const minRequestsDefault = 20
-const timeMsMax = 30 * 24 * 3_600_000
+const timeMaxMs = 30 * 24 * 3_600_000
 const keys = ['weight', 'time', 'max-failures', 'min-requests']
 
 function readSettings(text: string): CanarySettings {
@@ -111,7 +111,7 @@ function readLimits(given: ReadonlyMap<string, string>): CanaryLimits {
   if (!given.has('time') || !given.has('max-failures'))
     throw invalid(`a decision by figures needs both time and max-failures, ${example}`)
   const timeMs = Math.round(parseDurationMs(given.get('time') ?? '') ?? 0)
-  if (timeMs < 1_000 || timeMs > timeMsMax) throw invalid(`time needs a duration from 1s to 720h, ${example}`)
+  if (timeMs < 1_000 || timeMs > timeMaxMs) throw invalid(`time needs a duration from 1s to 720h, ${example}`)
   const maxFailures = parsePercent(given.get('max-failures') ?? '')
   if (maxFailures === undefined || maxFailures >= 100)
     throw invalid(`max-failures needs a percentage below 100%, with the sign %, ${example}`)

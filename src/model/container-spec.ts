@@ -1,8 +1,8 @@
 import { invalid } from '#base/errors.js'
-import { address, anyObject, hostLine, shape } from './json-check.js'
 import { isAddress } from './address-text.js'
 import { blockLimits, containerHook, deviceRequest } from './container-extensions.js'
-import { fixedImage } from './fixed-image.js'
+import { address, anyObject, hostLine, shape } from './json-check.js'
+import { pinnedImage } from './pinned-image.js'
 import {
   bytes,
   count32,
@@ -285,7 +285,7 @@ export const containerSpec = message('ContainerSpec', {
   /** Run before the container is stopped, within its grace period. */
   preStop: field(53, 'Skep.PreStop', listOf(containerHook)),
   /** Set by the daemon that takes the spec. Older agents run their own image of that name, as they always did. */
-  fixedImage: optional(54, 'Skep.FixedImage', fixedImage),
+  fixedImage: optional(54, 'Skep.FixedImage', pinnedImage),
 })
 
 const securityOption =

@@ -1,6 +1,6 @@
 import { withoutBackupLabels } from './data/backup-labels.js'
 import { withoutCopyLabels } from './data/copy-labels.js'
-import { withoutTagTime } from './fixed-image.js'
+import { withoutTagTime } from './pinned-image.js'
 import type { TaskSpec } from './service.js'
 import type { Task, TaskStatus } from './task.js'
 

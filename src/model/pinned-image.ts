@@ -1,9 +1,73 @@
-/** Whether `pinned` is `image` with a digest, as `web:latest@sha256:...` is for `web` and for `web:latest`. */
-export function isPinnedForm(pinned: string, image: string): boolean {
-  return !image.includes('@') && [`${image}@`, `${image}:latest@`].some((start) => pinned.startsWith(start))
+import { canonicalName, parseReference, withDefaultTag } from './image-reference.js'
+import type { Platform } from './node.js'
+import { namedArchitecture } from './platform.js'
+import { int64, listOf, text } from './schema/kinds.js'
+import { field, message, type ModelOf } from './schema/message.js'
+import type { TaskSpec } from './service.js'
+
+/** The first release that knows pinned images. */
+export const pinnedImagesSince = '0.2.0'
+
+const imageBuild = message('ImageBuild', {
+  /** `linux/amd64` */
+  platform: field(1, 'Platform', text),
+  /** The digest of its configuration. The digest of an index would change with the attestations of each build. */
+  id: field(2, 'ID', text),
+})
+export interface ImageBuild extends ModelOf<typeof imageBuild.fields> {}
+
+/** What the name of an image that no registry has meant when the service was written. */
+export const pinnedImage = message('FixedImage', {
+  /** One for each platform. */
+  builds: field(1, 'Builds', listOf(imageBuild)),
+  /** When the image got its name, by the clock of its host. An image that got the name earlier does not replace it. */
+  taggedAtMs: field(2, 'TaggedAtMs', int64),
+})
+export interface PinnedImage extends ModelOf<typeof pinnedImage.fields> {}
+
+/** The build that a node runs. Without one, the node uses its own image of that name. */
+export function buildFor(pinned: PinnedImage | undefined, node: Platform | undefined): ImageBuild | undefined {
+  const architectureOf = (name = ''): string => namedArchitecture(name).architecture
+  return pinned?.builds.find(
+    ({ platform }) => architectureOf(platform.split('/')[1]) === architectureOf(node?.architecture),
+  )
 }
 
-/** The warning for a service that keeps its digest because the registry did not give the current one. */
-export function keptDigestWarning(service: string, image: string): string {
-  return `the registry did not give the digest of image ${image}, so ${service} keeps the one that it has: for another build, try again later or use another tag`
+/** The ids of the images that a task's spec pins. */
+export function pinnedIdsOf({ container }: TaskSpec): string[] {
+  return container?.fixedImage?.builds.map(({ id }) => id) ?? []
+}
+
+/** Whether two names mean the same, as `web` and `docker.io/library/web:latest` do. */
+export function isSameImageName(a: string, b: string): boolean {
+  const normalize = (name: string): string => canonicalName(withDefaultTag(parseReference(name)))
+  try {
+    return a === b || normalize(a) === normalize(b)
+  } catch {
+    return false
+  }
+}
+
+/** The spec with this pinned image, or with none. */
+export function withPinnedImage(task: TaskSpec, pinned: PinnedImage | undefined): TaskSpec {
+  if (!task.container || task.container.fixedImage === pinned) return task
+  const { fixedImage: _, ...container } = task.container
+  return { ...task, container: { ...container, ...(pinned && { fixedImage: pinned }) } }
+}
+
+/** The spec for comparisons: a build that changes nothing gives the same image a later time. */
+export function withoutTagTime(task: TaskSpec): TaskSpec {
+  const pinned = task.container?.fixedImage
+  return withPinnedImage(task, pinned && { ...pinned, taggedAtMs: 0 })
+}
+
+/** The leader asks a node to get an image and to keep it. The body is a `KeepImageRequest` as JSON. */
+export const keepImageQuestion = 'keep-image'
+
+export interface KeepImageRequest {
+  id: string
+  /** The image as the service names it. */
+  name: string
+  /** The name of a service that runs it, or would after a rollback. */
+  service: string
 }

@@ -14,7 +14,7 @@ export function rebalanceModeOf(labels: Record<string, string>): RebalanceMode |
 }
 
 /** The kinds of decisions about moves. */
-export const MoveDecision = {
+export const TaskMoveDecision = {
   started: 'move',
   completed: 'move-completed',
   failed: 'move-failed',

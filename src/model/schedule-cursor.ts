@@ -12,7 +12,7 @@ import type { ScheduleCursor, TimeSpan } from './job-runs.js'
  */
 
 /** The clocks of two managers may differ by this much without looking like a correction. */
-const skewMsMax = 60_000
+const skewMaxMs = 60_000
 const spansMax = 8
 
 export interface CursorStep {
@@ -28,13 +28,18 @@ export function startCursor(schedule: Schedule, nowMs: number): ScheduleCursor {
   return { sinceMs: nowMs, nextMs: schedule.nextAfter(nowMs), handled: [] }
 }
 
-/** Whether `moveCursor` has to be called. */
-export function mustMove({ sinceMs, nextMs }: ScheduleCursor, nowMs: number): boolean {
-  return nowMs >= nextMs || nowMs < sinceMs - skewMsMax
+/** Whether `advanceCursor` has to be called. */
+export function mustAdvance({ sinceMs, nextMs }: ScheduleCursor, nowMs: number): boolean {
+  return nowMs >= nextMs || nowMs < sinceMs - skewMaxMs
 }
 
 /** Handles the times up to `nowMs`. Of those from `earliestMs` on, the first one is due. */
-export function moveCursor(schedule: Schedule, cursor: ScheduleCursor, nowMs: number, earliestMs: number): CursorStep {
+export function advanceCursor(
+  schedule: Schedule,
+  cursor: ScheduleCursor,
+  nowMs: number,
+  earliestMs: number,
+): CursorStep {
   const { sinceMs, nextMs } = cursor
   const spans = [...cursor.handled, { fromMs: sinceMs, untilMs: nextMs }]
   const restart = (handled: TimeSpan[]): ScheduleCursor => ({

@@ -26,7 +26,7 @@ export interface TaskUsage extends Usage {
 export const reportedTasksMax = 5_000
 
 /** The time between two reports of a node in a small swarm. */
-export const usagePeriodMsMin = 2_000
+export const usagePeriodMinMs = 2_000
 
 export const usageScopes = ['services', 'tasks', 'nodes'] as const
 export type UsageScope = (typeof usageScopes)[number]

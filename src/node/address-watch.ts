@@ -48,8 +48,8 @@ export class AddressWatch implements Disposable {
     const changed = withChangedAddresses(state, identity.nodeId, interfaces())
     if (!changed) return state
     const [old, next] = [state.advertiseAddress, changed.advertiseAddress]
-    const isMovingManager = identity.role === NodeRole.manager && old !== next
-    if (isMovingManager) {
+    const isManagerWithNewAddress = identity.role === NodeRole.manager && old !== next
+    if (isManagerWithNewAddress) {
       await builtInAuthorities()
       if ((await managerAt(old, identity.current(), clock)) === identity.nodeId)
         throw new CopyOfManagerError(`another host with the same certificate is the manager at ${old}`)
@@ -63,7 +63,7 @@ export class AddressWatch implements Disposable {
     }
     log.info('an address of this host has changed', { advertised: next, dataPath: changed.dataPathAddress })
     // A state of release 0.1.0 does not tell a move from a backup, so it calls no workers.
-    return isMovingManager && !stored.followed ? this.follow(changed) : changed
+    return isManagerWithNewAddress && !stored.followed ? this.follow(changed) : changed
   }
 
   [Symbol.dispose](): void {

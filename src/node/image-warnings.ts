@@ -1,10 +1,10 @@
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
-import { buildFor, fixedImagesSince, type FixedImage } from '#model/fixed-image.js'
+import { matchesPlacement } from '#manager/orchestrator/placement.js'
 import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
+import { buildFor, pinnedImagesSince, type PinnedImage } from '#model/pinned-image.js'
 import { runsAtLeast } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
-import { matchesPlacement } from '#manager/orchestrator/placement.js'
 
 /** The most nodes that a warning names. */
 const namesMax = 10
@@ -20,24 +20,24 @@ export function eligibleNodes(nodes: readonly Node[], { task }: ServiceSpec): No
   )
 }
 
-/** Names the nodes that may get a task and will not run the fixed image. */
-export function warnOfUnservedNodes(nodes: readonly Node[], spec: ServiceSpec, fixed: FixedImage): string[] {
+/** Names the nodes that may get a task and will not run the pinned image. */
+export function warnOfUnservedNodes(nodes: readonly Node[], spec: ServiceSpec, pinned: PinnedImage): string[] {
   const image = spec.task.container?.image ?? ''
   const eligible = eligibleNodes(nodes, spec)
-  const foreign = eligible.filter(({ description }) => !buildFor(fixed, description?.platform))
+  const foreign = eligible.filter(({ description }) => !buildFor(pinned, description?.platform))
   const older = eligible.filter(
-    (node) => buildFor(fixed, node.description?.platform) && !runsAtLeast(node, fixedImagesSince),
+    (node) => buildFor(pinned, node.description?.platform) && !runsAtLeast(node, pinnedImagesSince),
   )
   const outcome = `Tasks of ${spec.name} there run the node's own image of that name, and fail without one`
   const warnings: string[] = []
   if (older.length > 0) {
     const names = listNodes(older, ({ description }) => description?.engineVersion)
     warnings.push(
-      `${names} cannot get image ${image} from other nodes before skep ${fixedImagesSince}. ${outcome}: upgrade the node, or load the image there`,
+      `${names} cannot get image ${image} from other nodes before skep ${pinnedImagesSince}. ${outcome}: upgrade the node, or load the image there`,
     )
   }
   if (foreign.length > 0) {
-    const platforms = fixed.builds.map(({ platform }) => platform).join(', ')
+    const platforms = pinned.builds.map(({ platform }) => platform).join(', ')
     const names = listNodes(foreign, ({ description }) => description?.platform.architecture)
     warnings.push(
       `image ${image} is for ${platforms}, and another architecture is needed on ${names}. ${outcome}: build for all with --platform, or add a constraint on node.platform.arch`,
@@ -53,6 +53,6 @@ export function listNodes(nodes: readonly Node[], detailOf?: (node: Node) => str
 }
 
 /** The short id of the first build, as `skep images` shows it. */
-export function shortIdOf({ builds }: FixedImage): string {
+export function shortIdOf({ builds }: PinnedImage): string {
   return shortId(builds[0]?.id ?? '')
 }

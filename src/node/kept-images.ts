@@ -1,6 +1,6 @@
 import { decodeJson } from '#base/json-bytes.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
-import type { KeepImageRequest } from '#model/fixed-image.js'
+import type { KeepImageRequest } from '#model/pinned-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
 
 interface KeptImagesDeps {

@@ -2,8 +2,8 @@ import { TemporaryError } from '#agent/executor/controller.js'
 import type { ImagePuller, TaskImages } from '#agent/executor/task-engine.js'
 import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { MoveImage } from '#model/data/volume-move-steps.js'
-import { buildFor } from '#model/fixed-image.js'
 import type { Platform } from '#model/node.js'
+import { buildFor } from '#model/pinned-image.js'
 
 interface MoveImagesDeps {
   images: TaskImages

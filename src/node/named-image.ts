@@ -1,16 +1,16 @@
 import { invalid } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
-import { fixedImage, type FixedImage, type ImageBuild } from '#model/fixed-image.js'
-import { parseReference, repositoryOf } from '#model/image-reference.js'
 import { formatPlatform, isDigest } from '#engine/image/descriptor.js'
 import type { ImageRecord } from '#engine/image/image-record.js'
 import type { ImageStore } from '#engine/image/image-store.js'
+import { parseReference, repositoryOf } from '#model/image-reference.js'
+import { pinnedImage, type PinnedImage, type ImageBuild } from '#model/pinned-image.js'
 
 /** A manager asks a node what a name or id means there. The body is that text, the answer a `NamedImage` or null. */
 export const namedImageQuestion = 'named-image'
 
 /** The image that a name means on one node. */
-export interface NamedImage extends FixedImage {
+export interface NamedImage extends PinnedImage {
   /** It was pulled from the name's repository, or pushed to it. */
   isInRegistry: boolean
 }
@@ -41,14 +41,14 @@ export function findNamedImage(store: ImageStore, name: string): NamedImage | un
 /** Answers `namedImageQuestion`. */
 export async function answerNamedImage(store: ImageStore, body: Uint8Array): Promise<Uint8Array> {
   const found = findNamedImage(store, Buffer.from(body).toString('utf8'))
-  return encodeJson(found ? { ...fixedImage.toJson(found), isInRegistry: found.isInRegistry } : null)
+  return encodeJson(found ? { ...pinnedImage.toJson(found), isInRegistry: found.isInRegistry } : null)
 }
 
 /** Reads an answer to `namedImageQuestion`. Throws if it is malformed. */
 export function readNamedImage(answer: Uint8Array): NamedImage | undefined {
   const json = decodeJson(answer) as { isInRegistry?: unknown } | null
   if (json === null) return undefined
-  const image = fixedImage.fromJson(json, '')
+  const image = pinnedImage.fromJson(json, '')
   const isValid = ({ id, platform }: ImageBuild): boolean => isDigest(id) && /^[\w./-]{1,64}$/.test(platform)
   if (image.builds.length === 0 || !image.builds.every(isValid)) throw invalid('the answer names no valid image')
   return { ...image, isInRegistry: json.isInRegistry === true }

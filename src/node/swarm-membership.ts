@@ -109,7 +109,10 @@ export class SwarmMembership {
       })
     this.peers = this.scope.use(
       new PeerNode({
-        ...{ identity, listManagers, clock, ids },
+        identity,
+        listManagers,
+        clock,
+        ids,
         listenAddress: splitAddress(listenAddress, defaults.remoteApiPort),
         manager: () => this.role.manager && createPeerManager(this.role.manager),
         findHandler: (service) => agent.peers.findHandler(service),

@@ -228,7 +228,9 @@ export class SwarmNode implements AsyncDisposable {
     const state = this.founderAddresses(options)
     // A slow client must not hold up other commands, or the end of the daemon.
     const { identity, unlockKey, snapshot, summary, notes } = await restoreCluster({
-      ...{ ...options, clock, ids },
+      ...options,
+      clock,
+      ids,
       address: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
       describe: (certPem, rootsPem) => agent.describe(certPem, rootsPem),
     })

@@ -7,7 +7,7 @@ import { summarise } from './statistics.js'
 const replicas = 50
 const usualRounds = 3
 const everyMs = 40
-const roundMsMax = 180_000
+const roundMaxMs = 180_000
 
 /** A service on a swarm of one node: scales from 0 until all replicas run, and back until no container is left. */
 export const benchService: Bench = async (context) => {
@@ -45,7 +45,7 @@ export const benchService: Bench = async (context) => {
 async function scaled(engine: MeasuredEngine, count: number, reached: () => Promise<boolean>): Promise<number> {
   const startMs = performance.now()
   await timedDocker(engine, ['service', 'scale', '-d', `bench=${count}`])
-  await eventually(`${engine.name}: ${count} replicas`, reached, { timeoutMs: roundMsMax, everyMs })
+  await eventually(`${engine.name}: ${count} replicas`, reached, { timeoutMs: roundMaxMs, everyMs })
   return performance.now() - startMs
 }
 

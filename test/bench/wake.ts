@@ -59,7 +59,11 @@ export async function benchWake(context: BenchContext, deps: { daemon: string; p
     const peer = samples.get('docker')
     samples.delete('docker')
     return [...samples].map(([subject, values]) => ({
-      ...{ bench: 'wake', subject, figure: 'median', unit: 'ms', skep: median(values) },
+      bench: 'wake',
+      subject,
+      figure: 'median',
+      unit: 'ms',
+      skep: median(values),
       ...(peer && subject.endsWith('first answer') && { peer: median(peer) }),
     }))
   } finally {

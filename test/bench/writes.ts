@@ -8,7 +8,7 @@ import type { Figure } from './report.js'
 import { rounded } from './statistics.js'
 
 const managers = 5
-const answerMsMax = 300_000
+const answerMaxMs = 300_000
 const settleMs = 10_000
 const restedMs = 10_000
 /** The bytes of a config, the number of configs, and how many are created at once. */
@@ -67,7 +67,7 @@ async function create(host: LabHost, prefix: string, bytes: number, count: numbe
   const caller = async (): Promise<void> => {
     while (next < count) {
       const config = { Name: `${prefix}${next++}`, Data: data }
-      const { status, body } = await host.api('POST', '/configs/create', config, answerMsMax)
+      const { status, body } = await host.api('POST', '/configs/create', config, answerMaxMs)
       if (status !== 201) throw new Error(`a config was not created: ${status} ${body}`)
     }
   }

@@ -174,7 +174,9 @@ describe('builds, by a client of BuildKit', function () {
         actions: [
           { input: -1, secondaryInput: -1, output: -1, mkdir: { path: '/d', mode: 0o750, timestamp: -1 } },
           {
-            ...{ input: 1, secondaryInput: 0, output: -1 },
+            input: 1,
+            secondaryInput: 0,
+            output: -1,
             copy: { src: '/', dest: '/d', mode: -1, dirCopyContents: true, createDestPath: true, timestamp: -1 },
           },
           { input: 2, secondaryInput: -1, output: 0, symlink: { oldpath: 'a.txt', newpath: '/d/link', timestamp: -1 } },
@@ -224,8 +226,12 @@ describe('builds, by a client of BuildKit', function () {
       },
     })
     const query = new URLSearchParams({
-      ...{ version: '2', session: old.sessionId, buildid: 'old-client', remote: 'client-session' },
-      ...{ dockerfile: 'Other.Dockerfile', t: 'old-client' },
+      version: '2',
+      session: old.sessionId,
+      buildid: 'old-client',
+      remote: 'client-session',
+      dockerfile: 'Other.Dockerfile',
+      t: 'old-client',
     })
     const { status, body } = await host.api('POST', `/build?${query.toString()}`)
     assert.equal(status, 200, body)

@@ -30,10 +30,12 @@ describe('images that nodes get from each other', function () {
   /** Without a restart, so that a task that fails to get its image fails the test. */
   async function createService(Name: string, ContainerSpec: object, Constraints: string[]): Promise<void> {
     const { status, body } = await manager.api('POST', '/v1.48/services/create', {
-      ...{ Name, Mode: { Global: {} } },
+      Name,
+      Mode: { Global: {} },
       TaskTemplate: {
         ContainerSpec: { Command: ['sleep', '1000'], StopGracePeriod: 0, ...ContainerSpec },
-        ...{ Placement: { Constraints }, RestartPolicy: { Condition: 'none' } },
+        Placement: { Constraints },
+        RestartPolicy: { Condition: 'none' },
       },
     })
     assert.equal(status, 201, body)

@@ -505,8 +505,13 @@ describe('the results of builds', function () {
 
     // skep build asks in another way, and classic clients know no records.
     const query = new URLSearchParams({
-      ...{ version: '2', q: '1', t: 'recorded:2', dockerfile: 'a1/Dockerfile', contextprefix: 'a1' },
-      ...{ buildargs: '{"WORD":"two","OTHER":null}', attestations: '{"provenance":{"mode":"max"}}' },
+      version: '2',
+      q: '1',
+      t: 'recorded:2',
+      dockerfile: 'a1/Dockerfile',
+      contextprefix: 'a1',
+      buildargs: '{"WORD":"two","OTHER":null}',
+      attestations: '{"provenance":{"mode":"max"}}',
     })
     const archive = tarOf({ name: 'a1/Dockerfile', content: dockerfile }, { name: 'file', content: 'x' })
     const { text } = await post(daemon.socketPath, `/build?${query.toString()}`, archive)
@@ -514,7 +519,9 @@ describe('the results of builds', function () {
     assert.equal((await post(daemon.socketPath, '/build?dockerfile=a1/Dockerfile', archive)).status, 200)
     const own = (await builds()).at(-1)
     assert.deepEqual(own?.frontendAttrs, {
-      ...{ filename: 'Dockerfile', 'build-arg:WORD': 'two', 'attest:provenance': 'mode=max' },
+      filename: 'Dockerfile',
+      'build-arg:WORD': 'two',
+      'attest:provenance': 'mode=max',
     })
     assert.equal(own.exporterResponse?.['image.name'], 'recorded:2')
     assert.ok((own.totalSteps ?? 0) > 2 && own.totalSteps === own.completedSteps)

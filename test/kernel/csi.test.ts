@@ -36,8 +36,13 @@ describe('a storage driver (CSI)', () => {
       log: nullLogger,
     })
     volumes = new NodeVolumes({
-      ...{ drivers, bucket: kv.bucket<MountedVolume>('volumes'), folder: join(folder, 'mounts'), clock },
-      ...{ isHeld: () => held, rng: seededRng(1), log: nullLogger },
+      drivers,
+      bucket: kv.bucket<MountedVolume>('volumes'),
+      folder: join(folder, 'mounts'),
+      clock,
+      isHeld: () => held,
+      rng: seededRng(1),
+      log: nullLogger,
     })
   }
   beforeEach(async () => {
@@ -60,31 +65,30 @@ describe('a storage driver (CSI)', () => {
 
   const create = (): Promise<CsiAnswer> =>
     callController(drivers, {
-      ...{
-        call: 'create',
-        driver: 'disks',
-        secrets: {},
-        name: 'data',
-        parameters: {},
-        accessMode: { ...accessMode, mountFlags: [] },
-      },
-      ...{ requiredBytes: 5, limitBytes: 0, requisite: [], preferred: [] },
+      call: 'create',
+      driver: 'disks',
+      secrets: {},
+      name: 'data',
+      parameters: {},
+      accessMode: { ...accessMode, mountFlags: [] },
+      requiredBytes: 5,
+      limitBytes: 0,
+      requisite: [],
+      preferred: [],
     })
   const attach = async (readOnly = false): Promise<VolumeAssignment> => {
     const { info } = await create()
     const { volumeId, volumeContext } = info!
     const access = { ...accessMode, mountFlags: [] }
     const { publishContext = {} } = await callController(drivers, {
-      ...{
-        call: 'publish',
-        driver: 'disks',
-        secrets: {},
-        volumeId,
-        csiNodeId: 'here',
-        accessMode: access,
-        volumeContext,
-        readOnly,
-      },
+      call: 'publish',
+      driver: 'disks',
+      secrets: {},
+      volumeId,
+      csiNodeId: 'here',
+      accessMode: access,
+      volumeContext,
+      readOnly,
     })
     const id = 'v1' as VolumeId
     return {

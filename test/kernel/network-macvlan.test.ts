@@ -158,7 +158,9 @@ describe('macvlan networks in the kernel', () => {
     await cluster.release(network)
 
     const bridge = clusterNetwork('te2e0x6n8du7vmjpr56cshxbh', {
-      ...{ name: 'lan', driver: { name: 'bridge', options: {} }, configFrom: 'local' },
+      name: 'lan',
+      driver: { name: 'bridge', options: {} },
+      configFrom: 'local',
     })
     await networks.createNetwork({ name: 'local', configOnly: true, ipam: { config: [{ subnet: '198.51.100.0/24' }] } })
     await cluster.ensure(bridge)

@@ -209,7 +209,9 @@ describe('tasks on the real engine', function () {
       new AbortController().signal,
     )
     subscriptions.push({
-      ...{ id: 'follower', close: false, selector: { serviceIds: [], taskIds: ['hand'], nodeIds: [] } },
+      id: 'follower',
+      close: false,
+      selector: { serviceIds: [], taskIds: ['hand'], nodeIds: [] },
       options: { stdout: true, stderr: true, follow: true, tail: -1 },
     })
     await worker.onAssignments({ ...none, tasks: [task('hand', 'echo begins; sleep 1000')] })

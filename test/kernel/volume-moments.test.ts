@@ -53,7 +53,11 @@ describe('a moment of volumes', function () {
   /** `beforePause` runs between the passes, and `inPause` before the last. */
   function openMoments(hooks: { beforePause?: () => unknown; inPause?: () => unknown } = {}): VolumeMoments {
     return new VolumeMoments({
-      ...{ volumes, environment: process.env, clock: systemClock, ids: engine.context.ids, log: nullLogger },
+      volumes,
+      environment: process.env,
+      clock: systemClock,
+      ids: engine.context.ids,
+      log: nullLogger,
       engine: {
         findVolumesBeside: (name) => engine.findVolumesBeside(name),
         async whileWritersFrozen(names, signal, work) {

@@ -100,7 +100,9 @@ describe('the steps of a move on its nodes', () => {
     const mounts = [{ type: 'volume' as const, source: 'data', target: '/data', readOnly: false, consistency: '' }]
     const findProblem = (slot: number, labels = {}): string | undefined =>
       source.moves.departures.findProblem({
-        ...{ serviceId, slot, serviceAnnotations: { name: 'db', labels } },
+        serviceId,
+        slot,
+        serviceAnnotations: { name: 'db', labels },
         spec: taskSpec({ container: containerSpec({ mounts }) }),
       })
     await run('measure', 'adopt')

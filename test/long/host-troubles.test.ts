@@ -146,7 +146,9 @@ describe('what happens to the hosts of a swarm', function () {
     await manager.skep('node', 'update', '--availability', 'pause', 'h1')
     const file = join(lab.folder, 'stack.yml')
     const dns = {
-      ...{ image: 'busybox', command: ['sleep', '1000'], stop_grace_period: '10m' },
+      image: 'busybox',
+      command: ['sleep', '1000'],
+      stop_grace_period: '10m',
       networks: { fixed: { ipv4_address: '10.9.1.53' } },
     }
     writeFileSync(file, JSON.stringify({ services: { dns }, networks: { fixed: { external: true } } }))

@@ -84,7 +84,9 @@ describe('the policies for images, on every way to use one', function () {
     call('POST', `/images/create?fromImage=${name}&platform=${platform}`)
   const create = (name: string, Image: string, HostConfig: object = {}, Cmd = ['true']): Promise<string> =>
     call('POST', `/containers/create?name=${name}`, {
-      ...{ Image, Cmd, StopTimeout: 0 },
+      Image,
+      Cmd,
+      StopTimeout: 0,
       HostConfig: { NetworkMode: 'none', ...HostConfig },
     })
   const start = (name: string): Promise<string> => call('POST', `/containers/${name}/start`)
@@ -190,7 +192,9 @@ describe('the policies for images, on every way to use one', function () {
     const scopes = (names: string[]): string[] =>
       names.flatMap((name) => [`${registryHost}/${name}/app`, `${registryHost}/${name}/plugin`])
     const statement = (level: string, registryScopes: string[]): object => ({
-      ...{ name: level, registryScopes, signatureVerification: { level } },
+      name: level,
+      registryScopes,
+      signatureVerification: { level },
       ...(level !== 'skip' && { trustStores: ['ca:acme'], trustedIdentities: ['*'] }),
     })
     const others = subjects.map(({ name }) => name).filter((name) => name !== 'notation' && name !== 'audited')

@@ -35,12 +35,24 @@ describe('scans by grype and Trivy', function () {
   ]
   const expected = [
     {
-      ...{ ID: 'CVE-2026-0003', Aliases: ['GHSA-aaaa-bbbb-cccc'], Severity: 'high', Score: 7.5 },
-      ...{ PackageType: 'npm', Package: 'left-pad', Version: '1.2.0', FixedVersion: '1.3.0', Summary: 'Pads too much' },
+      ID: 'CVE-2026-0003',
+      Aliases: ['GHSA-aaaa-bbbb-cccc'],
+      Severity: 'high',
+      Score: 7.5,
+      PackageType: 'npm',
+      Package: 'left-pad',
+      Version: '1.2.0',
+      FixedVersion: '1.3.0',
+      Summary: 'Pads too much',
     },
     {
-      ...{ ID: 'CVE-2026-0001', Aliases: [], Severity: 'medium' },
-      ...{ PackageType: 'deb', Package: 'libc6', Version: '2.36-9', Summary: 'Overflow in glibc' },
+      ID: 'CVE-2026-0001',
+      Aliases: [],
+      Severity: 'medium',
+      PackageType: 'deb',
+      Package: 'libc6',
+      Version: '2.36-9',
+      Summary: 'Overflow in glibc',
     },
   ]
 

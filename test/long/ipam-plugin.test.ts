@@ -65,8 +65,11 @@ describe('an IPAM plugin in a swarm of three hosts', function () {
       Config: [{ Subnet: '10.88.0.0/24', Gateway: '10.88.0.4' }],
     })
     assert.deepEqual(server.calls.find(({ method }) => method === 'IpamDriver.RequestPool')?.body, {
-      ...{ AddressSpace: 'far', Pool: '', SubPool: '' },
-      ...{ Options: { site: 'north' }, V6: false },
+      AddressSpace: 'far',
+      Pool: '',
+      SubPool: '',
+      Options: { site: 'north' },
+      V6: false,
     })
     const reach =
       'for to in web 10.88.0.6 10.88.0.7; do until timeout 2 wget -q -O /dev/null $to; do :; done; done; hostname -i'

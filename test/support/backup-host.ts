@@ -39,7 +39,10 @@ export class BackupHost {
     }
     this.volumes = volumes
     this.backups = new HostBackups({
-      ...{ volumes, environment, ids, clock },
+      volumes,
+      environment,
+      ids,
+      clock,
       moments: new VolumeMoments({ volumes, engine, environment, clock, ids, log: nullLogger }),
       restores: store.bucket('volume-restores'),
       usedRepositories: store.bucket('backup-repositories'),

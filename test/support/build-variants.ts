@@ -120,7 +120,9 @@ export const fileParts: Record<string, Variant[]> = {
     { 'x.tar': 'text' },
   ),
   ignored: each([['@/a'], ['@/A'], ['@/**/a'], ['@/*', '!@/d/a'], ['**.tar', '!*/x.tar'], []], (ignore) => ({
-    ...{ lines: ['COPY @ /tmp/@'], files, ignore },
+    lines: ['COPY @ /tmp/@'],
+    files,
+    ignore,
   })),
   stage: withStage(
     'COPY --from=@-source /s /tmp/@',
@@ -173,7 +175,9 @@ const based = (...stage: string[]): Variant => ({
 /** Parts that change the configuration or the whole build. */
 export const imageParts = {
   platform: each(['linux/amd64', 'linux/arm64', 'linux/arm/v6', 'linux/arm/v7'], (platform) => ({
-    ...{ base: 'scratch', lines: ['COPY --from=tools / /'], flags: ['--platform', platform] },
+    base: 'scratch',
+    lines: ['COPY --from=tools / /'],
+    flags: ['--platform', platform],
   })),
   base: [
     ...[based('ENV @=1'), based('ENV @=2'), based('ONBUILD ENV @=2'), based('ONBUILD COPY @/a /tmp/@.a')],

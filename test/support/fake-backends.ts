@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { withFixedImage } from '#model/fixed-image.js'
+import { withPinnedImage } from '#model/pinned-image.js'
 import type { Duplex, Readable } from 'node:stream'
 import type { ApiDeps } from '#api/backends.js'
 import type { BuildBackend, BuildRequest } from '#api/build/backend.js'
@@ -15,13 +15,15 @@ import type { SwarmBackend, SwarmInitOptions, SwarmJoinOptions } from '#api/swar
 import { managerNeeded } from '#api/swarm/manager-needed.js'
 import type { SystemBackend } from '#api/system/backend.js'
 import type { VolumesBackend } from '#api/volumes/backend.js'
+import { unlessAborted } from '#base/abort.js'
 import { rfc3339 } from '#base/clock.js'
 import { StatusError, invalid, notFound } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Queue } from '#base/queue.js'
 import { listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
-import { systemClock } from '#sys/system-clock.js'
+import { BuildCommandError } from '#model/dockerfile-error.js'
 import type { DoctorReport } from '#model/doctor-report.js'
+import type { BuildMessage } from '#model/engine-api/build.js'
 import type { AuthConfig, ImageInspect } from '#model/engine-api/image.js'
 import type { ImageScan } from '#model/engine-api/image-scan.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
@@ -29,9 +31,7 @@ import type { EventMessage } from '#model/engine-api/system.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { NetworkRows } from '#model/network-table.js'
 import type { ServiceTrace, TraceRequest } from '#model/service-trace.js'
-import { unlessAborted } from '#base/abort.js'
-import { BuildCommandError } from '#model/dockerfile-error.js'
-import type { BuildMessage } from '#model/engine-api/build.js'
+import { systemClock } from '#sys/system-clock.js'
 import { FakeContainers, FakeExec } from './fake-containers.js'
 import { FakeControl } from './fake-control.js'
 import { FakePlugins } from './fake-plugins.js'
@@ -553,7 +553,7 @@ export function fakeDeps(): FakeDeps {
     swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
       hasOwn: () => false,
-      fix: async (spec) => ({ spec: { ...spec, task: withFixedImage(spec.task, undefined) }, warnings: [] }),
+      pin: async (spec) => ({ spec: { ...spec, task: withPinnedImage(spec.task, undefined) }, warnings: [] }),
     },
     system: new FakeSystem(),
     events: new FakeEvents(),

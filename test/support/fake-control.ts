@@ -232,8 +232,12 @@ export class FakeControl implements Control {
   async createVolume(spec: VolumeSpec) {
     this.free(this.volumes, 'volume', spec.name, (one) => one.spec.name)
     const made: Volume = {
-      ...{ id: this.id() as Volume['id'], meta: this.meta(), spec },
-      ...{ pendingDelete: false, published: [], problem: '' },
+      id: this.id() as Volume['id'],
+      meta: this.meta(),
+      spec,
+      pendingDelete: false,
+      published: [],
+      problem: '',
     }
     this.volumes.set(made.id, made)
     return made

@@ -60,8 +60,10 @@ export class TrackerFixture {
       name,
       async (request: unknown, { signal = new AbortController().signal } = {}) =>
         await handlers[name]?.(request, {
-          ...{ caller: { nodeId, role: 'worker', clusterId: 'c' }, remoteAddress: '' },
-          ...{ signal, forwardedBy: undefined },
+          caller: { nodeId, role: 'worker', clusterId: 'c' },
+          remoteAddress: '',
+          signal,
+          forwardedBy: undefined,
         }),
     ])
     return Object.fromEntries(methods) as Client<ImagesMethods>
@@ -109,7 +111,11 @@ export class ImageSwarm extends TrackerFixture implements AsyncDisposable {
     const peers = new HostPeers()
     peers.useClient({ open: (request, signal) => this.open(id, request, signal) })
     const images = new SwarmImages({
-      ...{ store: host.store, registries: host.registries, peers, clock: this.nodeClock, log: nullLogger },
+      store: host.store,
+      registries: host.registries,
+      peers,
+      clock: this.nodeClock,
+      log: nullLogger,
       events: new WatchQueue<EventMessage>(),
       signatures: new MemoryKeyValue().bucket('signatures'),
     })

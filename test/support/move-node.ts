@@ -101,18 +101,31 @@ export class MoveNode {
     this.peers = new HostPeers()
     this.peers.useClient({ open: (request) => this.open(request) })
     this.moves = new NodeMoves({
-      ...{ volumes: this.volumes, peers: this.peers, keepMs, environment, clock, log: nullLogger },
+      volumes: this.volumes,
+      peers: this.peers,
+      keepMs,
+      environment,
+      clock,
+      log: nullLogger,
       records: store.bucket('volume-moves'),
       runningUsers: (volume) => this.running.get(volume) ?? [],
     })
     this.moves.begin()
     const moments = new VolumeMoments({
-      ...{ volumes: this.volumes, environment, clock, ids: idSource(seededRng(2)), log: nullLogger },
+      volumes: this.volumes,
+      environment,
+      clock,
+      ids: idSource(seededRng(2)),
+      log: nullLogger,
       engine: { findVolumesBeside: (name) => [name], whileWritersFrozen: (_names, _signal, work) => work(0) },
     })
     await moments.recover()
     this.standbys = new NodeStandbys({
-      ...{ volumes: this.volumes, moments, peers: this.peers, environment, clock },
+      volumes: this.volumes,
+      moments,
+      peers: this.peers,
+      environment,
+      clock,
       records: store.bucket('volume-standbys'),
       runningUsers: (volume) => this.running.get(volume) ?? [],
       onAdopted: (volumes) => this.moves.departures.forget(volumes),

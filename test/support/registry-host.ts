@@ -55,7 +55,10 @@ export class RegistryHost implements AsyncDisposable {
     { trust, scan = {}, ...options }: RegistryHostOptions,
   ) {
     this.scans = new ImageScans({
-      ...{ store, ids: idSource(seededRng(2)), clock, bucket: kv.bucket('image-scans') },
+      store,
+      ids: idSource(seededRng(2)),
+      clock,
+      bucket: kv.bucket('image-scans'),
       folder: join(root, 'vulnerabilities'),
       start: startScan,
       ...scan,

@@ -57,8 +57,15 @@ export class ScheduledHost {
     await delay(this.clock, this.backupMs, signal).finally(() => this.running--)
     if (this.error !== undefined) throw new Error(this.error)
     return {
-      ...{ ID: `at-${startedMs}`, Time: new Date(startedMs).toISOString(), Volumes: [{ Name: volume, Series: 's1' }] },
-      ...{ Bytes: 1, Origin: '', Foreign: false, Hostname: '', NodeID: '', Scheduled: true },
+      ID: `at-${startedMs}`,
+      Time: new Date(startedMs).toISOString(),
+      Volumes: [{ Name: volume, Series: 's1' }],
+      Bytes: 1,
+      Origin: '',
+      Foreign: false,
+      Hostname: '',
+      NodeID: '',
+      Scheduled: true,
     }
   }
 }

@@ -223,8 +223,11 @@ export class HostBackups implements VolumeBackups {
       Time: new Date(moment.timeMs).toISOString(),
       Volumes: manifest.volumes.map(({ name, labels }) => ({ Name: name, Series: labels[backupSeriesLabel] ?? '' })),
       Bytes: manifest.volumes.reduce((total, { apparentBytes }) => total + apparentBytes, 0),
-      ...{ Origin: originOf(identity), Foreign: false, Hostname: identity.hostname },
-      ...{ NodeID: identity.swarm?.nodeId ?? '', Scheduled: request.isScheduled === true },
+      Origin: originOf(identity),
+      Foreign: false,
+      Hostname: identity.hostname,
+      NodeID: identity.swarm?.nodeId ?? '',
+      Scheduled: request.isScheduled === true,
     }
     const command = ['backup', '--json', ...tagFlags(this.deps.ids.hexId().slice(0, 16), backup, identity.engineId)]
     request.onProgress?.({ phase: 'saving', doneBytes: 0, totalBytes: backup.Bytes })

@@ -123,7 +123,13 @@ export class OrderedRestores implements AsyncDisposable {
   private async restore(order: RestoreOrder, { backup, source, names }: Choice, signal: AbortSignal): Promise<void> {
     const { repository, credentials } = source
     const { Volumes: results } = await this.deps.backups.restore({
-      ...{ volume: names[0] ?? '', only: names, id: backup.ID, takesOver: true, repository, credentials, signal },
+      volume: names[0] ?? '',
+      only: names,
+      id: backup.ID,
+      takesOver: true,
+      repository,
+      credentials,
+      signal,
     })
     for (const name of names) this.restored.add(restoredKey(order, backup.ID, name))
     for (const { KeptAs: kept } of results)

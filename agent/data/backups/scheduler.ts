@@ -90,7 +90,9 @@ export class BackupScheduler implements AsyncDisposable {
         if (credentials !== undefined) this.startIfDue(volume, entry, () => Promise.resolve(credentials))
       }
       const reports = ordered.map(({ volume, entry: { schedule: state, last } }) => ({
-        ...{ volume, state, isRunning: this.runs.has(volume) },
+        volume,
+        state,
+        isRunning: this.runs.has(volume),
         ...(last && { last }),
       }))
       return { reports, idleMs: Math.max(0, (ordered[0]?.nextMs ?? 0) - clock.nowMs()) }

@@ -99,10 +99,16 @@ function decodeTags(values: ReadonlyMap<string, string | undefined>, identity: B
     volumes.push({ Name: name, Series: series })
   }
   const backup: VolumeBackup = {
-    ...{ ID: '', Time: read('time'), Volumes: volumes, Bytes: Number(read('bytes')) || 0, Origin: read('origin') },
+    ID: '',
+    Time: read('time'),
+    Volumes: volumes,
+    Bytes: Number(read('bytes')) || 0,
+    Origin: read('origin'),
     // A host keeps the backups that it has made before it joined a swarm.
     Foreign: ![originOf(identity), `host-${identity.engineId}`].includes(read('origin')),
-    ...{ Hostname: read('hostname'), NodeID: read('node'), Scheduled: values.has('scheduled') },
+    Hostname: read('hostname'),
+    NodeID: read('node'),
+    Scheduled: values.has('scheduled'),
   }
   return { backup, engineId: read('engine'), manifestId: undefined }
 }

@@ -97,8 +97,11 @@ export class NodeVolumes {
       const known = this.ready.get(id)
       if (known) return known
       await this.deps.bucket.put(id, {
-        ...{ name: volume.name, driver: volume.driver, volumeId: volume.volumeId },
-        ...{ stagingPath: paths.staging.seen, targetPath: paths.target.seen },
+        name: volume.name,
+        driver: volume.driver,
+        volumeId: volume.volumeId,
+        stagingPath: paths.staging.seen,
+        targetPath: paths.target.seen,
       })
       await this.publish(driver, volume, paths)
       const path = await this.checkedPath(driver, paths.target.host)
@@ -174,7 +177,10 @@ export class NodeVolumes {
     const { volumeId, publishContext, volumeContext, secrets, accessMode } = volume
     const stages = can.has(NodeCapability.stageUnstageVolume)
     const common = {
-      ...{ volumeId, publishContext, volumeContext, secrets },
+      volumeId,
+      publishContext,
+      volumeContext,
+      secrets,
       stagingTargetPath: stages ? staging.seen : '',
       volumeCapability: capabilityOf(accessMode, can.has(NodeCapability.singleNodeMultiWriter)),
     }

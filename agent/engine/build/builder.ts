@@ -53,7 +53,7 @@ export interface BuilderOptions extends Omit<BuildDeps, 'cache' | 'sessions' | '
 
 /** The number of recent builds that exporters know more about. */
 const knownBuildsMax = 64
-const configureMsMax = 60_000
+const configureMaxMs = 60_000
 
 type VariantOptions = Pick<BuildOptions, 'inlineCache' | 'rewriteTimestamps'>
 
@@ -216,7 +216,7 @@ export class Builder implements Disposable {
       ...(variant && { variant }),
     }
     const image = { parent, platform, config: config ?? {}, names: [], ...(author && { author }) }
-    return (await makeImage(store, image, AbortSignal.timeout(configureMsMax))).id
+    return (await makeImage(store, image, AbortSignal.timeout(configureMaxMs))).id
   }
 
   /** A directory for one build, removed when it is disposed of. */
@@ -397,7 +397,9 @@ export class Builder implements Disposable {
           if (!statements) return { files }
           const result = { record: image, platform: parsePlatform(platform) }
           const added = await StatementFiles.of(files, await this.predicates(statements.attestations, result, signal), {
-            ...{ folder, prefix: statements.prefix, modifiedMs: epochMs ?? this.deps.clock.nowMs() },
+            folder,
+            prefix: statements.prefix,
+            modifiedMs: epochMs ?? this.deps.clock.nowMs(),
             ...(images.length > 1 && !ownFolders && { platform: own }),
           })
           return { files, added }

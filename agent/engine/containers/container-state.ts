@@ -25,7 +25,7 @@ const moves: Record<ContainerStatus, readonly ContainerStatus[]> = {
 }
 
 /** Throws `conflict` with both names unless a container may change from one state to the other. */
-export function assertMove(id: string, from: ContainerStatus, to: ContainerStatus): void {
+export function assertTransition(id: string, from: ContainerStatus, to: ContainerStatus): void {
   if (!moves[from].includes(to)) throw conflict(`container ${id} cannot go from ${from} to ${to}`)
 }
 

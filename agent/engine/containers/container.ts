@@ -1,7 +1,7 @@
 import type { Timer } from '#base/clock.js'
 import { Sequencer } from '#base/sequencer.js'
 import type { ContainerRecord } from './container-record.js'
-import { assertMove, hasProcesses, type ContainerStatus } from './container-state.js'
+import { assertTransition, hasProcesses, type ContainerStatus } from './container-state.js'
 import type { AttachHub } from './io/attach-hub.js'
 import type { ExecSession } from './io/exec-session.js'
 
@@ -90,7 +90,7 @@ export class Container {
 
   /** Changes the state. Throws `conflict` for an invalid change. */
   move(to: ContainerStatus): void {
-    assertMove(this.id, this.status, to)
+    assertTransition(this.id, this.status, to)
     this.record.state.status = to
   }
 

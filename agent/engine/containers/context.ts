@@ -4,27 +4,27 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { IdMapping } from '#model/id-mapping.js'
 import type { SubordinateIds } from '#model/subordinate-ids.js'
+import type { Background } from './background.js'
+import type { CdiRegistry } from './cdi/registry.js'
+import type { ContainerRecord } from './container-record.js'
+import type { ContainerStore } from './container-store.js'
+import type { UserFiles } from './files/user-files.js'
+import type { ContainerLogs } from './io/container-logs.js'
+import type { ImageAdmission, ImageProvider, NetworkProvider, RootfsProvider, VolumeProvider } from './net/ports.js'
+import type { EnginePaths } from './paths.js'
+import type { EventLog } from './view/events.js'
+import type { StatsSampler } from './view/stats-sampler.js'
 import type { LogPlugins } from '../log-drivers/plugins.js'
+import type { DnsSettings } from '../network/dns/resolv-conf.js'
+import type { AppArmor } from '../runtime/apparmor.js'
 import type { Cgroups } from '../runtime/cgroup/cgroup.js'
 import type { EndedGroups } from '../runtime/cgroup/ended-groups.js'
-import type { MoveWarmer } from '../runtime/cgroup/move-warmer.js'
-import type { AppArmor } from '../runtime/apparmor.js'
+import type { MigrationWarmer } from '../runtime/cgroup/migration-warmer.js'
 import type { Conmon } from '../runtime/conmon.js'
 import type { ExitWatch } from '../runtime/exit-watch.js'
 import type { OciRuntimes } from '../runtime/oci-runtimes.js'
 import type { SeccompCache } from '../runtime/seccomp-cache.js'
 import type { StartNamespaces } from '../runtime/start-namespaces.js'
-import type { DnsSettings } from '../network/dns/resolv-conf.js'
-import type { Background } from './background.js'
-import type { CdiRegistry } from './cdi/registry.js'
-import type { ContainerLogs } from './io/container-logs.js'
-import type { ContainerRecord } from './container-record.js'
-import type { ContainerStore } from './container-store.js'
-import type { UserFiles } from './files/user-files.js'
-import type { EventLog } from './view/events.js'
-import type { EnginePaths } from './paths.js'
-import type { StatsSampler } from './view/stats-sampler.js'
-import type { ImageAdmission, ImageProvider, NetworkProvider, RootfsProvider, VolumeProvider } from './net/ports.js'
 
 /** The daemon's settings for containers. */
 export interface EngineSettings {
@@ -131,7 +131,7 @@ export interface EngineContext {
   appArmor: AppArmor
   cgroups: Cgroups
   endedGroups: EndedGroups
-  moveWarmer: MoveWarmer
+  migrationWarmer: MigrationWarmer
   exitWatch: ExitWatch
   background: Background
   logs: ContainerLogs

@@ -24,8 +24,8 @@ const workersMax = Math.min(2, availableParallelism())
  * would first have to compile the same functions again, which takes up to a second. Builds and pulls often follow one
  * another.
  */
-const idleMsMin = 5_000
-const idleMsMax = 60_000
+const idleMinMs = 5_000
+const idleMaxMs = 60_000
 const idlePerWork = 20
 
 /** A caller that waits for a thread. */
@@ -208,7 +208,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     // `next` may have given it to another caller.
     if (!this.threads.has(thread) || (thread.taken as boolean)) return
     thread.worker.unref()
-    const idleMs = Math.min(idleMsMax, Math.max(idleMsMin, thread.workedMs * idlePerWork))
+    const idleMs = Math.min(idleMaxMs, Math.max(idleMinMs, thread.workedMs * idlePerWork))
     thread.idle = this.clock.setTimer(idleMs, () => {
       thread.ending = true
       void thread.worker.terminate()

@@ -7,7 +7,7 @@ import { UnknownMethodError, type PluginClient } from '../plugin-protocol/plugin
 
 const capabilitiesTimeoutMs = 10_000
 /** A plugin that sends nothing for this long has failed, unless it is asked to follow. */
-const silenceMsMax = 30_000
+const silenceMaxMs = 30_000
 /** Some plugins follow for ever. After the container's end, this much silence ends it. */
 const idleAfterEndTimeoutMs = 1_000
 /** Docker's limit is a little lower. */
@@ -51,7 +51,7 @@ export async function* readPluginLog(
     isWaiting = waits
     timer?.cancel()
     if (waits && !follows)
-      timer = clock.setTimer(followUntil ? idleAfterEndTimeoutMs : silenceMsMax, () => stop.abort())
+      timer = clock.setTimer(followUntil ? idleAfterEndTimeoutMs : silenceMaxMs, () => stop.abort())
   }
   void followUntil?.then(() => {
     follows = false
@@ -79,7 +79,7 @@ export async function* readPluginLog(
   } catch (thrown) {
     if (signal.aborted || (stop.signal.aborted && followUntil)) return
     if (!stop.signal.aborted) throw thrown
-    throw unavailable(`plugin ${client.name} sent nothing of the log for ${silenceMsMax / 1000} seconds`)
+    throw unavailable(`plugin ${client.name} sent nothing of the log for ${silenceMaxMs / 1000} seconds`)
   } finally {
     wait(false)
   }

@@ -19,7 +19,7 @@ const batchLinesMax = 500
 const retryFirstMs = 500
 const retryMaxMs = 30_000
 /** How long the last lines of a removed container are retried. */
-const farewellMsMax = 10_000
+const farewellMaxMs = 10_000
 const warnPeriodMs = 60_000
 const recordDelayMs = 1_000
 
@@ -69,7 +69,7 @@ export class LogShipper {
 
   /** The container is being removed. The rest of its log is sent in the background for a while, from open files. */
   finish(): void {
-    const timer = this.deps.clock.setTimer(farewellMsMax, () => this.stopping.abort(new Error('the container is gone')))
+    const timer = this.deps.clock.setTimer(farewellMaxMs, () => this.stopping.abort(new Error('the container is gone')))
     void this.done.finally(() => timer.cancel())
   }
 

@@ -401,7 +401,9 @@ export class Networks {
   private async addConfiguration(spec: NetworkSpec): Promise<Network> {
     checkConfigOnly(spec)
     const config = (spec.ipam?.config ?? []).map(({ subnet = '', gateway = '', auxiliaryAddresses = {}, ipRange }) => ({
-      ...{ subnet, gateway, auxiliaryAddresses },
+      subnet,
+      gateway,
+      auxiliaryAddresses,
       ...(ipRange && { ipRange }),
     }))
     const { enableIpv4, enableIpv6 } = this.withDefaults(spec)

@@ -6,9 +6,9 @@ import { rebalanceModeOf } from '#model/rebalance.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { calmAfterReadyMs, CalmNodes } from './calm-nodes.js'
-import { endMove, judgeMove, startMove } from './moves.js'
-import { confirmMove, planInTurns, type PlannedTaskMove, type Scope } from './plan.js'
+import { confirmTaskMove, planInTurns, type PlannedTaskMove, type Scope } from './plan.js'
 import { requestScope } from './requests.js'
+import { endTaskMove, judgeTaskMove, startTaskMove } from './task-moves.js'
 import { isAwaitable } from '../../orchestrator/restart/predecessors.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
@@ -81,7 +81,7 @@ class Balancer implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    for (const serviceId of this.moving) if (!(await this.advanceMove(serviceId))) return
+    for (const serviceId of this.moving) if (!(await this.advanceTaskMove(serviceId))) return
     if (this.awaitsStop()) return
     const scope = this.currentScope()
     if (!scope) {
@@ -158,8 +158,8 @@ class Balancer implements LoopHandler {
     const planned = this.queue.shift()
     if (!planned) return
     const isStarted = await store.update((tx) => {
-      const confirmed = confirmMove(tx, planned, scope)
-      if (confirmed) startMove(tx, { ids, nowMs: () => clock.nowMs() }, confirmed, planned.toId)
+      const confirmed = confirmTaskMove(tx, planned, scope)
+      if (confirmed) startTaskMove(tx, { ids, nowMs: () => clock.nowMs() }, confirmed, planned.toId)
       return confirmed !== undefined
     })
     if (isStarted) this.moving.add(planned.serviceId)
@@ -167,7 +167,7 @@ class Balancer implements LoopHandler {
   }
 
   /** Returns whether the service's move has ended. */
-  private async advanceMove(serviceId: ServiceId): Promise<boolean> {
+  private async advanceTaskMove(serviceId: ServiceId): Promise<boolean> {
     const { store, clock } = this.deps
     const nowMs = clock.monotonicMs()
     const waitMs = await store.update((tx) => {
@@ -178,9 +178,9 @@ class Balancer implements LoopHandler {
       const { watched } = this
       if (tx.get('task', move.newTaskId)?.status.state === TaskState.running) watched.runsSinceMs ??= nowMs
       const times = { watchedMs: nowMs - watched.sinceMs, runningMs: nowMs - (watched.runsSinceMs ?? nowMs) }
-      const verdict = judgeMove(tx, service, move, times)
+      const verdict = judgeTaskMove(tx, service, move, times)
       if (verdict.kind === 'waiting') return verdict.forMs
-      endMove(tx, service, move, verdict, clock.nowMs())
+      endTaskMove(tx, service, move, verdict, clock.nowMs())
       this.stopping = { taskIds: [move.oldTaskId, move.newTaskId], untilMs: nowMs + stopTimeoutMs }
       // The pass may be that of an earlier leader, or its plan may have relied on this move.
       this.planWithin(0)

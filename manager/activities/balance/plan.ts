@@ -15,7 +15,7 @@ import { stepForAWhile, type Steps } from '../../store/steps.js'
 import type { ReadTx, Store } from '../../store/store.js'
 
 /** The most moves of one plan. The swarm changes while they are made, so later ones would be out of date. */
-export const plannedMovesMax = 500
+export const plannedTaskMovesMax = 500
 
 export interface PlannedTaskMove {
   serviceId: ServiceId
@@ -42,19 +42,19 @@ export function isActive({ spec, status }: Node): boolean {
   return spec.availability === Availability.active && status.state === NodeState.ready
 }
 
-/** As `planMoves`, for the applied state, with pauses for other work. */
+/** As `planTaskMoves`, for the applied state, with pauses for other work. */
 export async function planInTurns(
   { store, clock }: { store: Store; clock: Clock },
   scope: Scope,
 ): Promise<BalancePlan> {
   const plan: BalancePlan = { moves: [], skipped: [] }
-  const steps = planMoves(store.view(), scope, plan)
+  const steps = planTaskMoves(store.view(), scope, plan)
   while (!stepForAWhile(steps, clock)) await store.nextTurn()
   return plan
 }
 
 /** Pure: adds to `plan` the moves that even out the swarm, each as if those before it had been made. */
-export function* planMoves(tx: ReadTx, scope: Scope, plan: BalancePlan): Steps {
+export function* planTaskMoves(tx: ReadTx, scope: Scope, plan: BalancePlan): Steps {
   const nodes = new NodeSet()
   for (const part of tx.listInParts('node')) {
     for (const node of part) addNode(tx, nodes, node)
@@ -67,11 +67,11 @@ export function* planMoves(tx: ReadTx, scope: Scope, plan: BalancePlan): Steps {
     const replicas = new Replicas(tx, service, wanted, nodes, scope)
     const obstacle = findObstacle(tx, service, wanted, scope)
     if (!obstacle) movable.push(replicas)
-    else if (replicas.findMove()) plan.skipped.push({ serviceId: service.id, obstacle })
+    else if (replicas.findTaskMove()) plan.skipped.push({ serviceId: service.id, obstacle })
     yield
   }
   // A move can make room for a service that had none, or leave a node emptier than another.
-  for (let before = -1; before < plan.moves.length && plan.moves.length < plannedMovesMax; ) {
+  for (let before = -1; before < plan.moves.length && plan.moves.length < plannedTaskMovesMax; ) {
     before = plan.moves.length
     yield* sweep(movable, plan.moves)
   }
@@ -87,8 +87,8 @@ function* sweep(services: readonly Replicas[], moves: PlannedTaskMove[]): Steps 
     const highest = Math.max(...waiting.keys())
     // The loop also visits the services that it appends to this list.
     for (const replicas of waiting.get(highest) ?? []) {
-      if (moves.length >= plannedMovesMax) return
-      const move = replicas.findMove()
+      if (moves.length >= plannedTaskMovesMax) return
+      const move = replicas.findTaskMove()
       yield
       if (!move) continue
       const urgency = Math.min(highest, urgencyOf(move.gain))
@@ -110,7 +110,7 @@ function urgencyOf({ from, level }: Gain): number {
  * The task to move and the reason, if a planned move still holds. It reads only the tasks of the service and of the two
  * nodes.
  */
-export function confirmMove(
+export function confirmTaskMove(
   tx: ReadTx,
   { serviceId, slot, fromId, toId }: PlannedTaskMove,
   scope: Scope,
@@ -122,7 +122,7 @@ export function confirmMove(
   if (!task || findObstacle(tx, service, wanted, scope)) return undefined
   const nodes = new NodeSet()
   for (const node of [tx.get('node', fromId), tx.get('node', toId)]) if (node) addNode(tx, nodes, node)
-  const move = new Replicas(tx, service, wanted, nodes, scope).findMove()
+  const move = new Replicas(tx, service, wanted, nodes, scope).findTaskMove()
   return move?.gain.to.node.node.id === toId ? { service, task, reason: move.reason } : undefined
 }
 
@@ -131,7 +131,7 @@ function addNode(tx: ReadTx, nodes: NodeSet, node: Node): void {
   for (const task of tx.tasksByNode(node.id)) nodes.setTask(task)
 }
 
-interface FoundMove {
+interface FoundTaskMove {
   gain: Gain
   reason: string
 }
@@ -156,7 +156,7 @@ class Replicas {
     }
   }
 
-  findMove(): FoundMove | undefined {
+  findTaskMove(): FoundTaskMove | undefined {
     const { like } = this
     if (!like) return undefined
     const sources = [...this.byNode.keys()].filter(isActive).flatMap(({ id }) => this.nodes.get(id) ?? [])
@@ -169,7 +169,7 @@ class Replicas {
   }
 
   /** Counts the move as made. */
-  assume({ gain, reason }: FoundMove): PlannedTaskMove {
+  assume({ gain, reason }: FoundTaskMove): PlannedTaskMove {
     const [from, to] = [gain.from.node, gain.to.node]
     const task = must(this.byNode.get(from.node)?.pop(), 'a source has a task of the service')
     if (this.byNode.get(from.node)?.length === 0) this.byNode.delete(from.node)

@@ -1,8 +1,8 @@
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { rebalanceSince, type RebalancePlan } from '#model/rebalance.js'
-import { nameOf } from './moves.js'
-import { planInTurns, plannedMovesMax, type Scope } from './plan.js'
+import { planInTurns, plannedTaskMovesMax, type Scope } from './plan.js'
+import { nameOf } from './task-moves.js'
 import { useRelease } from '../../store/releases.js'
 import type { Store, WriteTx } from '../../store/store.js'
 
@@ -38,6 +38,6 @@ export async function planRebalance(deps: { store: Store; clock: Clock }): Promi
       reason,
     })),
     skipped: skipped.map(({ serviceId, obstacle: { reason } }) => ({ service: serviceName(serviceId), reason })),
-    isPartial: moves.length >= plannedMovesMax,
+    isPartial: moves.length >= plannedTaskMovesMax,
   }
 }

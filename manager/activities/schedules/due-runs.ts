@@ -2,11 +2,11 @@ import { parseTimes, type JobSchedule } from '#model/job-schedule.js'
 import { recordDecision } from '../../store/decisions.js'
 import { holdsSchedules, schedulesResumedAtMs } from '../../store/schedule-hold.js'
 import type { WriteTx } from '../../store/store.js'
-import { moveCursor, mustMove } from '#model/schedule-cursor.js'
+import { advanceCursor, mustAdvance } from '#model/schedule-cursor.js'
 import { findObstacle, getScheduled, startRun } from './runs.js'
 
 /** A run that starts later than this says so. */
-const punctualMsMax = 5_000
+const punctualMaxMs = 5_000
 
 /**
  * Starts the run that is due, or records why there is none. The cursor moves in the same transaction, so a change of
@@ -16,7 +16,7 @@ export function startDueRun(tx: WriteTx, id: string, schedule: JobSchedule, nowM
   const service = getScheduled(tx, id)
   const { runs } = service
   if (holdsSchedules(tx)) return Infinity
-  if (!mustMove(runs.cursor, nowMs)) return runs.cursor.nextMs
+  if (!mustAdvance(runs.cursor, nowMs)) return runs.cursor.nextMs
   const obstacle = findObstacle(tx, service, schedule)
   const isQueued = schedule.overlap === 'queue' && nowMs >= runs.cursor.nextMs
   if (isQueued && obstacle !== undefined) return Infinity
@@ -26,7 +26,7 @@ export function startDueRun(tx: WriteTx, id: string, schedule: JobSchedule, nowM
   // The swarm that this one was restored from may have run the times before the end of the hold.
   const resumedMs = schedulesResumedAtMs(tx)
   const earliestMs = Math.max(hasWaited ? 0 : nowMs - schedule.windowMs, resumedMs <= nowMs ? resumedMs : 0)
-  const { cursor, dueMs, missedMs } = moveCursor(parseTimes(schedule.times), runs.cursor, nowMs, earliestMs)
+  const { cursor, dueMs, missedMs } = advanceCursor(parseTimes(schedule.times), runs.cursor, nowMs, earliestMs)
   tx.update('service', { ...service, runs: { ...runs, cursor } })
   const record = (kind: string, reason: string): void => recordDecision(tx, id, { timeMs: nowMs, kind, reason })
   if (missedMs !== undefined) {
@@ -41,7 +41,7 @@ export function startDueRun(tx: WriteTx, id: string, schedule: JobSchedule, nowM
   if (dueMs === undefined) return cursor.nextMs
   if (obstacle !== undefined) record('run-skipped', `skipped the run of ${formatTime(dueMs)}: ${obstacle}`)
   else {
-    const cause = `${nowMs - dueMs > punctualMsMax ? 'late' : 'on schedule'}, for ${formatTime(dueMs)}`
+    const cause = `${nowMs - dueMs > punctualMaxMs ? 'late' : 'on schedule'}, for ${formatTime(dueMs)}`
     startRun(tx, id, schedule, { nowMs, cause, scheduledMs: dueMs })
   }
   return cursor.nextMs

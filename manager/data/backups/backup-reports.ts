@@ -19,12 +19,16 @@ export function readReports(answer: unknown): { reports: Map<string, Report>; id
   const { reports, idleMs } = answer as BackupReports
   const entries = reports.map(({ volume, state, last, isRunning }): [string, Report] => {
     const progress = {
-      ...{ endedMs: limitNumber(state.endedMs), goodMs: limitNumber(state.goodMs) },
-      ...{ tookMs: limitNumber(state.tookMs, 24 * 3_600_000), tries: limitNumber(state.tries, 100) },
+      endedMs: limitNumber(state.endedMs),
+      goodMs: limitNumber(state.goodMs),
+      tookMs: limitNumber(state.tookMs, 24 * 3_600_000),
+      tries: limitNumber(state.tries, 100),
       error: limitText(state.error, 1_000),
     }
     const made = last && {
-      ...{ repository: last.repository, series: limitText(last.series, 64), id: limitText(last.id, 64) },
+      repository: last.repository,
+      series: limitText(last.series, 64),
+      id: limitText(last.id, 64),
       timeMs: limitNumber(last.timeMs),
     }
     return [volume, { progress, isRunning, ...(made && { last: made }) }]

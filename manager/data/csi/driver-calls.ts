@@ -107,7 +107,11 @@ function publishCallFor(volume: Volume, entry: VolumePublish): DriverCall | unde
         prepare: (tx, attempt) => ({
           nodeId: controllerOf(tx, driver, attempt),
           request: {
-            ...{ call: 'publish', driver, secrets: volumeSecrets(tx, volume), volumeId, csiNodeId },
+            call: 'publish',
+            driver,
+            secrets: volumeSecrets(tx, volume),
+            volumeId,
+            csiNodeId,
             accessMode: spec.accessMode,
             volumeContext: info?.volumeContext ?? {},
             ...(entry.readOnly && { readOnly: true }),

@@ -6,7 +6,11 @@ import { lostSecondsOf, type VolumeMove } from '#model/data/volume-move.js'
 export function moveEvents(old: VolumeMove | undefined, move: VolumeMove): ClusterEvent[] {
   const { id, phase, sourceName: source, targetName: target, error, cause, takeover } = move
   const eventOf = (action: ClusterEvent['action'], name: string, more: Record<string, string>): ClusterEvent => ({
-    ...{ table: 'volume', action, id: name, name, timeMs: move.meta.updatedAtMs },
+    table: 'volume',
+    action,
+    id: name,
+    name,
+    timeMs: move.meta.updatedAtMs,
     attributes: {
       move: id,
       source,

@@ -7,7 +7,7 @@ import { NodeState } from '#model/node.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
-import { confirmPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
+import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx } from '../../store/store.js'
@@ -99,7 +99,7 @@ class FailoverLoop implements LoopHandler {
     const { deps } = this
     outage.isPromoting = true
     try {
-      const confirmed = await confirmPromotion(deps, standbyId, this.stopped.signal)
+      const confirmed = await confirmStandbyPromotion(deps, standbyId, this.stopped.signal)
       await deps.store.update((tx) => {
         if (!this.stopped.signal.aborted && this.isOver(tx, standbyId, outage))
           switchToStandby(tx, deps, confirmed, 'auto-promote')

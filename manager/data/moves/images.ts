@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import type { MoveImage } from '#model/data/volume-move-steps.js'
-import { fixedIdsOf } from '#model/fixed-image.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
 import { isAsleep } from '#model/sleep.js'
 import { slotHasTask, type BoundSlot } from './groups.js'
 import type { ReadTx } from '../../store/store.js'
@@ -18,7 +18,7 @@ export async function sendImages(tx: ReadTx, slots: readonly BoundSlot[], target
   for (const spec of new Set(wanted.map(({ service }) => service.spec.task))) {
     if (!spec.container) continue
     const { image, fixedImage, registryAuth, pullPolicy } = spec.container
-    const permits = fixedIdsOf(spec).map((id) => target.allow(id))
+    const permits = pinnedIdsOf(spec).map((id) => target.allow(id))
     using _permits = { [Symbol.dispose]: () => permits.forEach((permit) => permit[Symbol.dispose]()) }
     for (let isThere = false; !isThere; )
       try {

@@ -8,7 +8,7 @@ import { GroupPlacer, notActive } from './group-placer.js'
 import { groupsOn, groupWith, involves, tasksUsingVolumes, type VolumeGroup } from './groups.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
-import { suggestPromotion } from '../../store/promotion-hint.js'
+import { suggestStandbyPromotion } from '../../store/promotion-hint.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import { VolumeHomes } from '../../store/volume-homes.js'
@@ -76,7 +76,7 @@ export class MovePlanner {
     if (older.length > 0)
       return `moving volumes needs skep ${volumeMovesSince} on all managers: first upgrade ${listWithReleases(older)}`
     if (source.status.state === NodeState.down)
-      return `${name} is down. Bring it back${suggestPromotion(tx, source.id, volumes[0] ?? '')}`
+      return `${name} is down. Bring it back${suggestStandbyPromotion(tx, source.id, volumes[0] ?? '')}`
     if (!runsAtLeast(source, volumeMovesSince)) return `${name} needs skep ${volumeMovesSince}. Upgrade it`
     const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)
@@ -108,8 +108,13 @@ export class MovePlanner {
     const services = [...new Set(slots.map(({ service }) => service.spec.name))].sort()
     const targetId: NodeId | '' = target?.id ?? ''
     return {
-      ...{ volumes, services, problem, sourceId: this.source.id, sourceName: nodeName(this.source) },
-      ...{ targetId, targetName: target ? nodeName(target) : '' },
+      volumes,
+      services,
+      problem,
+      sourceId: this.source.id,
+      sourceName: nodeName(this.source),
+      targetId,
+      targetName: target ? nodeName(target) : '',
     }
   }
 }

@@ -71,8 +71,15 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   if (unclean !== undefined) throw refuse(unclean)
   const lostMs = Math.max(0, nowMs - copy.momentMs)
   return {
-    ...{ standbyId, volumes, services: [...new Set(slots.map(({ service }) => service.spec.name))].sort() },
-    ...{ sourceId: standby.primaryId, sourceName, targetId: target.id, targetName, momentMs: nowMs - lostMs, lostMs },
+    standbyId,
+    volumes,
+    services: [...new Set(slots.map(({ service }) => service.spec.name))].sort(),
+    sourceId: standby.primaryId,
+    sourceName,
+    targetId: target.id,
+    targetName,
+    momentMs: nowMs - lostMs,
+    lostMs,
     // A node's record changes when it is found down, and perhaps later.
     downForMs: source ? Math.min(lostMs, Math.max(0, nowMs - source.meta.updatedAtMs)) : 0,
   }
@@ -82,7 +89,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
  * The promotion, after the standby node has confirmed its copy. The store's moment may come from the clock of another
  * leader, so the node measures the copy's age too, and the greater loss counts.
  */
-export async function confirmPromotion(
+export async function confirmStandbyPromotion(
   { store, clock, askNode }: AskingDeps,
   standbyId: string,
   signal?: AbortSignal,
@@ -130,7 +137,13 @@ export function switchToStandby(
   const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
   relocateVolumes(tx, move)
   tx.create('volumeMove', {
-    ...{ ...move, phase: 'switched', error: '', totalBytes: 0, copiedBytes: 0, uncleanNodeIds: [], triedNodeIds: [] },
+    ...move,
+    phase: 'switched',
+    error: '',
+    totalBytes: 0,
+    copiedBytes: 0,
+    uncleanNodeIds: [],
+    triedNodeIds: [],
     takeover: { standbyId, momentMs, isSetAside: false, keptAside: [] },
   })
   return move.id

@@ -40,7 +40,14 @@ export function createMove(
   useRelease(tx, volumeMovesSince, 'moving volumes')
   const id = ids.objectId()
   tx.create('volumeMove', {
-    ...{ ...planned, id, cause, triedNodeIds, error: problem, totalBytes: 0, copiedBytes: 0, uncleanNodeIds: [] },
+    ...planned,
+    id,
+    cause,
+    triedNodeIds,
+    error: problem,
+    totalBytes: 0,
+    copiedBytes: 0,
+    uncleanNodeIds: [],
     ...(problem === '' ? { phase: 'queued' } : { phase: 'failed', endedAtMs: clock.nowMs() }),
   })
   return id

@@ -66,7 +66,9 @@ export function listSources(tx: ReadTx, records: readonly BackupRecord[]): Backu
     if (sources.has(key)) return
     const credentials = Buffer.from(findBackupSecret(tx, { repository, credentialsFrom }).spec.data).toString()
     sources.set(key, {
-      ...{ volume, repository, credentials },
+      volume,
+      repository,
+      credentials,
       ...(last && { series: last.series }),
       ...(lastMs !== undefined && { lastMs }),
     })

@@ -3,7 +3,7 @@ import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/data/loc
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { volumeRestoresSince } from '#model/data/volume-restore.js'
-import { fixedIdsOf } from '#model/fixed-image.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
 import type { Service } from '#model/service.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
 import { useRelease } from '../../store/releases.js'
@@ -79,7 +79,7 @@ function describeUnboundVolumes(tx: ReadTx, service: Service): string[] {
 
 function describeOwnImages(services: readonly Service[]): string[] {
   return services
-    .filter(({ spec }) => fixedIdsOf(spec.task).length > 0)
+    .filter(({ spec }) => pinnedIdsOf(spec.task).length > 0)
     .map(({ spec: { name, task } }) => {
       const image = task.container?.image
       return `In no registry: the image ${image} of ${name}. Load it on any node, or build it again and run "skep service update --image ${image} ${name}".`

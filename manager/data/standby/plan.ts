@@ -48,7 +48,9 @@ export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStan
       const group = groupWith(groups, [volume])
       const key = group.volumes.join()
       wanted.set(key, {
-        ...{ primaryId, primaryName: node ? nodeName(node) : name, group },
+        primaryId,
+        primaryName: node ? nodeName(node) : name,
+        group,
         everyMs: Math.min(everyMs, wanted.get(key)?.everyMs ?? Infinity),
         problem: node ? findProblem(tx, node, volume) : '',
       })

@@ -40,12 +40,23 @@ export function recordWanted(
   if (!old) {
     useRelease(tx, volumeStandbysSince, 'a standby copy')
     tx.create('volumeStandby', {
-      ...{ id, volumes: group.volumes, primaryId, primaryName, everyMs, targetId: '', targetName: '' },
-      ...{ holderIds: [], error: '', notice: '', isOverdue: false },
+      id,
+      volumes: group.volumes,
+      primaryId,
+      primaryName,
+      everyMs,
+      targetId: '',
+      targetName: '',
+      holderIds: [],
+      error: '',
+      notice: '',
+      isOverdue: false,
     })
   }
   changeStandby(tx, id, (record) => ({
-    ...{ volumes: group.volumes, primaryName, everyMs },
+    volumes: group.volumes,
+    primaryName,
+    everyMs,
     ...decideTarget(tx, wanted, record, avoidedIds(id)),
   }))
   return id

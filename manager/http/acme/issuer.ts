@@ -44,7 +44,7 @@ export interface IssuerDeps extends LoopDeps {
 class NameUnreachable extends Error {}
 
 /** A limit may be one name's or the whole account's, so the other names pause too, but not for long. */
-const limitPauseMsMax = 60_000
+const limitPauseMaxMs = 60_000
 
 /** Gets certificates from one authority, and records in the store each step that the next leader has to know. */
 export class Issuer {
@@ -177,7 +177,7 @@ export class Issuer {
     } else if (!(thrown instanceof AcmeProblem)) {
       throw thrown
     } else if (thrown.type === 'rateLimited' || thrown.status === 429) {
-      const retryAfterMs = Math.min(thrown.retryAfterMs || Infinity, limitPauseMsMax)
+      const retryAfterMs = Math.min(thrown.retryAfterMs || Infinity, limitPauseMaxMs)
       await this.account.recordFailure({ error, retryAfterMs, pauseMs: () => 0 })
       await this.change(name, (record) => wait(record, thrown.retryAfterMs, refusalPauseMs))
     } else {

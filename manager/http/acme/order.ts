@@ -23,10 +23,10 @@ export class OrderPending extends Error {
 }
 
 const firstPollMs = 250
-const pollMsMax = 5_000
+const pollMaxMs = 5_000
 /** After this time a slow order makes room for others, and is continued later. */
-const pollingMsMax = 90_000
-const orderAgeMsMax = 24 * 3_600_000
+const pollingMaxMs = 90_000
+const orderAgeMaxMs = 24 * 3_600_000
 
 /**
  * Takes an order from whichever state it has (RFC 8555, 7.1.6) to its certificate, so any leader can continue it.
@@ -38,7 +38,7 @@ export async function completeOrder(
   { url, keyPem, startedAtMs }: AcmeOrder,
 ): Promise<IssuedChain> {
   const { client, account, clock, signal } = deps
-  const deadlineMs = clock.monotonicMs() + pollingMsMax
+  const deadlineMs = clock.monotonicMs() + pollingMaxMs
   const started = new Set<string>()
   for (let polls = 0; ; polls++) {
     let order = await client.readOrder(account, url)
@@ -48,10 +48,10 @@ export async function completeOrder(
     const checks = order.status === 'processing' ? undefined : await advanceChallenges(deps, order, started)
     if (order.status === 'invalid')
       throw new AcmeProblem(`the authority has given up the order: ${readProblem(order.error).text || 'it is invalid'}`)
-    if (clock.nowMs() - startedAtMs > orderAgeMsMax)
+    if (clock.nowMs() - startedAtMs > orderAgeMaxMs)
       throw new AcmeProblem(`the authority has not finished the order within a day: it is ${order.status}`)
     const retryAfterMs = Math.max(order.retryAfterMs, checks?.retryAfterMs ?? 0)
-    const pauseMs = Math.max(retryAfterMs, Math.min(firstPollMs * 2 ** polls, pollMsMax))
+    const pauseMs = Math.max(retryAfterMs, Math.min(firstPollMs * 2 ** polls, pollMaxMs))
     if (clock.monotonicMs() + pauseMs > deadlineMs)
       throw checks?.problem ?? new OrderPending(order.status, retryAfterMs)
     await delay(clock, pauseMs, signal)

@@ -62,11 +62,11 @@ export function printable(text: string, lengthMax = textLengthMax): string {
 }
 
 /** The longest limit of Let's Encrypt lasts a week. A wrong header must not stop renewals for longer. */
-const retryAfterMsMax = 7 * 24 * 3_600_000
+const retryAfterMaxMs = 7 * 24 * 3_600_000
 
 /** The pause that `Retry-After` asks for, as seconds or a date (RFC 9110, 10.2.3). 0 without one. */
 export function retryAfterMs(headers: IncomingHttpHeaders, nowMs: number): number {
   const text = headers['retry-after']?.trim() ?? ''
   const pauseMs = /^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - nowMs
-  return pauseMs > 0 ? Math.min(pauseMs, retryAfterMsMax) : 0
+  return pauseMs > 0 ? Math.min(pauseMs, retryAfterMaxMs) : 0
 }

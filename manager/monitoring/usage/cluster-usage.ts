@@ -28,10 +28,10 @@ const shareDelayMs = 1_000
 const shareTimeoutMs = 2_000
 const copyTimeoutMs = 60_000
 /** The least time between two readings for the history. */
-const recordPeriodMsMin = 5_000
+const recordPeriodMinMs = 5_000
 /** A reading looks at every task. So that it takes about 1 % of a core, they get rarer with more tasks, up to a limit. */
 const recordMsPerTask = 2
-const recordPeriodMsMax = 300_000
+const recordPeriodMaxMs = 300_000
 
 /**
  * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
@@ -109,7 +109,7 @@ export class ClusterUsage implements Disposable {
     try {
       do {
         const tasksMs = this.deps.store.view().count('task') * recordMsPerTask
-        const periodMs = Math.max(recordPeriodMsMin, this.current.periodMs, Math.min(recordPeriodMsMax, tasksMs))
+        const periodMs = Math.max(recordPeriodMinMs, this.current.periodMs, Math.min(recordPeriodMaxMs, tasksMs))
         await delay(clock, periodMs, signal)
         await this.history.record(periodMs)
         await this.history.expire()

@@ -3,7 +3,7 @@ import { NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { usageFigureNames, usagePeriodMsMin, type TaskUsage, type Usage } from '#model/usage.js'
+import { usageFigureNames, usagePeriodMinMs, type TaskUsage, type Usage } from '#model/usage.js'
 import type { NodeUsage } from '#wire/services/usage-service.js'
 import type { Store } from '../../store/store.js'
 
@@ -35,7 +35,7 @@ export class CurrentUsage {
    */
   get periodMs(): number {
     const nodes = this.deps.store.view().count('node')
-    return Math.ceil(Math.max(usagePeriodMsMin, Math.min(60_000, nodes * 40), (nodes * 1_000) / 150))
+    return Math.ceil(Math.max(usagePeriodMinMs, Math.min(60_000, nodes * 40), (nodes * 1_000) / 150))
   }
 
   /** The figures of the node's own tasks. Only the manager that a node reports to has to check this. */

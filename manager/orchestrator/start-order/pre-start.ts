@@ -1,11 +1,11 @@
 import type { ContainerSpec } from '#model/container-spec.js'
-import { isSameImageName } from '#model/fixed-image.js'
 import { isScheduleLabel } from '#model/job-schedule.js'
+import { isSameImageName } from '#model/pinned-image.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { PreStartLabel, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isInherited } from '#model/settings/settings.js'
-import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 
 const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
 
@@ -19,11 +19,11 @@ export function hookOf(job: Service, service: Service): number | undefined {
   return preStartOwnerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
 }
 
-/** The service's fixed image does not hold for a hook with another image. */
+/** The service's pinned image does not hold for a hook with another image. */
 function withImage(container: ContainerSpec, image: string): ContainerSpec {
   if (image === '') return container
-  const { fixedImage: _, ...unfixed } = container
-  return { ...(isSameImageName(image, container.image) ? container : unfixed), image }
+  const { fixedImage: _, ...unpinned } = container
+  return { ...(isSameImageName(image, container.image) ? container : unpinned), image }
 }
 
 /** A job with the settings of the service's tasks, and the command of one hook. */

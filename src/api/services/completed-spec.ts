@@ -23,7 +23,7 @@ export async function completeSpec(
   // A client that asks for this host's own image does not want the registry's digest back.
   const wantsOwn = fixedImage?.builds.length === 0 && deps.serviceImages.hasOwn(image)
   const kept = wantsOwn ? { spec: given, warnings: [] } : await withKeptDigest(deps, given, stored?.spec)
-  const { spec, warnings } = await deps.serviceImages.fix(kept.spec, stored, intent)
+  const { spec, warnings } = await deps.serviceImages.pin(kept.spec, stored, intent)
   return {
     spec,
     warnings: [

@@ -14,8 +14,8 @@ export interface ImageIntent {
 export interface ServiceImagesBackend {
   /** Whether this host has an image of that name that it has neither pulled nor pushed. */
   hasOwn(name: string): boolean
-  /** The spec with the fixed image that it is to have, if any, and warnings. `stored` is absent for a new service. */
-  fix(
+  /** The spec with the pinned image that it is to have, if any, and warnings. `stored` is absent for a new service. */
+  pin(
     spec: ServiceSpec,
     stored: Service | undefined,
     intent: ImageIntent,

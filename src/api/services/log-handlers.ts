@@ -27,7 +27,10 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
     const { stdout, stderr, follow, timestamps, tail, sinceMs } = readLogsOptions(exchange.query)
     const details = exchange.query.flag('details')
     const options: LogOptions = {
-      ...{ stdout, stderr, follow, details },
+      stdout,
+      stderr,
+      follow,
+      details,
       tail: tail ?? -1,
       ...(sinceMs !== undefined && { sinceMs }),
     }

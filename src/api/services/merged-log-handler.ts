@@ -20,7 +20,11 @@ export function mergedLogHandler(swarm: SwarmBackend): Handler {
     const { stdout, stderr, follow, details = false, tail = -1, sinceMs } = readLogsOptions(query)
     const grep = query.text('grep')
     const options: LogOptions = {
-      ...{ stdout, stderr, follow, details, tail },
+      stdout,
+      stderr,
+      follow,
+      details,
+      tail,
       ...(sinceMs !== undefined && { sinceMs }),
       ...(grep !== undefined && { grep }),
     }

@@ -1,6 +1,6 @@
 import { rfc3339 } from '#base/clock.js'
 import type { Control } from '#model/control.js'
-import { MoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/rebalance.js'
+import { TaskMoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/rebalance.js'
 import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
 
@@ -40,7 +40,7 @@ async function readProgress(control: Control): Promise<RebalanceProgressJson> {
   // The request is read first: once it has ended, the services have all of its decisions.
   const { rebalanceRequest: request } = await control.getCluster()
   if (!request) return { Running: false, Steps: [] }
-  const kinds: string[] = Object.values(MoveDecision)
+  const kinds: string[] = Object.values(TaskMoveDecision)
   const steps = (await control.listServices())
     .flatMap(({ spec, decisions }) => (decisions?.recent ?? []).map((decision) => ({ ...decision, name: spec.name })))
     .filter(({ kind, timeMs }) => kinds.includes(kind) && timeMs >= request.startedAtMs)

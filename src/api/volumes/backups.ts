@@ -89,7 +89,9 @@ class BackupExchange {
       ...call,
       ...(atMs !== undefined && { atMs }),
       ...(id !== undefined && { id }),
-      ...{ isAlone: query.flag('alone'), allowForeign: query.flag('allowForeign'), isDryRun: query.flag('dryRun') },
+      isAlone: query.flag('alone'),
+      allowForeign: query.flag('allowForeign'),
+      isDryRun: query.flag('dryRun'),
       takesOver: query.flag('takeOver'),
     }
     await this.stream((onProgress) =>

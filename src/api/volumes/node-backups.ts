@@ -38,8 +38,11 @@ export function nodeBackups(name: string, connect: () => Promise<Duplex>): Backu
     restore: (request) =>
       send('restore', request, {
         at: request.atMs === undefined ? undefined : (request.atMs / 1000).toFixed(3),
-        ...{ id: request.id, alone: request.isAlone, allowForeign: request.allowForeign },
-        ...{ takeOver: request.takesOver, dryRun: request.isDryRun },
+        id: request.id,
+        alone: request.isAlone,
+        allowForeign: request.allowForeign,
+        takeOver: request.takesOver,
+        dryRun: request.isDryRun,
       }),
   }
 }

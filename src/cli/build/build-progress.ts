@@ -25,7 +25,7 @@ export interface BuildFailure {
 
 const refreshMs = 150
 /** Clocks of hosts that differ by less do not matter for the display. */
-const clockDifferenceMsMax = 1000
+const clockDifferenceMaxMs = 1000
 
 /** Shows the build from when the context is sent until the build has ended. */
 export class BuildProgress implements Disposable {
@@ -112,7 +112,7 @@ export class BuildProgress implements Disposable {
     const startedMs = status.vertexes[0]?.startedMs
     if (startedMs !== undefined) this.clockAheadMs ??= startedMs - this.clock.nowMs()
     const ahead = this.clockAheadMs ?? 0
-    if (Math.abs(ahead) < clockDifferenceMsMax) return status
+    if (Math.abs(ahead) < clockDifferenceMaxMs) return status
     const shiftTimes = <T extends { startedMs?: number; completedMs?: number }>(one: T): T => ({
       ...one,
       ...(one.startedMs !== undefined && { startedMs: one.startedMs - ahead }),

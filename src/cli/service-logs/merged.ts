@@ -15,8 +15,13 @@ const newline = Buffer.from('\n')
 export async function printMergedLogs(context: Context, sources: readonly LogSource[], flags: LogFlags): Promise<void> {
   const { follow, tail, details, since, grep } = flags
   const query = {
-    ...{ service: idsOf(sources, 'service'), task: idsOf(sources, 'task') },
-    ...{ stdout: true, stderr: true, follow, tail, details },
+    service: idsOf(sources, 'service'),
+    task: idsOf(sources, 'task'),
+    stdout: true,
+    stderr: true,
+    follow,
+    tail,
+    details,
     ...(since !== undefined && { since: timeQuery(since, context.clock.nowMs()) }),
     ...(grep !== undefined && { grep }),
   }

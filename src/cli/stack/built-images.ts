@@ -1,15 +1,15 @@
 import { invalid } from '#base/errors.js'
+import { askForOwnImage, keepImage } from '#client/service-images.js'
 import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { isSameImageName } from '#model/fixed-image.js'
 import { splitReference, withLatestTag } from '#model/image-reference.js'
-import { askForOwnImage, keepImage } from '#client/service-images.js'
+import { isSameImageName } from '#model/pinned-image.js'
+import type { StackFile } from './load.js'
 import { buildOrder, type BuildProject } from '../compose/build-order.js'
 import { buildService } from '../compose/build-service.js'
 import { imageName } from '../compose/names.js'
 import type { Context } from '../context.js'
-import type { StackFile } from './load.js'
 
 /** The file with an image for each service that only has `build`: the name that `skep compose build` gives it. */
 export function withImageNames(file: StackFile, stack: string): StackFile {
@@ -42,7 +42,7 @@ export async function useBuiltImage(
   const { RepoDigests: pushed } = await context.api.images.inspect(container.Image)
   const digests = (pushed ?? []).map(splitReference).filter((one) => isSameImageName(one.name, name))
   const [first] = digests
-  // The daemon fixes only an image that was never pushed, or the image of a service that has a fixed one.
+  // The daemon pins only an image that was never pushed, or the image of a service that has a pinned one.
   if (!first || (before?.Skep?.FixedImage && isSameImageName(before.Image ?? '', container.Image))) askForOwnImage(spec)
   else if (digests.some(({ digest }) => before?.Image === `${container.Image}@${digest}`))
     keepImage(spec, present?.Spec)

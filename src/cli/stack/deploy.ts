@@ -1,6 +1,6 @@
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
-import { hasFixedImage } from '#client/service-images.js'
+import { hasPinnedImage } from '#client/service-images.js'
 import { nothingChanged, type AppliedChangesJson } from '#model/change-plan.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { needsConsent } from '#model/plan-text.js'
@@ -93,12 +93,12 @@ async function printChanges(context: Context, prepared: PreparedStack, applied: 
   }
 }
 
-/** The warnings about images without a digest, by service. They are not true of an image that the daemon has fixed. */
+/** The warnings about images without a digest, by service. They are not true of an image that the daemon has pinned. */
 async function findUnpinned({ api }: Context, { stack, targets }: PreparedStack): Promise<Map<string, string[]>> {
   const found = new Map(targets.map(({ spec, unpinned }) => [spec.Name ?? '', unpinned]))
   if (targets.every(({ unpinned }) => unpinned.length === 0)) return found
   // The deployment itself is done.
   const services = await api.services.list({ filters: ofStack(stack) }).catch(() => [])
-  for (const service of services) if (hasFixedImage(service)) found.delete(service.Spec?.Name ?? '')
+  for (const service of services) if (hasPinnedImage(service)) found.delete(service.Spec?.Name ?? '')
   return found
 }

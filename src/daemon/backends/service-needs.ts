@@ -1,12 +1,12 @@
-import type { KeyValueStore } from '#base/key-value.js'
-import type { Logger } from '#base/log.js'
-import { fixedIdsOf } from '#model/fixed-image.js'
-import type { PruneLimits } from '#model/service-needs.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import { TaskDb } from '#agent/task-db.js'
-import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
-import type { ImageFixerDeps } from '#node/image-fixer.js'
+import type { KeyValueStore } from '#base/key-value.js'
+import type { Logger } from '#base/log.js'
+import type { ContainerRecord } from '#engine/containers/container-record.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
+import type { PruneLimits } from '#model/service-needs.js'
+import type { ImagePinnerDeps } from '#node/image-pinner.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
 const askTimeoutMs = 10_000
@@ -28,12 +28,12 @@ export async function askServiceNeeds(
   }
   const images = new TaskDb(db)
     .list()
-    .flatMap(({ spec }) => (spec.container ? [spec.container.image, ...fixedIdsOf(spec)] : []))
+    .flatMap(({ spec }) => (spec.container ? [spec.container.image, ...pinnedIdsOf(spec)] : []))
   return { volumes, images, unanswered: true }
 }
 
-/** This host as a manager, which fixes the images of services. Throws the reason if it is none. */
-export function localManager(swarm: SwarmNode): ReturnType<ImageFixerDeps['manager']> {
+/** This host as a manager, which pins the images of services. Throws the reason if it is none. */
+export function localManager(swarm: SwarmNode): ReturnType<ImagePinnerDeps['manager']> {
   const control = swarm.control()
   const { manager, identity } = swarm.membership ?? {}
   if (!manager || !identity) throw managerNeeded.worker()

@@ -11,7 +11,7 @@ import { serviceFindings } from '../doctor/service-findings.js'
 /** How long changes are collected for one round. */
 const roundMs = 200
 /** A round is sent after this time even without changes. Findings are renewed then too, because they depend on the time. */
-const quietMsMax = 3_000
+const quietMaxMs = 3_000
 const objectsPerLineMax = 500
 
 interface SwarmWatchDeps {
@@ -36,7 +36,7 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
   let last: { atMs: number; hasLeader: boolean } | undefined
   while (!changed.isRestored) {
     const hasLeader = deps.hasLeader()
-    const isDue = !last || last.hasLeader !== hasLeader || clock.monotonicMs() - last.atMs >= quietMsMax
+    const isDue = !last || last.hasLeader !== hasLeader || clock.monotonicMs() - last.atMs >= quietMaxMs
     if (isDue || !changed.isEmpty) {
       const round = changed
       changed = new ChangedIds()
@@ -144,7 +144,7 @@ class SwarmFindings {
     for (const id of changed.nodesWithNewState)
       for (const task of store.view().tasksByNode(id)) serviceIds.add(task.serviceId)
     const nowMs = clock.nowMs()
-    if (clock.monotonicMs() - this.allRenewedAtMs >= quietMsMax) {
+    if (clock.monotonicMs() - this.allRenewedAtMs >= quietMaxMs) {
       for (const id of this.byService.keys()) serviceIds.add(id)
       this.allRenewedAtMs = clock.monotonicMs()
     }

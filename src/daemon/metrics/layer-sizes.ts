@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 
-const pauseMsMin = 60_000
+const pauseMinMs = 60_000
 /** Measuring takes at most a twentieth of the time, however many files there are. */
 const pauseFactor = 20
 
@@ -33,6 +33,6 @@ export class LayerSizes {
       if (bytes !== undefined) sizes.set(id, bytes)
     }
     this.sizes = sizes
-    this.nextRoundMs = startMs + Math.max(pauseMsMin, (this.clock.monotonicMs() - startMs) * pauseFactor)
+    this.nextRoundMs = startMs + Math.max(pauseMinMs, (this.clock.monotonicMs() - startMs) * pauseFactor)
   }
 }

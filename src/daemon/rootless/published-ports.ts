@@ -80,8 +80,11 @@ export class PublishedPorts implements Disposable {
   private forward(protocol: Protocol, hostIp: string, port: number): { id: number } {
     try {
       return this.run('add_hostfwd', {
-        ...{ proto: protocol, host_addr: hostIp, host_port: port },
-        ...{ guest_addr: inside.ownAddress, guest_port: port },
+        proto: protocol,
+        host_addr: hostIp,
+        host_port: port,
+        guest_addr: inside.ownAddress,
+        guest_port: port,
       }) as { id: number }
     } catch (thrown) {
       // It does not tell why it cannot listen. That another program does is by far the most frequent reason.

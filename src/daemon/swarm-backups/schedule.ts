@@ -36,7 +36,9 @@ export class SwarmBackupSchedule implements AsyncDisposable {
   constructor(private readonly deps: SwarmScheduleDeps) {
     const { entries, labels, clock, log } = deps
     this.scheduler = new BackupScheduler({
-      ...{ entries, clock, log },
+      entries,
+      clock,
+      log,
       backups: { backUp: (call) => this.backUp(call), forget: (call) => this.removeOld(call) },
       listLabels: () => new Map(labels && this.isWanted() ? [[subject, labels]] : []),
       isInSwarm: () => Promise.resolve(true),

@@ -47,7 +47,7 @@ function readCopyLabels(labels: Labels): number | undefined {
   const { [CopyLabel.copies]: text, [CopyLabel.every]: every = defaultEvery } = labels
   if (text === undefined) throw invalid(`${keys[0]} needs --copies 2 (label ${CopyLabel.copies}=2)`)
   const copies = parseCopies(text)
-  parsePromote(labels[CopyLabel.promote] ?? 'manual')
+  parseStandbyPromotion(labels[CopyLabel.promote] ?? 'manual')
   const everyMs = parseCopyEveryMs(every)
   return copies === 2 ? everyMs : undefined
 }
@@ -59,7 +59,7 @@ export function parseCopies(text: string): number {
   )
 }
 
-export function parsePromote(text: string): 'auto' | 'manual' {
+export function parseStandbyPromotion(text: string): 'auto' | 'manual' {
   if (text === 'auto' || text === 'manual') return text
   throw invalid(`invalid value ${JSON.stringify(text)} of the label ${CopyLabel.promote}: use auto or manual`)
 }

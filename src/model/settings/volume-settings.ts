@@ -19,7 +19,7 @@ import {
   mountsWithCopies,
   parseCopies,
   parseCopyEveryMs,
-  parsePromote,
+  parseStandbyPromotion,
 } from '../data/copy-labels.js'
 import { volumeStandbysSince } from '../data/volume-standby.js'
 
@@ -117,7 +117,7 @@ export const volumeSettings = {
     ...copyOption,
     label: CopyLabel.promote,
     help: '`auto` or `manual` [failover](../operate/failover.md#automatic-failover), for the volume of a service',
-    parse: parsePromote,
+    parse: parseStandbyPromotion,
     respell: lowerCase,
     check: ({ task }) => checkAutoPromotion(task),
     // It holds for all volumes of the task.

@@ -27,7 +27,10 @@ export class PeerConnections implements Disposable {
     const { host, port, nodeId } = address
     const identity = this.deps.identity.current()
     const socket = connect({
-      ...{ host, port, secureContext: this.contextOf(identity), servername: peerServerName },
+      host,
+      port,
+      secureContext: this.contextOf(identity),
+      servername: peerServerName,
       checkServerIdentity: (_host, { subject }) => {
         const peer = identityOfSubject(subject)
         const isWanted = peer?.clusterId === identity.clusterId && peer.nodeId === nodeId

@@ -63,7 +63,7 @@ const managers: readonly CallerRole[] = ['manager']
 const readOnly = { readOnly: true }
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
-const remove = unary(refCodec, emptyCodec, managers)
+const actOnRef = unary(refCodec, emptyCodec, managers)
 
 const warningsCodec = codec<{ warnings: string[] }>(skep.v1.ServiceWarnings)
 /** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
@@ -101,8 +101,8 @@ export const controlService = service('Control', {
   runService: unary(refCodec, serviceCodec, managers),
   createOneOff: unary(codec<OneOffRequest>(skep.v1.OneOffRequest), codec<OneOff>(skep.v1.OneOff), managers),
   renewOneOff: unary(codec<{ id: string; start: boolean }>(skep.v1.RenewOneOffRequest), emptyCodec, managers),
-  promoteService: remove,
-  removeService: remove,
+  promoteService: actOnRef,
+  removeService: actOnRef,
   serviceStatuses: serverStream(
     codec<{ ids: string[] }>(skep.v1.IdsRequest),
     codec<{ counts: Record<string, ServiceTaskCounts> }>(skep.v1.ServiceStatusesPart),
@@ -124,7 +124,7 @@ export const controlService = service('Control', {
     readOnly,
   ),
   getTask: get(taskCodec),
-  removeTask: remove,
+  removeTask: actOnRef,
 
   plan: unary(codec<ChangeRequest>(skep.v1.ChangeRequest), codec<ChangePlan>(skep.v1.ChangePlan), managers, readOnly),
   apply: unary(
@@ -160,19 +160,19 @@ export const controlService = service('Control', {
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
   createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers),
-  removeNetwork: remove,
+  removeNetwork: actOnRef,
 
   listSecrets: serverStream(emptyCodec, codec<ListPart<Secret>>(skep.v1.SecretsPart), managers, readOnly),
   getSecret: get(secretCodec),
   createSecret: unary(codec<{ spec: SecretSpec }>(skep.v1.CreateSecretRequest), secretCodec, managers),
   updateSecret: unary(codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest), secretCodec, managers),
-  removeSecret: remove,
+  removeSecret: actOnRef,
 
   listConfigs: serverStream(emptyCodec, codec<ListPart<Config>>(skep.v1.ConfigsPart), managers, readOnly),
   getConfig: get(configCodec),
   createConfig: unary(codec<{ spec: ConfigSpec }>(skep.v1.CreateConfigRequest), configCodec, managers),
   updateConfig: unary(codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest), configCodec, managers),
-  removeConfig: remove,
+  removeConfig: actOnRef,
 
   listVolumes: serverStream(emptyCodec, codec<ListPart<Volume>>(skep.v1.VolumesPart), managers, readOnly),
   getVolume: get(volumeCodec),

@@ -76,7 +76,10 @@ export class TunnelServer implements Disposable {
     if (!address) throw new StatusError('forbidden', `node ${managerId} is not one of the reachable managers`)
     const { rootsPem: ca, keyPem: key, certPem: cert, clusterId } = this.deps.identity.current()
     const socket = connect({
-      ...{ ...address, ca, key, cert },
+      ...address,
+      ca,
+      key,
+      cert,
       servername: tunnelServerName,
       checkServerIdentity: (_host, { subject }) => {
         const peer = identityOfSubject(subject)

@@ -3,7 +3,7 @@ import { slotCountOf } from '#model/data/local-volumes.js'
 import { decisionsSince } from '#model/decision.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { usagePeriodMsMin } from '#model/usage.js'
+import { usagePeriodMinMs } from '#model/usage.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import type { SimCluster } from './cluster.js'
 
@@ -75,7 +75,7 @@ export class ElasticService {
     if (next.specVersion !== old.specVersion || next.previousSpec) violate('as a new version')
     const nowMs = this.cluster.clock.nowMs()
     const isRecent = ({ fromMs, untilMs }: { fromMs: number; untilMs: number }): boolean =>
-      Math.min(untilMs, nowMs) - fromMs >= noticedAfterMs && nowMs - untilMs < downAfterMs - 2 * usagePeriodMsMin
+      Math.min(untilMs, nowMs) - fromMs >= noticedAfterMs && nowMs - untilMs < downAfterMs - 2 * usagePeriodMinMs
     if (to < from && to < peakReplicas && this.peaks.some(isRecent)) violate('too soon after a peak')
   }
 
@@ -94,7 +94,7 @@ export class ElasticService {
   /** Each daemon that runs reports to the managers that it can reach. */
   private reportUsage(): void {
     const { hosts, wire, clock } = this.cluster
-    clock.setTimer(usagePeriodMsMin, () => this.reportUsage())
+    clock.setTimer(usagePeriodMinMs, () => this.reportUsage())
     for (const { name: managerName, manager, process } of hosts) {
       const view = process && manager?.store.view()
       const service = view?.byName('service', name)

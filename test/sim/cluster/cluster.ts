@@ -74,12 +74,17 @@ export class SimCluster {
     })
     const findHost = (name: string): SimHost | undefined => this.hosts.find((host) => host.name === name)
     const writes = new NoWriteIsLost({
-      ...{ violation, log, running: () => this.containers.all },
+      violation,
+      log,
+      running: () => this.containers.all,
       host: findHost,
       nowMs: () => this.clock.nowMs(),
     })
     const promotions = new PromotionsAreSafe({
-      ...{ violation, clock: this.clock, host: findHost, running: () => this.containers.all },
+      violation,
+      clock: this.clock,
+      host: findHost,
+      running: () => this.containers.all,
       isReachable: (name) => this.isReachable(name),
     })
     this.sleep = new SleepsWhenIdle(this.clock, violation)

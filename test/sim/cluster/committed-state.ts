@@ -10,7 +10,7 @@ import { isPlaced, type Task } from '#model/task.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 
 /** A released address rests at least this long, less the time that its release took. */
-const restMsMin = 5_000
+const restMinMs = 5_000
 
 /**
  * Checks each change of the cluster's state at the moment when the first manager applies it. Addresses and ports have
@@ -187,7 +187,7 @@ export class CommittedState {
     if (holder === owner) return
     if (holder !== undefined) this.deps.violation(`${claim} belongs to ${holder} and ${owner}`)
     const restedMs = this.deps.nowMs() - (this.freedMs.get(claim) ?? -Infinity)
-    if (restedMs < restMsMin) this.deps.violation(`${claim} was given away again after ${restedMs} ms`)
+    if (restedMs < restMinMs) this.deps.violation(`${claim} was given away again after ${restedMs} ms`)
     this.owners.set(claim, owner)
   }
 

@@ -16,7 +16,7 @@ export interface SeedsOptions {
 }
 
 /** A seed that runs or sleeps for longer has an endless loop, or waits for something that never comes. */
-const seedMsMax = 120_000
+const seedMaxMs = 120_000
 const watchEveryMs = 5_000
 const progressEveryMs = 60_000
 /** Stacks and young garbage take a tenth of the time. The command that repeats a seed prints the stacks. */
@@ -78,7 +78,7 @@ async function failureOf(child: ChildProcess, seed: number, turns: number): Prom
   const { signal } = over
   try {
     const ended = once(child, 'exit', { signal }).then(([code, killedBy]) => ({
-      failure: `seed ${seed}: ${child.killed ? `it hung for ${seedMsMax / 1_000} s` : `its process ended with ${String(killedBy ?? code)}`}`,
+      failure: `seed ${seed}: ${child.killed ? `it hung for ${seedMaxMs / 1_000} s` : `its process ended with ${String(killedBy ?? code)}`}`,
     }))
     const answered = once(child, 'message', { signal }).then(([result]) => result as SeedResult)
     return (await Promise.race([answered, ended])).failure
@@ -96,7 +96,7 @@ function killIfStuck(child: ChildProcess): NodeJS.Timeout {
     const now = stateOf(child)
     spentMs += now.sleeps ? watchEveryMs : now.cpuMs - before.cpuMs
     before = now
-    if (spentMs > seedMsMax) child.kill('SIGKILL')
+    if (spentMs > seedMaxMs) child.kill('SIGKILL')
   }, watchEveryMs)
 }
 

@@ -4,7 +4,7 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { decisionsSince } from '#model/decision.js'
 import { deepEqual } from '#model/equality.js'
 import { Availability } from '#model/node.js'
-import { MoveDecision, rebalanceLabel, type TaskMove } from '#model/rebalance.js'
+import { TaskMoveDecision, rebalanceLabel, type TaskMove } from '#model/rebalance.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -87,7 +87,7 @@ export class MovesAreSafe {
     const decisions = decisionsSince(old.decisions, view.get('service', service.id)?.decisions)
     for (const { reason } of decisions) this.note(reason)
     const kinds = decisions.map(({ kind }) => kind)
-    if (kinds.length !== 1 || (kinds[0] === MoveDecision.started) !== (service.move !== undefined))
+    if (kinds.length !== 1 || (kinds[0] === TaskMoveDecision.started) !== (service.move !== undefined))
       this.violation(`a step of a move of ${name} has the decisions [${kinds.join(' ')}]`)
     if (service.move) this.checkStart(view, service)
     else if (old.move) this.checkEnd(view, old.move, event.index)

@@ -32,7 +32,11 @@ describe('a worker without a manager', () => {
     const nothing = (): Promise<void> => Promise.resolve()
     const executor = new ContainerExecutor(
       {
-        ...{ engine, execs: engine.execs, events: engine.events, log: nullLogger, images: { has: () => true } },
+        engine,
+        execs: engine.execs,
+        events: engine.events,
+        log: nullLogger,
+        images: { has: () => true },
         files: { write: () => Promise.resolve([]), remove: nothing, keepOnly: nothing },
         fileSource: dependencies,
         limit: new Semaphore(4),
@@ -42,7 +46,13 @@ describe('a worker without a manager', () => {
     )
     contact = new ManagerContact({ clock, records: kv.bucket('contact'), log: nullLogger })
     worker = new Worker({
-      ...{ db: new TaskDb(kv), executor, dependencies, contact, clock, rng: seededRng(1), log: nullLogger },
+      db: new TaskDb(kv),
+      executor,
+      dependencies,
+      contact,
+      clock,
+      rng: seededRng(1),
+      log: nullLogger,
       reporter: { report: () => undefined, forget: () => undefined },
       nodeId: () => 'me',
     })

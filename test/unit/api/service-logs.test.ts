@@ -9,7 +9,12 @@ import { serviceSpec, task } from '#test/support/objects.js'
 import { runLine } from '../cli/support/run-line.js'
 
 const line = (taskId: string, text: string, details?: string): LogMessage => ({
-  ...{ serviceId: 's', taskId, nodeId: 'n', timestampMs: 0, timestamp: `at-${text}`, stream: 'stdout' },
+  serviceId: 's',
+  taskId,
+  nodeId: 'n',
+  timestampMs: 0,
+  timestamp: `at-${text}`,
+  stream: 'stdout',
   ...(details !== undefined && { details }),
   data: Buffer.from(`${text}\n`),
 })
@@ -153,8 +158,13 @@ describe('logs of services', () => {
         assert.deepEqual([code, stderr], [1, 'WARNING: node x is away\nincomplete\n'])
         assert.deepEqual(selected.pop(), [...ids].sort())
         assert.deepEqual(requested.pop(), {
-          ...{ stdout: true, stderr: true, follow: false, details: true },
-          ...{ tail: 5, sinceMs: 1_700_000_000_000, grep: 'a|b' },
+          stdout: true,
+          stderr: true,
+          follow: false,
+          details: true,
+          tail: 5,
+          sinceMs: 1_700_000_000_000,
+          grep: 'a|b',
         })
       }
     })

@@ -9,9 +9,21 @@ import type { NodeId } from '#model/ids.js'
 import { FakeDaemon } from '../../support/fake-backends.js'
 
 const moveOf = (fields: Partial<VolumeMove>): VolumeMove => ({
-  ...{ id: 'm1', meta: { version: 1, createdAtMs: 0, updatedAtMs: 0 }, volumes: ['pgdata'], services: ['db'] },
-  ...{ sourceId: 'n2' as NodeId, sourceName: 'h2', targetId: 'n3' as NodeId, targetName: 'h3', cause: 'user' },
-  ...{ phase: 'queued', error: '', totalBytes: 2e9, copiedBytes: 5e8, uncleanNodeIds: [], triedNodeIds: [] },
+  id: 'm1',
+  meta: { version: 1, createdAtMs: 0, updatedAtMs: 0 },
+  volumes: ['pgdata'],
+  services: ['db'],
+  sourceId: 'n2' as NodeId,
+  sourceName: 'h2',
+  targetId: 'n3' as NodeId,
+  targetName: 'h3',
+  cause: 'user',
+  phase: 'queued',
+  error: '',
+  totalBytes: 2e9,
+  copiedBytes: 5e8,
+  uncleanNodeIds: [],
+  triedNodeIds: [],
   ...fields,
 })
 

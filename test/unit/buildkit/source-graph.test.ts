@@ -76,10 +76,16 @@ describe('compiled graphs', () => {
     )
     const [action] = steps[1]?.operation.kind === 'file' ? steps[1].operation.actions : []
     assert.deepEqual(action, {
-      ...{ input: 0, secondaryInput: -1, output: 0 },
+      input: 0,
+      secondaryInput: -1,
+      output: 0,
       change: {
-        ...{ kind: 'mkfile', path: '/f', mode: 0o640, data: Buffer.from('x') },
-        ...{ owner: { user: '7', input: -1 }, timestampMs: 5 },
+        kind: 'mkfile',
+        path: '/f',
+        mode: 0o640,
+        data: Buffer.from('x'),
+        owner: { user: '7', input: -1 },
+        timestampMs: 5,
       },
     })
     assert.deepEqual(readGraph({ def: [] }), { steps: [], result: undefined })
@@ -102,8 +108,16 @@ describe('compiled graphs', () => {
 
 describe('the files of a result', () => {
   const file = (path: string, kind: BuiltFile['kind'] = 'file', target = ''): BuiltFile => ({
-    ...{ path, kind, target, mode: 0o644, uid: 0, gid: 0, size: 6, modifiedMs: 0 },
-    ...{ device: { major: 0, minor: 0 }, xattrs: new Map() },
+    path,
+    kind,
+    target,
+    mode: 0o644,
+    uid: 0,
+    gid: 0,
+    size: 6,
+    modifiedMs: 0,
+    device: { major: 0, minor: 0 },
+    xattrs: new Map(),
   })
   const list = [file('a', 'directory'), file('a/b'), file('loop', 'symlink', 'loop'), file('x', 'symlink', '/a/../a')]
   const open = (): Promise<ResultFiles> =>

@@ -30,7 +30,8 @@ function contextOf(hostnames: string[], open: OpenEvents = () => [], host = 'uni
 
 const hostnames = (length: number): string[] => Array.from({ length }, (_, at) => `n${at}`)
 const event = (Action: string, seconds: number, scope: 'local' | 'swarm' = 'local'): EventMessage => ({
-  ...{ Action, scope },
+  Action,
+  scope,
   timeNano: seconds * 1e9,
 })
 

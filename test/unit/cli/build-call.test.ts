@@ -27,7 +27,9 @@ describe('skep build --call', () => {
     assert.deepEqual(parseCall('build', true), { name: 'lint', json: false, ignoresStatus: false })
     assert.equal(parseCall('build', false), undefined)
     assert.deepEqual(parseCall('outline,format=json,ignorestatus=true', false), {
-      ...{ name: 'outline', json: true, ignoresStatus: true },
+      name: 'outline',
+      json: true,
+      ignoresStatus: true,
     })
     assert.throws(() => parseCall('a,b', false), /invalid print value: a,b/)
     assert.throws(() => parseCall('a,b=c', false), /invalid print field: b=c/)
@@ -36,7 +38,8 @@ describe('skep build --call', () => {
   it('prints the answer and exits as docker does', () => {
     assert.deepEqual(printed('check', { warnings: [] }), { out: 'Check complete, no warnings found.\n', code: 0 })
     assert.deepEqual(printed('check', { warnings: [{}] }), {
-      ...{ out: 'Check complete, 1 warning has been found!\n\nWARNING: A\n', code: 1 },
+      out: 'Check complete, 1 warning has been found!\n\nWARNING: A\n',
+      code: 1,
     })
     assert.equal(printed('check,ignorestatus=1', { warnings: [{}] }).code, 0)
     const buildError = { message: 'wrong', location: { ranges: [{ start: { line: 2 } }] } }
@@ -49,7 +52,11 @@ describe('skep build --call', () => {
 
 describe('warnings about a Dockerfile', () => {
   const found = ['A', 'B'].map((rule) => ({
-    ...{ rule, description: 'Why', url: 'https://a.test/', text: 'a text', lines: { first: 2, last: 2 } },
+    rule,
+    description: 'Why',
+    url: 'https://a.test/',
+    text: 'a text',
+    lines: { first: 2, last: 2 },
   }))
 
   it('go from the builder to the end of the build’s display', () => {

@@ -62,7 +62,9 @@ describe('the options of skep build', () => {
   it('refuse compressions that cannot be made', () => {
     const [output] = parseOutputs(['type=image,compression=zstd,compression-level=19,force-compression=true'])
     assert.deepEqual(output?.compression, {
-      ...{ compression: 'zstd', 'compression-level': '19', 'force-compression': 'true' },
+      compression: 'zstd',
+      'compression-level': '19',
+      'force-compression': 'true',
     })
     const level = ['type=oci,dest=x,compression-level=19']
     assert.throws(() => parseOutputs(level), /invalid compression-level 19: gzip has the levels 0 to 9/)

@@ -11,9 +11,20 @@ import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
 const entry = (seconds: number): HttpLogEntry => ({
-  ...{ Time: new Date(seconds * 1000).toISOString(), Client: '192.0.2.1', Method: 'GET', Host: 'a.test' },
-  ...{ Path: `/${seconds}`, Status: 200, LatencyMs: 3, DurationMs: 4, ReceivedBytes: 5, SentBytes: 6 },
-  ...{ Route: 'a.test', ServiceID: 's1', TaskID: 't1', Termination: '--' },
+  Time: new Date(seconds * 1000).toISOString(),
+  Client: '192.0.2.1',
+  Method: 'GET',
+  Host: 'a.test',
+  Path: `/${seconds}`,
+  Status: 200,
+  LatencyMs: 3,
+  DurationMs: 4,
+  ReceivedBytes: 5,
+  SentBytes: 6,
+  Route: 'a.test',
+  ServiceID: 's1',
+  TaskID: 't1',
+  Termination: '--',
 })
 
 /** Nodes whose logs have entries at these seconds, with one entry on a page. */

@@ -5,8 +5,16 @@ import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
 const route = (Name: string, over: Partial<HttpRouteStatus>): HttpRouteStatus => ({
-  ...{ Name, Path: '', URL: `https://${Name}`, Port: 3000, ServiceID: 's1', ServiceName: 'web' },
-  ...{ HealthyTasks: 1, DesiredTasks: 2, Certificates: [], ...over },
+  Name,
+  Path: '',
+  URL: `https://${Name}`,
+  Port: 3000,
+  ServiceID: 's1',
+  ServiceName: 'web',
+  HealthyTasks: 1,
+  DesiredTasks: 2,
+  Certificates: [],
+  ...over,
 })
 const routes = [
   route('a.com', {

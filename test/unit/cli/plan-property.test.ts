@@ -48,8 +48,16 @@ const story = fc.record({
 })
 
 const plain: Settings = {
-  ...{ isPresent: true, image: 'x:1', replicas: 0, label: 'one', order: 'stop-first', parallelism: 0 },
-  ...{ constraint: 'node.role==worker', memory: '0', hasConfig: false, dependency: 'none' },
+  isPresent: true,
+  image: 'x:1',
+  replicas: 0,
+  label: 'one',
+  order: 'stop-first',
+  parallelism: 0,
+  constraint: 'node.role==worker',
+  memory: '0',
+  hasConfig: false,
+  dependency: 'none',
 }
 /** A rollback that replaces no task restarts the services that follow it. */
 const emptyRollback: typeof story extends fc.Arbitrary<infer T> ? T : never = {

@@ -4,8 +4,15 @@ import { runLine } from './support/run-line.js'
 
 describe('service ps of a service with a volume', () => {
   const move = {
-    ...{ Volumes: ['pgdata'], Services: ['db'], Cause: 'user', Phase: 'copying', Error: '' },
-    ...{ SourceName: 'h2', TargetName: 'h3', TotalBytes: 2e9, CopiedBytes: 1e9 },
+    Volumes: ['pgdata'],
+    Services: ['db'],
+    Cause: 'user',
+    Phase: 'copying',
+    Error: '',
+    SourceName: 'h2',
+    TargetName: 'h3',
+    TotalBytes: 2e9,
+    CopiedBytes: 1e9,
   }
 
   async function run(moves: object) {

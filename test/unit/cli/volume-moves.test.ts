@@ -6,9 +6,21 @@ import { JumpingClock, runLine, type LineOptions } from './support/run-line.js'
 const at = (seconds: number): string => new Date(Date.parse('2026-01-02T03:00:00Z') + seconds * 1000).toISOString()
 
 const moveOf = (fields: Partial<VolumeMoveDetails> = {}): VolumeMoveDetails => ({
-  ...{ ID: 'm1', Volumes: ['pgdata'], Services: ['db'], Cause: 'user', Phase: 'queued', Error: '' },
-  ...{ SourceID: 'n2', SourceName: 'h2', TargetID: 'n3', TargetName: 'h3' },
-  ...{ TotalBytes: 2e9, CopiedBytes: 0, CreatedAt: at(0), CleanedUp: false, Tasks: [] },
+  ID: 'm1',
+  Volumes: ['pgdata'],
+  Services: ['db'],
+  Cause: 'user',
+  Phase: 'queued',
+  Error: '',
+  SourceID: 'n2',
+  SourceName: 'h2',
+  TargetID: 'n3',
+  TargetName: 'h3',
+  TotalBytes: 2e9,
+  CopiedBytes: 0,
+  CreatedAt: at(0),
+  CleanedUp: false,
+  Tasks: [],
   ...fields,
 })
 const taskOf = (State: string, Error = '') => ({ ID: 't1', Name: 'db.1', State, Error, Timestamp: at(24.5) })

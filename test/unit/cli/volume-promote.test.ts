@@ -5,12 +5,27 @@ import { runLine } from './support/run-line.js'
 
 const asOf = '2026-01-02T03:00:00.000Z'
 const plan: PromotionPlanJson = {
-  ...{ Volumes: ['pgdata'], Services: ['db'], SourceID: 'n2', SourceName: 'h2', TargetID: 'n3', TargetName: 'h3' },
-  ...{ AsOf: asOf, LostSeconds: 95, LostSecondsIfOff: 41 },
+  Volumes: ['pgdata'],
+  Services: ['db'],
+  SourceID: 'n2',
+  SourceName: 'h2',
+  TargetID: 'n3',
+  TargetName: 'h3',
+  AsOf: asOf,
+  LostSeconds: 95,
+  LostSecondsIfOff: 41,
 }
 const move: VolumeMoveDetails = {
-  ...{ ...plan, ID: 'm1', Cause: 'promote', Phase: 'done', Error: '', TotalBytes: 0, CopiedBytes: 0 },
-  ...{ CreatedAt: asOf, CleanedUp: false, Takeover: { AsOf: asOf, LostSeconds: 98, KeptAside: [] } },
+  ...plan,
+  ID: 'm1',
+  Cause: 'promote',
+  Phase: 'done',
+  Error: '',
+  TotalBytes: 0,
+  CopiedBytes: 0,
+  CreatedAt: asOf,
+  CleanedUp: false,
+  Takeover: { AsOf: asOf, LostSeconds: 98, KeptAside: [] },
   Tasks: [{ ID: 't1', Name: 'db.1', State: 'running', Error: '', Timestamp: asOf }],
 }
 const statement = `h2 is down. The standby copy of pgdata on h3 is as of ${asOf}.

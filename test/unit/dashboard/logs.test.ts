@@ -21,7 +21,9 @@ import { QuickClock } from '#test/support/quick-clock.js'
 
 const timeOf = (second: number): string => rfc3339(1_700_000_000_000 + second * 1000)
 const lineAt = (second: number, text = String(second), origin = 'a'): LogLine => ({
-  ...{ time: timeOf(second), origin, text },
+  time: timeOf(second),
+  origin,
+  text,
   stream: 'stdout',
 })
 const textsOf = (entries: readonly LogEntry[]): unknown[] => entries.map((one) => ('text' in one ? one.text : one))
@@ -32,7 +34,9 @@ const fill = (backlog: Backlog, lines: readonly LogLine[]): Backlog => {
 
 describe("the dashboard's log lines", () => {
   const chunkOf = (data: string | Buffer, stream: LogLine['stream'] = 'stdout') => ({
-    ...{ time: timeOf(0), origin: 'a', stream },
+    time: timeOf(0),
+    origin: 'a',
+    stream,
     data: Buffer.from(data),
   })
 
@@ -94,7 +98,8 @@ describe("the dashboard's log lines", () => {
 
   it('are unfolded if they are JSON objects', () => {
     assert.deepEqual(parseJsonLine('{"level":40,"msg":"slow","req":{"path":"/","tags":[1]},"to":null}'), {
-      ...{ level: 'warn', message: 'slow' },
+      level: 'warn',
+      message: 'slow',
       fields: [
         ['req.path', '/'],
         ['req.tags', '[1]'],
@@ -159,8 +164,13 @@ describe("the dashboard's log operations", () => {
     daemon.deps.swarm.theControl.mergedLogs = async function* (_selector, { sinceMs = 0 }) {
       const messages = seconds.map(
         (second): LogMessage => ({
-          ...{ serviceId: 's', taskId: 'a', nodeId: 'n', stream: 'stdout', data: Buffer.from(`${second}\n`) },
-          ...{ timestamp: timeOf(second), timestampMs: Date.parse(timeOf(second)) },
+          serviceId: 's',
+          taskId: 'a',
+          nodeId: 'n',
+          stream: 'stdout',
+          data: Buffer.from(`${second}\n`),
+          timestamp: timeOf(second),
+          timestampMs: Date.parse(timeOf(second)),
         }),
       )
       const warnings = failure ? [failure.message] : []

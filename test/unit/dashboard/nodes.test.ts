@@ -17,16 +17,20 @@ import { startManagerDaemon } from '../../support/manager-daemon.js'
 
 const nodeOf = (ID: string, Hostname: string): Node => ({ ID, Description: { Hostname } })
 const moveOf = (over: Partial<VolumeMoveJson>): VolumeMoveJson => ({
-  ...{ ID: 'm1', Volumes: ['data'], Services: ['db'], Cause: 'drain', Phase: 'checking', Error: '', CleanedUp: false },
-  ...{
-    SourceID: 'n1',
-    SourceName: 'h1',
-    TargetID: 'n2',
-    TargetName: 'h2',
-    TotalBytes: 0,
-    CopiedBytes: 0,
-    CreatedAt: '',
-  },
+  ID: 'm1',
+  Volumes: ['data'],
+  Services: ['db'],
+  Cause: 'drain',
+  Phase: 'checking',
+  Error: '',
+  CleanedUp: false,
+  SourceID: 'n1',
+  SourceName: 'h1',
+  TargetID: 'n2',
+  TargetName: 'h2',
+  TotalBytes: 0,
+  CopiedBytes: 0,
+  CreatedAt: '',
   ...over,
 })
 

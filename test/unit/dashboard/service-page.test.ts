@@ -18,7 +18,11 @@ const job: SwarmService = { Spec: { Mode: { ReplicatedJob: { TotalCompletions: 1
 function task(slot: number, seconds: number, state: State, error = '', over: Partial<TaskSummary> = {}): TaskSummary {
   const time = new Date(seconds * 1000).toISOString()
   return {
-    ...{ ID: `${slot}@${seconds}`, Slot: slot, CreatedAt: time, Image: 'x', UpToDate: true },
+    ID: `${slot}@${seconds}`,
+    Slot: slot,
+    CreatedAt: time,
+    Image: 'x',
+    UpToDate: true,
     DesiredState: state === 'failed' ? 'shutdown' : 'running',
     Status: { State: state, Timestamp: time, Err: error },
     ...over,
@@ -110,7 +114,7 @@ describe("the changes of a service's last update", () => {
     ])
   })
 
-  it('shows only the ids of the builds that an image is fixed to', () => {
+  it('shows only the ids of the builds that an image is pinned to', () => {
     const FixedImage = { Builds: [{ ID: `sha256:${'a'.repeat(64)}` }], TaggedAtMs: 5 }
     assert.deepEqual(compareSpecs({}, { TaskTemplate: { ContainerSpec: { Skep: { FixedImage } } } }), [
       { field: 'Build of the image', after: 'sha256:aaaaaaaaaaaa' },

@@ -6,7 +6,12 @@ import { PageSocket, startDashboardServer } from '../../support/dashboard-socket
 import { FakeDaemon } from '../../support/fake-backends.js'
 
 const volumeOf = (name: string, over: Partial<VolumeFacts> = {}): VolumeFacts => ({
-  ...{ name, driver: 'local', isCluster: false, isKeptAside: false, services: [], containers: [] },
+  name,
+  driver: 'local',
+  isCluster: false,
+  isKeptAside: false,
+  services: [],
+  containers: [],
   ...over,
 })
 

@@ -11,13 +11,31 @@ describe('the label skep.http', () => {
        *.example.com=80 hsts,`,
     )
     assert.deepEqual(plain, {
-      ...{ name: 'app.example.com', path: '', port: 3000, stripsPrefix: false, https: 'redirect' },
-      ...{ redirectsWww: false, usesHttp2: false, isSticky: false, allowedSubnets: [], idleTimeoutMs: 3_600_000 },
+      name: 'app.example.com',
+      path: '',
+      port: 3000,
+      stripsPrefix: false,
+      https: 'redirect',
+      redirectsWww: false,
+      usesHttp2: false,
+      isSticky: false,
+      allowedSubnets: [],
+      idleTimeoutMs: 3_600_000,
     })
     assert.deepEqual(full, {
-      ...{ name: 'example.com', path: '/api', port: 3001, stripsPrefix: true, https: 'optional', redirectsWww: true },
-      ...{ usesHttp2: true, isSticky: true, hstsSeconds: 3600, allowedSubnets: ['10.0.0.0/8', 'fd00::1/128'] },
-      ...{ basicAuthSecret: 'users', certificateSecret: 'tls', idleTimeoutMs: 90_000 },
+      name: 'example.com',
+      path: '/api',
+      port: 3001,
+      stripsPrefix: true,
+      https: 'optional',
+      redirectsWww: true,
+      usesHttp2: true,
+      isSticky: true,
+      hstsSeconds: 3600,
+      allowedSubnets: ['10.0.0.0/8', 'fd00::1/128'],
+      basicAuthSecret: 'users',
+      certificateSecret: 'tls',
+      idleTimeoutMs: 90_000,
     })
     assert.equal(last?.hstsSeconds, 31_536_000)
   })

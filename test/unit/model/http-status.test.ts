@@ -5,8 +5,15 @@ import { certificateStatusOf } from '#model/http-status.js'
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 const attempts = { error: '', failures: 0, nextAttemptAtMs: 0, failedSettings: '' }
 const account: AcmeAccount = {
-  ...{ id: 'https://acme.test/', meta, keyPem: '', thumbprint: '', url: '', email: '', ordersPaidUntilMs: 0 },
-  ...{ ...attempts, error: 'away' },
+  id: 'https://acme.test/',
+  meta,
+  keyPem: '',
+  thumbprint: '',
+  url: '',
+  email: '',
+  ordersPaidUntilMs: 0,
+  ...attempts,
+  error: 'away',
 }
 const issued: IssuedCertificate = {
   source: 'acme',

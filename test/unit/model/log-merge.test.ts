@@ -5,7 +5,11 @@ import { LogMerge } from '#model/log-merge.js'
 import { ManualClock, settle } from '#test/support/manual-clock.js'
 
 const line = (taskId: string, time: number, bytes = 0): LogMessage => ({
-  ...{ serviceId: 's', taskId, nodeId: 'n', timestampMs: time, stream: 'stdout' },
+  serviceId: 's',
+  taskId,
+  nodeId: 'n',
+  timestampMs: time,
+  stream: 'stdout',
   timestamp: String(time).padStart(9, '0'),
   data: Buffer.alloc(bytes),
 })

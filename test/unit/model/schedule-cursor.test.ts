@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import { moveCursor, mustMove, startCursor } from '#model/schedule-cursor.js'
+import { advanceCursor, mustAdvance, startCursor } from '#model/schedule-cursor.js'
 import type { ScheduleCursor } from '#model/job-runs.js'
 import { parseTimes } from '#model/job-schedule.js'
 
@@ -14,8 +14,8 @@ function play(times: string, [firstMs = 0, ...clock]: readonly number[]): { runs
   let cursor = startCursor(schedule, firstMs)
   const runs: number[] = []
   for (const nowMs of clock) {
-    if (!mustMove(cursor, nowMs)) continue
-    const step = moveCursor(schedule, cursor, nowMs, nowMs - hourMs)
+    if (!mustAdvance(cursor, nowMs)) continue
+    const step = advanceCursor(schedule, cursor, nowMs, nowMs - hourMs)
     cursor = step.cursor
     if (step.dueMs !== undefined) runs.push(step.dueMs)
   }

@@ -68,7 +68,10 @@ describe('a stream between nodes', () => {
     const member = { nodeId, name: nodeId, host: '127.0.0.1', port: port || (await freePort()), isDown: false }
     const clock = new ManualClock()
     const peers = new PeerNode({
-      ...{ identity, clock, ids: idSource(systemRng), log: nullLogger },
+      identity,
+      clock,
+      ids: idSource(systemRng),
+      log: nullLogger,
       listenAddress: { host: member.host, port: member.port },
       manager: () => (isManager ? manager : undefined),
       listManagers: () => managerIds.map((id) => (nodes.get(id) as TestNode).member),

@@ -46,7 +46,10 @@ describe('a tunnel from a manager to a node', () => {
   }
   async function listen(nodeId: string, role: 'manager' | 'worker'): Promise<number> {
     const server = await GrpcServer.listen({
-      ...{ address: '127.0.0.1:0', clock: systemClock, log: nullLogger, isRevoked: () => false },
+      address: '127.0.0.1:0',
+      clock: systemClock,
+      log: nullLogger,
+      isRevoked: () => false,
       identity: await cluster.identity(nodeId, role),
       onTunnel: (id, socket) => manager.accept(id, (lastSocket = socket)),
     })

@@ -12,7 +12,7 @@ import { buildKitComment, historyEntry, keyOf, stepKey, type Step } from './step
 import { lacksArchives } from './unpacked-steps.js'
 
 /** A step's image is added right after its time was taken. */
-const stepMsMax = 60_000
+const stepMaxMs = 60_000
 
 /** Finds images of earlier builds by their steps. */
 export class StepCache {
@@ -51,7 +51,7 @@ export class StepCache {
     const { epochMs } = this.args
     if (epochMs !== undefined) return createdMs === epochMs
     // An image of a build with its own time says something else than when it was added.
-    return !(Math.abs(createdMs - addedAtMs) > stepMsMax)
+    return !(Math.abs(createdMs - addedAtMs) > stepMaxMs)
   }
 
   /** Newest first. */

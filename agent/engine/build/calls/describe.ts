@@ -19,8 +19,14 @@ export function describeCalls(): CallAnswer {
   return {
     version,
     json: questions.map(({ name, description, opts }) => ({
-      ...{ name, version, type: 'rpc', description, opts },
-      ...{ inputs: null, metadata: parts, refs: null },
+      name,
+      version,
+      type: 'rpc',
+      description,
+      opts,
+      inputs: null,
+      metadata: parts,
+      refs: null,
     })),
     text: alignedRows([['NAME', 'VERSION', 'DESCRIPTION'], ...rows], 1),
   }

@@ -44,7 +44,11 @@ export async function commandStep(
   const { idMapping } = engine.context.settings
   using users = idMapping && (await createUserNamespace(idMapping, engine.context.paths.execRoot))
   await using prepared = await RunMounts.prepare(mounts, [], {
-    ...{ cache: deps.cache, folder: around.newFolder(), session: around.session, users, signal },
+    cache: deps.cache,
+    folder: around.newFolder(),
+    session: around.session,
+    users,
+    signal,
     emptiedMounts: options.noCache ? around.shared.emptiedMounts : undefined,
     sourceOf: (from) => around.sourceOf(from),
   })
@@ -130,8 +134,19 @@ export function resultLine(line: StepLine, index: number): StepLine {
 }
 
 const secretMount: GraphMount = {
-  ...{ type: 'secret', input: -1, output: -1, selector: '', target: '', readOnly: true, id: '' },
-  ...{ sharing: 'shared', sizeBytes: 0, uid: 0, gid: 0, mode: 0, required: true },
+  type: 'secret',
+  input: -1,
+  output: -1,
+  selector: '',
+  target: '',
+  readOnly: true,
+  id: '',
+  sharing: 'shared',
+  sizeBytes: 0,
+  uid: 0,
+  gid: 0,
+  mode: 0,
+  required: true,
 }
 
 /** Converts a mount of a graph to the form of RUN's `--mount`, where `from` is the number of the input. */
@@ -139,7 +154,14 @@ function runMount({ type, input, selector, target, readOnly, id, ...mount }: Gra
   const { sharing, uid, gid, mode, required, sizeBytes } = mount
   if (type === 'bind' && input < 0) throw invalid(`the mount at ${target} has neither files nor a result`)
   return {
-    ...{ type, target, readOnly, sharing, uid, gid, required, source: selector },
+    type,
+    target,
+    readOnly,
+    sharing,
+    uid,
+    gid,
+    required,
+    source: selector,
     id: type === 'ssh' && id === '' ? 'default' : id,
     ...(input >= 0 && { from: String(input) }),
     ...(mode > 0 && { mode }),

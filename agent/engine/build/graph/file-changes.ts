@@ -138,14 +138,22 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
     const inside = found.isDirectory() && !contentOnly && isPresent && one !== '/'
     const resolvedPath = inside ? posix.join(target, basename(one)) : target
     const options = {
-      ...{ root, from, excludes, unpack, several: false, owner: owner ?? { uid: 0, gid: 0 } },
-      ...{ ownerGiven: owner !== undefined, keepOwners: owner === undefined },
+      root,
+      from,
+      excludes,
+      unpack,
+      several: false,
+      owner: owner ?? { uid: 0, gid: 0 },
+      ownerGiven: owner !== undefined,
+      keepOwners: owner === undefined,
       ...(mode !== '' && { chmod: mode }),
     }
     if (includes.length > 0)
       await files.copy(
         {
-          ...{ ...options, target: `${resolvedPath}/`, keepParents: true },
+          ...options,
+          target: `${resolvedPath}/`,
+          keepParents: true,
           patterns: includes.map((pattern) => `${one === '/' ? '' : one}/./${asPattern(pattern)}`),
         },
         signal,
@@ -153,7 +161,9 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
     else
       await files.copy(
         {
-          ...{ ...options, patterns: [literalPattern(one)], keepParents: false },
+          ...options,
+          patterns: [literalPattern(one)],
+          keepParents: false,
           target: found.isDirectory() && resolvedPath !== '/' ? `${resolvedPath}/` : resolvedPath,
         },
         signal,

@@ -244,7 +244,10 @@ export class GraphRun {
           store,
           {
             ...(image && { parent: image }),
-            ...{ layer: store.content.read(digest), config: {}, names: [], platform: from?.config ?? hostPlatform() },
+            layer: store.content.read(digest),
+            config: {},
+            names: [],
+            platform: from?.config ?? hostPlatform(),
             step: historyEntry(stage.stepOf(own)),
           },
           this.signal,
@@ -293,7 +296,13 @@ export class GraphRun {
     const { session } = options
     const stage = new StageBuilder(
       {
-        ...{ deps, args, emit, signal, parentArgs: undefined, escape: '\\', platform: this.platform },
+        deps,
+        args,
+        emit,
+        signal,
+        parentArgs: undefined,
+        escape: '\\',
+        platform: this.platform,
         // Each step of a graph runs only once, so there is nothing to share.
         shared: new SharedSteps(this.emptiedMounts),
         saveSteps: () => undefined,

@@ -151,7 +151,12 @@ export class RunMounts implements AsyncDisposable {
           sources,
           // Another RUN may use the directory already.
           {
-            ...{ target: '/', several: false, owner: { uid, gid }, ownerGiven: false, unpack: false, shared: true },
+            target: '/',
+            several: false,
+            owner: { uid, gid },
+            ownerGiven: false,
+            unpack: false,
+            shared: true,
             keepOwners: source.keepsOwners,
           },
           signal,

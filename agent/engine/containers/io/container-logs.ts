@@ -373,7 +373,11 @@ function configOf({ hostConfig }: ContainerRecord): { driver: string; options: L
 
 function contextOf({ id, name, imageRef, imageId, createdMs, config }: ContainerRecord): LogContext {
   return {
-    ...{ id, name, imageRef, imageId, createdMs },
+    id,
+    name,
+    imageRef,
+    imageId,
+    createdMs,
     command: [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])],
     labels: config.Labels ?? {},
     env: config.Env ?? [],

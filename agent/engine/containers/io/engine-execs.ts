@@ -17,7 +17,7 @@ export class EngineExecs {
     if (request.User) await userOf(this.context, container, request)
     const { id } = createExec(this.context, container, request, ref)
     // Most execs are started right after their creation.
-    this.context.moveWarmer.expectMove()
+    this.context.migrationWarmer.expectMove()
     return id
   }
 

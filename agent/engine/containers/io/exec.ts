@@ -290,7 +290,7 @@ const startWithOutputTimeoutMs = 1000
 
 function finish(context: EngineContext, container: Container, session: ExecSession, exitCode: number): void {
   if (session.status === 'ended') return
-  context.moveWarmer.onMoved()
+  context.migrationWarmer.onMoved()
   // Read the process id now, because its file is about to be removed.
   session.pid = execPid(context, session)
   session.status = 'ended'

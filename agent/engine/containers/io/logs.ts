@@ -59,7 +59,10 @@ export async function* readLogFrames(
   const { details, tty } = source
   const { stdout, stderr, timestamps, sinceMs, untilMs, joinLines } = options
   const framer = new LogFramer({
-    ...{ stdout, stderr, timestamps, tty },
+    stdout,
+    stderr,
+    timestamps,
+    tty,
     ...(options.details && { details }),
     ...(sinceMs !== undefined && { sinceMs }),
     ...(untilMs && { untilMs }),

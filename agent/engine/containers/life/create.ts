@@ -93,7 +93,7 @@ export async function createContainer(
   const publishedOn = publishesPorts(hostConfig) ? Object.keys(networks).flatMap((ref) => findNetwork(ref) ?? []) : []
 
   // Most containers are started right after their creation.
-  context.moveWarmer.expectMove()
+  context.migrationWarmer.expectMove()
   const id = context.ids.hexId()
   const chosen = name?.replace(/^\//, '') ?? generateName(context.rng, (one) => context.store.isNameTaken(one))
   config.Hostname ||= hostConfig.NetworkMode === 'host' || hostConfig.UTSMode === 'host' ? hostname() : id.slice(0, 12)

@@ -20,7 +20,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
   const { state } = container.record
   container.restartTimer?.cancel()
   container.restartTimer = undefined
-  context.moveWarmer.expectMove()
+  context.migrationWarmer.expectMove()
   container.isTakenDown = false
   state.starting = true
   delete state.process

@@ -336,7 +336,7 @@ const supervisor: SetUpStep = {
       ...(namespace && { namespace }),
     })
     const made = await whileSourcesAnswer(context.clock, context.files, sources, creating)
-    context.moveWarmer.onMoved()
+    context.migrationWarmer.onMoved()
     const process = identify(made.pid)
     const conmon = identify(made.conmonPid)
     if (!process || !conmon) throw internal(`container ${id} ended before it was started`)

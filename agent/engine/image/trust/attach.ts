@@ -67,7 +67,9 @@ async function addTagged(
   // Registries and other programs expect the configuration of an image.
   const config = Buffer.from(
     JSON.stringify({
-      ...{ architecture: '', os: '', config: {} },
+      architecture: '',
+      os: '',
+      config: {},
       rootfs: { type: 'layers', diff_ids: layers.map((layer) => layer['digest']) },
     }),
   )
@@ -107,7 +109,9 @@ async function addBundle(target: Target, key: TrustedKey, { text, signature }: S
     'dev.sigstore.bundle.predicateType': signPredicate,
   }
   const manifest = {
-    ...{ schemaVersion: 2, mediaType: MediaType.ociManifest, artifactType: newBundleType },
+    schemaVersion: 2,
+    mediaType: MediaType.ociManifest,
+    artifactType: newBundleType,
     config: { mediaType: emptyType, digest: digestOf(emptyConfig), size: emptyConfig.length },
     layers: [{ mediaType: newBundleType, digest: digestOf(bundle), size: bundle.length }],
     subject: { mediaType, digest, size },

@@ -6,9 +6,9 @@ import { unavailable } from '#base/errors.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { LogAddress } from '../address.js'
 
-const connectMsMax = 10_000
+const connectMaxMs = 10_000
 /** A receiver that accepts or answers nothing for this long has failed. */
-const silenceMsMax = 30_000
+const silenceMaxMs = 30_000
 
 /** A stream to a log server. It is opened on demand, and again after a failure. */
 export class LogConnection {
@@ -19,7 +19,7 @@ export class LogConnection {
     private readonly clock: Clock,
     /** The options for TLS, if it is used. */
     private readonly tls?: () => ConnectionOptions,
-    /** Time limits instead of `silenceMsMax`, which also applies if they are 0. */
+    /** Time limits instead of `silenceMaxMs`, which also applies if they are 0. */
     private readonly limits: { writeMs?: number; readMs?: number } = {},
   ) {}
 
@@ -85,7 +85,7 @@ export class LogConnection {
     using _listener = onAbort(signal, () => this.drop())
     try {
       this.socket ??= await this.open()
-      return await withTimeout(this.clock, limitMs || silenceMsMax, work(this.socket), () =>
+      return await withTimeout(this.clock, limitMs || silenceMaxMs, work(this.socket), () =>
         unavailable(`${this.name} takes no more log messages`),
       )
     } catch (thrown) {
@@ -110,7 +110,7 @@ export class LogConnection {
     socket.on('error', () => undefined)
     // Most callers do not read, but the end of the stream must be noticed.
     socket.resume()
-    return withTimeout(this.clock, connectMsMax, connected, () => unavailable(`${this.name} does not answer`)).catch(
+    return withTimeout(this.clock, connectMaxMs, connected, () => unavailable(`${this.name} does not answer`)).catch(
       (thrown: unknown) => {
         socket.destroy()
         throw thrown

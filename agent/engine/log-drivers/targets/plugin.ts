@@ -16,11 +16,11 @@ import type { LogTarget } from './target.js'
 
 /** The directory of the streams, as plugins see it (docs.docker.com, "Docker log driver plugins"). */
 export const streamsFolder = '/run/docker/logging'
-const callMsMax = 30_000
+const callMaxMs = 30_000
 /** A plugin that reads nothing for this long has failed. */
-const writeMsMax = 30_000
+const writeMaxMs = 30_000
 /** The longest pause between two looks at whether the plugin has read everything. */
-const drainPauseMsMax = 100
+const drainPauseMaxMs = 100
 
 interface Stream {
   /** Its path for the plugin. */
@@ -45,7 +45,7 @@ export function pluginTarget(
     const ended = stream
     stream = undefined
     if (!ended) return
-    await ended.plugin.client.call('LogDriver.StopLogging', { File: ended.file }, callMsMax).catch(() => undefined)
+    await ended.plugin.client.call('LogDriver.StopLogging', { File: ended.file }, callMaxMs).catch(() => undefined)
     ended.socket.destroy()
     rmSync(ended.path, { force: true })
   }
@@ -58,7 +58,7 @@ export function pluginTarget(
       signal.throwIfAborted()
       const open = await ensureStream()
       try {
-        await withTimeout(clock, writeMsMax, deliver(open, Buffer.concat(lines.map(frameOf)), clock, signal), () =>
+        await withTimeout(clock, writeMaxMs, deliver(open, Buffer.concat(lines.map(frameOf)), clock, signal), () =>
           unavailable('the log plugin reads nothing'),
         )
       } catch (thrown) {
@@ -83,7 +83,7 @@ async function start(plugin: FoundPlugin, info: Record<string, unknown>): Promis
   socket.on('error', () => undefined)
   const file = `${streamsFolder}/${name}`
   try {
-    await plugin.client.call('LogDriver.StartLogging', { File: file, Info: info }, callMsMax)
+    await plugin.client.call('LogDriver.StartLogging', { File: file, Info: info }, callMaxMs)
   } catch (thrown) {
     socket.destroy()
     rmSync(fifo, { force: true })
@@ -98,7 +98,7 @@ async function start(plugin: FoundPlugin, info: Record<string, unknown>): Promis
  */
 async function deliver({ socket, fd }: Stream, data: Buffer, clock: Clock, signal: AbortSignal): Promise<void> {
   await write(socket, data, signal)
-  for (let pauseMs = 1; !socket.destroyed && unreadBytes(fd) > 0; pauseMs = Math.min(2 * pauseMs, drainPauseMsMax))
+  for (let pauseMs = 1; !socket.destroyed && unreadBytes(fd) > 0; pauseMs = Math.min(2 * pauseMs, drainPauseMaxMs))
     await delay(clock, pauseMs, signal)
 }
 

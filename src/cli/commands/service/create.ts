@@ -11,7 +11,7 @@ import { extraHost, genericResource } from '../../options/formats.js'
 import { containerLists, createFlags, type CommonFlagValues, type CreateFlagValues } from './flags.js'
 import { applyExtension, createEdits } from './extension-flags.js'
 import { configReferences, secretReferences } from './references.js'
-import { pinImage, sentAuth, unlessFixed } from '#client/service-images.js'
+import { pinImage, sentAuth, unlessPinned } from '#client/service-images.js'
 import { applyCommonFlags } from './apply-common.js'
 import { applySettingFlags } from './apply-settings.js'
 
@@ -39,7 +39,7 @@ export const create = verb({
       await sentAuth(context, spec, flags['with-registry-auth']),
     )
     context.stdout.write(`${id}\n`)
-    await warnAndFollow(context, id, [...(warnings ?? []), ...(await unlessFixed(context, id, unpinned))], flags)
+    await warnAndFollow(context, id, [...(warnings ?? []), ...(await unlessPinned(context, id, unpinned))], flags)
     // Scripts read the id from the output of a detached command.
     const closing = flags.detach ? context.stderr : context.stdout
     if (!flags.quiet) closing.write(await routeLines(api, [spec]))

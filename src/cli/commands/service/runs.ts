@@ -61,8 +61,16 @@ export function startedTasks(tasks: readonly SwarmTask[], run: ServiceRun): Swar
 }
 
 const wholeLog = {
-  ...{ details: false, follow: false, grep: undefined, since: undefined, tail: 'all', timestamps: false },
-  ...{ 'no-resolve': false, 'no-task-ids': false, 'no-trunc': false, raw: false },
+  details: false,
+  follow: false,
+  grep: undefined,
+  since: undefined,
+  tail: 'all',
+  timestamps: false,
+  'no-resolve': false,
+  'no-task-ids': false,
+  'no-trunc': false,
+  raw: false,
 }
 
 async function printLogs(context: Context, service: SwarmService, shown: readonly ServiceRun[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { EngineApi } from '#client/engine.js'
-import { sentAuth, setImage, unlessFixed } from '#client/service-images.js'
+import { sentAuth, setImage, unlessPinned } from '#client/service-images.js'
 import { changesOf, submitUpdate, type ServiceUpdate } from '#client/service-updates.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
@@ -45,7 +45,7 @@ export const update = verb({
     if (code !== undefined) return code
     const warnings = await submitUpdate(api, prepared)
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, ref, [...warnings, ...(await unlessFixed(context, id, unpinned))], flags)
+    await warnAndFollow(context, ref, [...warnings, ...(await unlessPinned(context, id, unpinned))], flags)
     const closing = flags.detach ? context.stderr : context.stdout
     if (!flags.quiet && (given.has('http') || given.has('http-add'))) closing.write(await routeLines(api, [spec]))
     return 0

@@ -1,7 +1,7 @@
 import { delay } from '#base/clock.js'
 import { invalid, kindOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { MoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/rebalance.js'
+import { TaskMoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/rebalance.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -27,10 +27,10 @@ export const rebalance = verb({
     await api.rebalance.start()
     if (flags.detach) return 0
     const kinds = await followMoves(context)
-    const movedCount = kinds.filter((kind) => kind === MoveDecision.completed).length
+    const movedCount = kinds.filter((kind) => kind === TaskMoveDecision.completed).length
     const { Skipped: skipped } = await api.rebalance.plan()
     print(context, [...skipped.map(describeSkipped), `Moved ${movedCount} ${movedCount === 1 ? 'task' : 'tasks'}.`])
-    return kinds.includes(MoveDecision.failed) ? 1 : 0
+    return kinds.includes(TaskMoveDecision.failed) ? 1 : 0
   },
 })
 

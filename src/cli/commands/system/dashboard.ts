@@ -28,7 +28,11 @@ export const dashboard = verb({
     ])
     const signedIn = new AbortController()
     await using server = await DashboardServer.start({
-      ...{ api, clock, environment, operations, port },
+      api,
+      clock,
+      environment,
+      operations,
+      port,
       connectionFlags: listConnectionFlags(globals),
       readOnly: flags['read-only'],
       assetsDirectory: fileURLToPath(new URL('dashboard/assets', import.meta.url)),

@@ -1,6 +1,6 @@
 import { messageOf, StatusError } from '#base/errors.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
-import { unlessFixed } from '#client/service-images.js'
+import { unlessPinned } from '#client/service-images.js'
 import type { ChangePlanJson } from '#model/change-plan.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
@@ -153,7 +153,7 @@ async function putServices(
     if (!present) {
       stdout.write(`Creating service ${name}\n`)
       const { ID: id = '', Warnings: warnings } = await api.services.create(spec, auth)
-      for (const warning of [...(warnings ?? []), ...(await unlessFixed(context, id, unpinned))])
+      for (const warning of [...(warnings ?? []), ...(await unlessPinned(context, id, unpinned))])
         stderr.write(`${warning}\n`)
       await deployed.recordCreated('service', name, id)
       continue
@@ -165,7 +165,7 @@ async function putServices(
     stdout.write(isChanged ? `Updating service ${name} (id: ${id})\n` : `Service ${name} is unchanged\n`)
     // An unchanged spec is sent too. It declares the version wanted that a rollback has restored.
     const { Warnings: warnings } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
-    for (const warning of [...(warnings ?? []), ...(isChanged ? await unlessFixed(context, id, unpinned) : [])])
+    for (const warning of [...(warnings ?? []), ...(isChanged ? await unlessPinned(context, id, unpinned) : [])])
       stderr.write(`${warning}\n`)
     deployed.recordFinished('service', name)
   }

@@ -17,14 +17,14 @@ interface FollowOptions<Name extends StreamName> extends StreamHandlers<ItemOf<N
   /** Called before each run, so that a run can go on where the last one ended. */
   getInput(): InputOf<Name>
   /** A run that sends nothing for this long counts as failed. Other streams pause while the daemon is out of reach. */
-  silenceMsMax?: number
+  silenceMaxMs?: number
 }
 
 /** Runs a stream, and runs it again after each end and each lost connection. Returns the function that stops it. */
 export function followStream<Name extends StreamName>(name: Name, options: FollowOptions<Name>): () => void {
-  const { silenceMsMax } = options
+  const { silenceMaxMs } = options
   return effect(() => {
-    if (silenceMsMax === undefined ? !reachesDaemon.value : connectionState.value !== 'open') return undefined
+    if (silenceMaxMs === undefined ? !reachesDaemon.value : connectionState.value !== 'open') return undefined
     let stream: { close(): void } | undefined
     let timer: number | undefined
     let heardAtMs = 0
@@ -39,8 +39,8 @@ export function followStream<Name extends StreamName>(name: Name, options: Follo
     }
     /** Reads the time of day, because timers stand still while a computer sleeps. A clock that is set ends the run too. */
     const endIfSilent = (): boolean => {
-      if (silenceMsMax === undefined) return false
-      const isSilent = Math.abs(Date.now() - heardAtMs) > silenceMsMax
+      if (silenceMaxMs === undefined) return false
+      const isSilent = Math.abs(Date.now() - heardAtMs) > silenceMaxMs
       if (isSilent) onEnd(unavailable('the daemon does not answer'))
       else setTimer(silenceCheckMs, endIfSilent)
       return isSilent

@@ -12,7 +12,7 @@ import { followStream } from './follow-stream.js'
 import { serviceHealth, serviceName, type ServiceHealth } from './objects.js'
 
 /** The daemon sends something every 4 s. */
-const silenceMsMax = 10_000
+const silenceMaxMs = 10_000
 
 /** Undefined until the first whole state has arrived. */
 export const host = signal<HostFacts | undefined>(undefined)
@@ -82,7 +82,7 @@ export function followState(): void {
   }
   followStream('state.watch', {
     getInput: () => undefined,
-    silenceMsMax,
+    silenceMaxMs,
     onItem: (item) => batch(() => onItem(item)),
     onEnd(error) {
       if (error) daemonError.value = error.message

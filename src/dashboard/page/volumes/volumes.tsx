@@ -21,7 +21,7 @@ import { paths } from '../paths.js'
 
 const statusEveryMs = 2_000
 /** Each node is asked for its list, so a larger swarm is asked more rarely. */
-const listEveryMsMin = 4_000
+const listEveryMinMs = 4_000
 const listEveryMsPerNode = 300
 
 export const volumesPage: Page = { path: paths.volumes, navigation: 'Volumes', component: Volumes, listSearchEntries }
@@ -62,7 +62,7 @@ function Volumes({ query }: PageProps): VNode {
   const isManager = host.value?.isManager ?? false
   const hosts = selectHosts()
   const list = useCall('volumes.list', hosts, {
-    everyMs: Math.max(listEveryMsMin, nodes.value.size * listEveryMsPerNode),
+    everyMs: Math.max(listEveryMinMs, nodes.value.size * listEveryMsPerNode),
   })
   const statuses = useCall('volumes.statuses', undefined, { everyMs: statusEveryMs })
   const moves = useCall('volumes.moves', undefined, { everyMs: statusEveryMs, skip: !isManager || !hasLeader.value })

@@ -15,7 +15,12 @@ export const containerOperations = {
     const { State, RestartCount, HostConfig } = await api.containers.inspect(id)
     const { StartedAt, FinishedAt, ExitCode, Error, OOMKilled, Health } = State ?? {}
     return {
-      ...{ StartedAt, FinishedAt, ExitCode, Error, OOMKilled, RestartCount },
+      StartedAt,
+      FinishedAt,
+      ExitCode,
+      Error,
+      OOMKilled,
+      RestartCount,
       RestartPolicy: HostConfig?.RestartPolicy?.Name,
       FailedCheck: Health?.Status === 'unhealthy' ? (Health.Log?.at(-1)?.Output ?? '') : undefined,
     }

@@ -22,7 +22,7 @@ export type StateItem = { host: HostFacts } | { changes: SwarmChanges } | { cont
 
 const roundMs = 200
 /** The containers are listed after this time even without an event, so that the page notices a silent daemon. */
-const quietMsMax = 3_000
+const quietMaxMs = 3_000
 
 export const stateOperations = {
   /** Ends when the host's part in a swarm changes. */
@@ -61,7 +61,7 @@ async function* watchContainers({ api, clock, signal }: OperationContext, role: 
   for (;;) {
     if (failure) throw failure
     if (clock.monotonicMs() >= dueAtMs) {
-      dueAtMs = clock.monotonicMs() + quietMsMax
+      dueAtMs = clock.monotonicMs() + quietMaxMs
       if ((await api.system.ping(signal)).swarm !== role) return
       yield { containers: await api.containers.list({ all: true }) }
     }

@@ -44,8 +44,14 @@ async function* runTerminal(
     signal.throwIfAborted()
     const consoleSize: [number, number] = [size.rows, size.columns]
     const id = await api.exec.create(reference, {
-      ...{ Cmd: ['sh', '-c', shellScript], Env: ['TERM=xterm-256color'], DetachKeys: detachKeys },
-      ...{ Tty: true, ConsoleSize: consoleSize, AttachStdin: true, AttachStdout: true, AttachStderr: true },
+      Cmd: ['sh', '-c', shellScript],
+      Env: ['TERM=xterm-256color'],
+      DetachKeys: detachKeys,
+      Tty: true,
+      ConsoleSize: consoleSize,
+      AttachStdin: true,
+      AttachStdout: true,
+      AttachStderr: true,
     })
     const { input, output, close } = (shell = await api.exec.start(id, { tty: true, consoleSize }))
     // The reader of the output gets the error.
@@ -87,7 +93,9 @@ async function* runTerminal(
 async function startGuard(api: EngineApi, container: string): Promise<Attachment> {
   const id = await api.exec.create(container, {
     Cmd: ['sh', '-c', guardScript],
-    ...{ AttachStdin: true, AttachStdout: true, AttachStderr: true },
+    AttachStdin: true,
+    AttachStdout: true,
+    AttachStderr: true,
   })
   const guard = await api.exec.start(id, { tty: false })
   guard.input.on('error', () => undefined)

@@ -12,7 +12,7 @@ import { defineCall } from '../operation.js'
 /** By default, sshd drops logins when more than 10 are under way. */
 const askedAtOnce = 8
 /** A manager without a leader waits 10 s for one before it lists its own volumes. */
-const answerMsMax = 15_000
+const answerMaxMs = 15_000
 
 /** A volume without its options and labels, which may hold passwords. */
 export interface VolumeFacts {
@@ -36,7 +36,7 @@ export const volumeOperations = {
     const askHost = async (nodeId: string): Promise<HostVolumes> => {
       const listing = listVolumes(nodeId === input.ownId ? api : api.onNode(nodeId))
       try {
-        return { nodeId, volumes: await withTimeout(clock, answerMsMax, listing, () => unavailable('no answer')) }
+        return { nodeId, volumes: await withTimeout(clock, answerMaxMs, listing, () => unavailable('no answer')) }
       } catch (thrown) {
         return { nodeId, error: messageOf(thrown) }
       }

@@ -8,7 +8,11 @@ describe('the repository of backups', () => {
     assert.deepEqual(parseRepository('/mnt/backups/'), { kind: 'directory', text: '/mnt/backups' })
     assert.equal(parseRepository('s3:s3.example.com/bucket/a b').kind, 's3')
     assert.deepEqual(parseRepository('sftp://me@[::1]:2222//srv'), {
-      ...{ kind: 'sftp', text: 'sftp://me@[::1]:2222//srv', user: 'me', host: '::1', port: '2222' },
+      kind: 'sftp',
+      text: 'sftp://me@[::1]:2222//srv',
+      user: 'me',
+      host: '::1',
+      port: '2222',
     })
   })
 
@@ -54,8 +58,15 @@ describe('the credentials of backups', () => {
 describe('the backup that a restore takes', () => {
   const stored = (id: string, hour: number, series: string, isForeign = false): StoredBackup => ({
     backup: {
-      ...{ ID: id, Time: `2026-03-01T${hour}:00:00.000Z`, Volumes: [{ Name: 'data', Series: series }], Bytes: 0 },
-      ...{ Origin: 'swarm-a', Foreign: isForeign, Hostname: 'h', NodeID: 'n', Scheduled: false },
+      ID: id,
+      Time: `2026-03-01T${hour}:00:00.000Z`,
+      Volumes: [{ Name: 'data', Series: series }],
+      Bytes: 0,
+      Origin: 'swarm-a',
+      Foreign: isForeign,
+      Hostname: 'h',
+      NodeID: 'n',
+      Scheduled: false,
     },
     engineId: 'e',
     manifestId: 'm',

@@ -197,7 +197,7 @@ describe('the container controller', () => {
     assert.deepEqual(pulled, ['app:1'])
   })
 
-  it('fetches the fixed image of its architecture, and goes by the name if there is none', async () => {
+  it('fetches the pinned image of its architecture, and goes by the name if there is none', async () => {
     const asked: string[] = []
     const get = async (ref: string): Promise<void> => {
       asked.push(ref)

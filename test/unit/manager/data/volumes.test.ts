@@ -13,9 +13,17 @@ import { secret, taskSpec } from '#test/support/objects.js'
 const access: VolumeAccess = { scope: 'single', sharing: 'none', mount: true, fsType: '', mountFlags: [] }
 
 const volumeSpec = (name: string, over: Partial<VolumeSpec> = {}): VolumeSpec => ({
-  ...{ name, labels: {}, group: '', driver: { name: 'disks', options: { tier: 'fast' } } },
-  ...{ accessMode: { ...access }, secrets: [], requiredBytes: 0, limitBytes: 0 },
-  ...{ availability: 'active', requisite: [], preferred: [] },
+  name,
+  labels: {},
+  group: '',
+  driver: { name: 'disks', options: { tier: 'fast' } },
+  accessMode: { ...access },
+  secrets: [],
+  requiredBytes: 0,
+  limitBytes: 0,
+  availability: 'active',
+  requisite: [],
+  preferred: [],
   ...over,
 })
 
@@ -296,7 +304,9 @@ describe('cluster volumes', () => {
       request.call === 'create'
         ? {
             info: {
-              ...{ capacityBytes: 0, volumeContext: {}, volumeId: request.name },
+              capacityBytes: 0,
+              volumeContext: {},
+              volumeId: request.name,
               accessibleTopology: [{ segments: { rack: request.name } }],
             },
           }

@@ -59,7 +59,12 @@ describe('the state of a restored swarm', function () {
 
   async function restore(file = writeCheaply()) {
     const restored = await restoreCluster({
-      ...{ file, passphrase, ids, availability: 'pause', address: '192.0.2.2', clock: systemClock },
+      file,
+      passphrase,
+      ids,
+      availability: 'pause',
+      address: '192.0.2.2',
+      clock: systemClock,
       describe: () => Promise.resolve(description),
       signal: new AbortController().signal,
     })
@@ -70,8 +75,14 @@ describe('the state of a restored swarm', function () {
 
   beforeEach(async () => {
     founded = await foundCluster({
-      ...{ spec: defaultClusterSpec(), defaultAddressPool: [], subnetSize: 24, dataPathPort: 4789 },
-      ...{ availability: 'active', address: '192.0.2.1', nowMs: Date.now(), ids },
+      spec: defaultClusterSpec(),
+      defaultAddressPool: [],
+      subnetSize: 24,
+      dataPathPort: 4789,
+      availability: 'active',
+      address: '192.0.2.1',
+      nowMs: Date.now(),
+      ids,
     })
     store = createStore()
     await store.update((tx) => {

@@ -47,14 +47,14 @@ const handshakeDelayMs = 200
 /** Reject-After-Time of WireGuard's paper, section 6.1. With keepalives, a tunnel that works has a new handshake before. */
 const handshakeGoodForSeconds = 180
 const defaultIdleMs = 30_000
-const announceMsMax = 5_000
-const graceMsMax = 30_000
+const announceMaxMs = 5_000
+const graceMaxMs = 30_000
 /** The minimum, because other nodes need time to follow even with a short key period. */
-const graceMsMin = 1_000
+const graceMinMs = 1_000
 /** How long an unused key is still accepted, for packets and nodes that are late. */
 const peerGraceMs = 5_000
 /** The longest delay that `setTimeout` takes. */
-const timerMsMax = 2 ** 31 - 1
+const timerMaxMs = 2 ** 31 - 1
 
 /**
  * This node's encryption of overlay networks: WireGuard interfaces to all other nodes with encrypted networks. They
@@ -135,7 +135,7 @@ export class Encryption implements Disposable {
     if (this.isAnnounced()) return
     let resolve: () => void = () => undefined
     const announced = new Promise<void>((settle) => this.awaitingAnnouncement.add((resolve = settle)))
-    await withTimeout(this.deps.clock, announceMsMax, announced, () => unavailable('late')).catch(() => undefined)
+    await withTimeout(this.deps.clock, announceMaxMs, announced, () => unavailable('late')).catch(() => undefined)
     this.awaitingAnnouncement.delete(resolve)
   }
 
@@ -405,7 +405,7 @@ export class Encryption implements Disposable {
   private scheduleCheck(afterMs: number): void {
     this.ticker?.cancel()
     if (this.closed || !this.wanted) return
-    this.ticker = this.deps.clock.setTimer(Math.min(afterMs, timerMsMax), () => {
+    this.ticker = this.deps.clock.setTimer(Math.min(afterMs, timerMaxMs), () => {
       this.exclusively(() => this.checkTunnels()).catch((err: unknown) => {
         if (this.closed) return
         this.deps.log.error('encrypted networks do not work on this node', { err })
@@ -449,7 +449,7 @@ export class Encryption implements Disposable {
     }
     return nextStep(
       state,
-      { periodMs: rotationMs, graceMs: Math.max(graceMsMin, Math.min(graceMsMax, rotationMs / 4)) },
+      { periodMs: rotationMs, graceMs: Math.max(graceMinMs, Math.min(graceMaxMs, rotationMs / 4)) },
       nowMs,
     )
   }

@@ -15,7 +15,11 @@ function image(config: ImageConfigFile['config'], architecture = 'amd64'): Image
 
 async function check(lines: readonly string[], build: Partial<CheckedBuild> = {}): Promise<DockerfileCheck> {
   const made = new DockerfileCheck(parseDockerfile(lines.join('\n')), {
-    ...{ args: {}, platform, allStages: true, named: new NamedContexts({}), ignored: '' },
+    args: {},
+    platform,
+    allStages: true,
+    named: new NamedContexts({}),
+    ignored: '',
     imageOf: () => Promise.resolve(undefined),
     ...build,
   })
@@ -240,7 +244,9 @@ describe('questions about a Dockerfile', () => {
     )
     const { args } = JSON.parse((await ask('outline'))['result.json'] ?? '') as { args: unknown[] }
     assert.deepEqual(args[0], {
-      ...{ name: 'VERSION', description: 'the version', value: '2' },
+      name: 'VERSION',
+      description: 'the version',
+      value: '2',
       location: { ranges: [{ start: { line: 4 }, end: { line: 4 } }] },
     })
   })

@@ -41,7 +41,9 @@ describe('the cache of steps', () => {
       store,
       {
         ...(parent && { parent }),
-        ...{ config: {}, platform, names: [] },
+        config: {},
+        platform,
+        names: [],
         step: historyEntry({ parent, line, buildKit, config: {}, author: undefined, platform }),
       },
       never,

@@ -5,8 +5,12 @@ import type { EndpointSettings } from '#model/engine-api/network.js'
 
 const recordWith = (hostConfig: object) =>
   readRecord({
-    ...{ id: 'c'.repeat(64), name: 'web', config: {}, hostConfig },
-    ...{ endpoints: [], networks: { front: {}, back: {} } },
+    id: 'c'.repeat(64),
+    name: 'web',
+    config: {},
+    hostConfig,
+    endpoints: [],
+    networks: { front: {}, back: {} },
   } as unknown as StoredRecord)
 
 describe('the network plan of a container', () => {

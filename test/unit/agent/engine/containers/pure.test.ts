@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { mergeConfig } from '#engine/containers/config-merge.js'
-import { assertMove } from '#engine/containers/container-state.js'
+import { assertTransition } from '#engine/containers/container-state.js'
 import type { StateRecord } from '#engine/containers/container-record.js'
 import { DetachScanner, parseDetachKeys } from '#base/detach-keys.js'
 import { EventLog } from '#engine/containers/view/events.js'
@@ -57,8 +57,11 @@ describe('the engine', () => {
   })
 
   it('names both states of an illegal transition', () => {
-    assert.doesNotThrow(() => assertMove('c1', 'created', 'running'))
-    assert.throws(() => assertMove('c1', 'removing', 'running'), /container c1 cannot go from removing to running/)
+    assert.doesNotThrow(() => assertTransition('c1', 'created', 'running'))
+    assert.throws(
+      () => assertTransition('c1', 'removing', 'running'),
+      /container c1 cannot go from removing to running/,
+    )
   })
 
   it('shows states as docker ps does', () => {

@@ -78,7 +78,10 @@ describe('limits of containers', () => {
     const dropped = { ...asked(), CpuPercent: 5 }
     const nothing = {
       ...(Object.fromEntries(Object.keys(everything).map((key) => [key, false])) as unknown as typeof everything),
-      ...{ memory: true, pids: true, cpu: true, cpuset: true },
+      memory: true,
+      pids: true,
+      cpu: true,
+      cpuset: true,
     }
     assert.deepEqual(
       discardUnsupported(dropped, nothing).map((warning) => warning.split('. ').at(-1)),

@@ -18,7 +18,11 @@ describe('packages of rpm', () => {
   const openssl = { version: '1:3.0.7-24.el9', license: 'ASL 2.0', architecture: 'x86_64' }
   const source = { name: 'openssl', version: '1:3.0.7-24.el9' }
   const tzdata = {
-    ...{ type: 'rpm', name: 'tzdata', version: '2024a-1.fc40', license: 'Public Domain', architecture: 'noarch' },
+    type: 'rpm',
+    name: 'tzdata',
+    version: '2024a-1.fc40',
+    license: 'Public Domain',
+    architecture: 'noarch',
     source: { name: 'tzdata', version: '2024a-1.fc40' },
   }
   const all = [

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { autoscaleLoop } from '#manager/activities/autoscale/autoscale-loop.js'
-import { startMove } from '#manager/activities/balance/moves.js'
+import { startTaskMove } from '#manager/activities/balance/task-moves.js'
 import { CurrentUsage } from '#manager/monitoring/usage/current-usage.js'
 import { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
@@ -142,7 +142,7 @@ describe('automatic scaling', () => {
     await swarm.pass(10, 0.1)
     const { store, ids, clock } = swarm.manager
     const move = { service: swarm.web, task: swarm.running[0]!, reason: 'a test' }
-    await store.update((tx) => startMove(tx, { ids, nowMs: () => clock.nowMs() }, move, 'n2' as NodeId))
+    await store.update((tx) => startTaskMove(tx, { ids, nowMs: () => clock.nowMs() }, move, 'n2' as NodeId))
     await swarm.manager.quiet()
     await swarm.pass(20, 0.15)
     assert.deepEqual([swarm.running.length, swarm.web.spec.mode], [3, { kind: 'replicated', replicas: 2 }])

@@ -1,7 +1,12 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { must } from '#base/assert.js'
-import { confirmMove, plannedMovesMax, planMoves, type BalancePlan } from '#manager/activities/balance/plan.js'
+import {
+  confirmTaskMove,
+  plannedTaskMovesMax,
+  planTaskMoves,
+  type BalancePlan,
+} from '#manager/activities/balance/plan.js'
 import { requestScope } from '#manager/activities/balance/requests.js'
 import { finishSteps } from '#manager/store/steps.js'
 import type { ReadTx, Store } from '#manager/store/store.js'
@@ -54,16 +59,16 @@ async function createStore({ nodes, services }: World): Promise<Store> {
 
 function planOf(tx: ReadTx): BalancePlan['moves'] {
   const plan: BalancePlan = { moves: [], skipped: [] }
-  finishSteps(planMoves(tx, scope, plan))
+  finishSteps(planTaskMoves(tx, scope, plan))
   return plan.moves
 }
 
 /** Makes the planned moves, each of which has to hold when its turn comes. */
 async function makeMoves(store: Store, check: (serviceId: string, toId: string) => void = () => {}): Promise<void> {
   const moves = planOf(store.view())
-  assert.ok(moves.length < plannedMovesMax, 'the moves do not end')
+  assert.ok(moves.length < plannedTaskMovesMax, 'the moves do not end')
   for (const move of moves) {
-    const { task: old } = must(confirmMove(store.view(), move, scope), 'a planned move holds')
+    const { task: old } = must(confirmTaskMove(store.view(), move, scope), 'a planned move holds')
     await store.update((tx) => {
       tx.remove('task', old.id)
       tx.create('task', { ...old, id: `${old.id}+` as typeof old.id, nodeId: move.toId })
@@ -146,7 +151,7 @@ describe('the plan of a rebalancing', () => {
           return view[method](...args)
         },
     })
-    assert.ok(move && confirmMove(counted, move, scope))
+    assert.ok(move && confirmTaskMove(counted, move, scope))
     assert.deepEqual(
       reads.filter((method) => method !== 'get'),
       ['tasksByService', 'tasksByNode', 'tasksByNode'],

@@ -6,8 +6,12 @@ import { MoveFixture, reserving } from './fixture.js'
 import { refused } from '../../control/fixture.js'
 
 const rollsBack: UpdateConfig = {
-  ...{ parallelism: 1, delayNs: 0, monitorNs: 5e9, maxFailureRatio: 0 },
-  ...{ failureAction: 'rollback', order: 'stop-first' },
+  parallelism: 1,
+  delayNs: 0,
+  monitorNs: 5e9,
+  maxFailureRatio: 0,
+  failureAction: 'rollback',
+  order: 'stop-first',
 }
 
 describe('a move of a volume', () => {

@@ -122,8 +122,14 @@ describe('the promotion of a standby copy', () => {
     const { id: serviceId } = await swarm.control.getService('other')
     await swarm.manager.store.update((tx) =>
       tx.create('volumeLocation', {
-        ...{ id: 'data/other', volume: 'data', serviceId, serviceName: 'other', slot: 1 },
-        ...{ nodeId: 'n2' as NodeId, nodeName: 'n2', kind: 'local' },
+        id: 'data/other',
+        volume: 'data',
+        serviceId,
+        serviceName: 'other',
+        slot: 1,
+        nodeId: 'n2' as NodeId,
+        nodeName: 'n2',
+        kind: 'local',
       }),
     )
     await assert.rejects(promote(), /a service uses another volume of that name/)

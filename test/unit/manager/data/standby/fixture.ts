@@ -16,7 +16,11 @@ import { MoveFixture, type Settings } from '../moves/fixture.js'
 /** Settings for a service whose first volume has these labels. */
 export function withLabels(labels: Record<string, string>, volumes = ['data'], image = 'db:1'): Settings {
   const mounts = volumes.map((source, at) => ({
-    ...{ type: 'volume' as const, source, target: `/${at}`, readOnly: false, consistency: '' },
+    type: 'volume' as const,
+    source,
+    target: `/${at}`,
+    readOnly: false,
+    consistency: '',
     volume: { noCopy: false, subpath: '', labels: at === 0 ? labels : {} },
   }))
   return { task: { container: containerSpec({ image, mounts }) } }

@@ -162,7 +162,11 @@ export class AcmeSwarm implements AsyncDisposable {
     const warn = (message: string, fields?: object): void =>
       void this.warnings.push(`${message} ${JSON.stringify(fields)}`)
     this.loop = acmeLoop({
-      ...{ store, clock, ids: made.ids, rng: seededRng(1), log: { ...nullLogger, warn, error: warn } },
+      store,
+      clock,
+      ids: made.ids,
+      rng: seededRng(1),
+      log: { ...nullLogger, warn, error: warn },
       network: {
         createTransport: () => this.createTransport(),
         readHostRoots: async () => [],

@@ -145,7 +145,10 @@ describe('the parts of ACME messages', () => {
   it('gives the renewal id of the example in RFC 9773, 4.1', async () => {
     const { X509CertificateGenerator, AuthorityKeyIdentifierExtension } = await x509()
     const certificate = await X509CertificateGenerator.createSelfSigned({
-      ...{ serialNumber: '0087654321', name: 'CN=example', keys: await generateKeyPair(), signingAlgorithm },
+      serialNumber: '0087654321',
+      name: 'CN=example',
+      keys: await generateKeyPair(),
+      signingAlgorithm,
       extensions: [new AuthorityKeyIdentifierExtension('69885b6b87464041e1b37b847ba0ae2cde01c8d4')],
     })
     assert.equal(await renewalIdOf(certificate.toString('pem')), 'aYhba4dGQEHhs3uEe6CuLN4ByNQ.AIdlQyE')

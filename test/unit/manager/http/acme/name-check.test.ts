@@ -24,7 +24,10 @@ describe('the check of a name before an order', () => {
   const check = (addresses: string[], deps: Partial<NameCheckDeps> = {}): Promise<NameProblem | undefined> =>
     checkName(
       {
-        ...{ resolve: async () => addresses, ports: [port], clock, signal: new AbortController().signal },
+        resolve: async () => addresses,
+        ports: [port],
+        clock,
+        signal: new AbortController().signal,
         nodeAt: (address) => (address === '127.0.0.1' ? 'h1' : undefined),
         ...deps,
       },

@@ -27,15 +27,29 @@ const [production, staging] = [authorityOf(false), authorityOf(true)]
 const other: Authority = { directoryUrl: 'https://ca.internal/dir', settingsDigest: 'other' }
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 const account: AcmeAccount = {
-  ...{ id: production.directoryUrl, meta, keyPem: '', thumbprint: '', url: 'account', email: '', ordersPaidUntilMs: 0 },
+  id: production.directoryUrl,
+  meta,
+  keyPem: '',
+  thumbprint: '',
+  url: 'account',
+  email: '',
+  ordersPaidUntilMs: 0,
   ...noAttempts,
 }
 const issued: IssuedCertificate = {
-  ...{ source: 'acme', origin: production.directoryUrl, chainPem: '', keyPem: '' },
-  ...{ notBeforeMs: startMs, notAfterMs: startMs + 90 * dayMs },
+  source: 'acme',
+  origin: production.directoryUrl,
+  chainPem: '',
+  keyPem: '',
+  notBeforeMs: startMs,
+  notAfterMs: startMs + 90 * dayMs,
 }
 const record = (fields: Partial<HttpCertificate> = {}): HttpCertificate => ({
-  ...{ id: 'app.example.test', meta, source: 'acme', unusedSinceMs: 0, isExpiring: false },
+  id: 'app.example.test',
+  meta,
+  source: 'acme',
+  unusedSinceMs: 0,
+  isExpiring: false,
   ...noAttempts,
   ...fields,
 })

@@ -44,7 +44,12 @@ describe('a transparency log', () => {
       const proof = { index, size, hashes: change(pathOf(index, bodies)), checkpoint }
       const entries = [{ body, index, logId: '', integratedSeconds: 0, proof }]
       const signed: ImageSignature = {
-        ...{ format: 'bundle', payload, signed: payload, signature, certificates: [], timestamps: [] },
+        format: 'bundle',
+        payload,
+        signed: payload,
+        signature,
+        certificates: [],
+        timestamps: [],
         entries,
       }
       assert.deepEqual(requireLogged(signed, signer.export({ type: 'spki', format: 'der' }), [known]), {})

@@ -1,18 +1,18 @@
 import { strict as assert } from 'node:assert'
-import { unlessAborted } from '#base/abort.js'
-import type { ContainerSpec } from '#model/container-spec.js'
-import { fixedIdsOf } from '#model/fixed-image.js'
-import { parseReference } from '#model/image-reference.js'
-import type { Node, NodeDescription } from '#model/node.js'
-import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import type { ImageIntent } from '#api/services/image-backend.js'
+import { unlessAborted } from '#base/abort.js'
 import type { ContentStore } from '#engine/image/content-store.js'
 import { MediaType } from '#engine/image/descriptor.js'
 import { ImageStore } from '#engine/image/image-store.js'
 import type { Snapshotter } from '#engine/snapshot/snapshotter.js'
 import { serviceNeeds } from '#manager/dispatcher/service-needs.js'
 import { jobSpec } from '#manager/orchestrator/start-order/pre-start.js'
-import { ImageFixer } from '#node/image-fixer.js'
+import type { ContainerSpec } from '#model/container-spec.js'
+import { parseReference } from '#model/image-reference.js'
+import type { Node, NodeDescription } from '#model/node.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
+import type { ServiceSpec, TaskSpec } from '#model/service.js'
+import { ImagePinner } from '#node/image-pinner.js'
 import { answerNamedImage, findNamedImage } from '#node/named-image.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { MemoryKeyValue } from '#test/support/memory-key-value.js'
@@ -23,7 +23,7 @@ const [a, b, c] = [digest('a'), digest('b'), digest('c')]
 /** As skep's client asks for the newest build. */
 const anew = { fixedImage: { builds: [], taggedAtMs: 0 } }
 
-describe('fixing the image of a service', () => {
+describe('pinning the image of a service', () => {
   let manager: TestManager
   let stores: Map<string, ImageStore>
   let silent: Set<string>
@@ -61,7 +61,7 @@ describe('fixing the image of a service', () => {
 
   /** Writes the service `web` through a manager. */
   async function write(nodeId: string, container: Partial<ContainerSpec> = {}, intent: Partial<ImageIntent> = {}) {
-    const fixer = new ImageFixer({
+    const pinner = new ImagePinner({
       clock: manager.clock,
       findHere: (name) => findNamedImage(storeOf(nodeId), name),
       manager: () => ({
@@ -77,16 +77,16 @@ describe('fixing the image of a service', () => {
     const sent: ServiceSpec = serviceSpec('web', {
       task: taskSpec({ ...task, container: containerSpec({ image: 'web:1', ...container }) }),
     })
-    const fixing = fixer.fix(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
+    const pinning = pinner.pin(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
     if (silent.size > 0) await manager.pass(2_000, 1_000)
-    const { spec, warnings } = await fixing
+    const { spec, warnings } = await pinning
     await (stored ? manager.updateSpec('web', () => spec) : manager.create('web', spec))
     await manager.pass(10_000, 5_000)
-    return { ids: fixedIdsOf(spec.task), image: spec.task.container?.image, said: warnings.join('\n') }
+    return { ids: pinnedIdsOf(spec.task), image: spec.task.container?.image, said: warnings.join('\n') }
   }
   const runningIds = (): string[] => manager.running('web').map(({ id }) => id)
 
-  it('fixes an image that was built here, and leaves its name as it is', async () => {
+  it('pins an image that was built here, and leaves its name as it is', async () => {
     await put('n1', a)
     await put('n2', a)
     assert.deepEqual(await write('n1'), { ids: [a], image: 'web:1', said: '' })
@@ -119,7 +119,7 @@ describe('fixing the image of a service', () => {
     await put('n1', c)
     const { ids, said } = await write('n1', {}, { wasLookedUp: true })
     assert.deepEqual(ids, [c])
-    assert.match(said, /is fixed to build cccccccccccc of n1/)
+    assert.match(said, /is pinned to build cccccccccccc of n1/)
   })
 
   it('keeps the build through other updates, whatever the manager has under the name', async () => {
@@ -145,7 +145,7 @@ describe('fixing the image of a service', () => {
     assert.deepEqual((await write('n1', { env: ['A=1'], registryAuth: 'e30=' }, { skipsLookUp: true })).ids, [b])
   })
 
-  it('rolls a rebuilt tag out with --force, as it does without a fixed image', async () => {
+  it('rolls a rebuilt tag out with --force, as it does without a pinned image', async () => {
     await put('n1', a)
     await write('n1')
     await put('n1', b)
@@ -179,7 +179,7 @@ describe('fixing the image of a service', () => {
     await put('n2', b)
     const { ids, said } = await write('n1')
     assert.deepEqual(ids, [b])
-    assert.match(said, /fixed to build bbbbbbbbbbbb of n2/)
+    assert.match(said, /pinned to build bbbbbbbbbbbb of n2/)
   })
 
   it('does not go back to an older build while the manager with the newer one is silent', async () => {
@@ -224,7 +224,7 @@ describe('fixing the image of a service', () => {
     )
   })
 
-  it('fixes each platform of an index, whatever digest the index has', async () => {
+  it('pins each platform of an index, whatever digest the index has', async () => {
     await describeNode('n2', { platform: { os: 'linux', architecture: 'aarch64' } })
     await put('n1', a, [])
     await put('n1', b, [], 'arm64')
@@ -237,7 +237,7 @@ describe('fixing the image of a service', () => {
     assert.deepEqual(await write('n1'), { ids: [a, b], image: 'web:1', said: '' })
   })
 
-  it('fixes nothing while a manager runs 0.1.0, and restarts no task for it after the upgrade', async () => {
+  it('pins nothing while a manager runs 0.1.0, and restarts no task for it after the upgrade', async () => {
     await describeNode('n2', { engineVersion: '0.1.0' })
     await put('n1', a)
     const { ids, said } = await write('n1')
@@ -263,12 +263,12 @@ describe('fixing the image of a service', () => {
     assert.deepEqual((await write('n1', anew)).ids, [])
   })
 
-  it('fixes nothing for a service that always pulls', async () => {
+  it('pins nothing for a service that always pulls', async () => {
     await put('n1', a)
     await write('n1')
     const { ids, said } = await write('n1', { pullPolicy: 'always' })
     assert.deepEqual(ids, [])
-    assert.match(said, /no longer runs the fixed build/)
+    assert.match(said, /no longer runs the pinned build/)
   })
 
   it('keeps the build for a rollback from prunes, and restores it for a client that sends the previous spec', async () => {
@@ -286,7 +286,7 @@ describe('fixing the image of a service', () => {
     await put('n1', a)
     await write('n1')
     const hook = { command: [], user: '', privileged: false, dir: '', env: [], perReplica: false }
-    const idsOf = (image: string): string[] => fixedIdsOf(jobSpec(manager.service('web'), { ...hook, image }, 0).task)
+    const idsOf = (image: string): string[] => pinnedIdsOf(jobSpec(manager.service('web'), { ...hook, image }, 0).task)
     assert.deepEqual(['', 'web:1', 'tool:1'].map(idsOf), [[a], [a], []])
   })
 })

@@ -1,7 +1,7 @@
 import { defaults } from '#model/defaults.js'
 import type { NodeId } from '#model/ids.js'
 import { nodeName, NodeState } from '#model/node.js'
-import { MoveDecision, type TaskMove } from '#model/rebalance.js'
+import { TaskMoveDecision, type TaskMove } from '#model/rebalance.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
@@ -20,7 +20,7 @@ const placeTimeoutMs = 30_000
 const startTimeoutMs = 5 * 60_000
 
 /** Creates the new task beside the old one. The orchestrator leaves it alone while the service names it in `move`. */
-export function startMove(
+export function startTaskMove(
   tx: WriteTx,
   factory: TaskFactory,
   { service, task: old, reason }: { service: Service; task: Task; reason: string },
@@ -33,26 +33,26 @@ export function startMove(
   tx.update('service', { ...service, move: { oldTaskId: old.id, newTaskId: task.id } })
   recordDecision(tx, service.id, {
     timeMs: factory.nowMs(),
-    kind: MoveDecision.started,
+    kind: TaskMoveDecision.started,
     reason: `Moving ${service.spec.name}.${old.slot} from ${nameOf(tx, old.nodeId)} to ${nameOf(tx, toId)}: ${reason}.`,
   })
 }
 
 /** How long this leader has watched a move, and how long its new task has run in that time. */
-export interface MoveTimes {
+export interface TaskMoveTimes {
   watchedMs: number
   runningMs: number
 }
 
-export type MoveEnd = { kind: 'completed' } | { kind: 'failed' | 'cancelled'; why: string }
+export type TaskMoveEnd = { kind: 'completed' } | { kind: 'failed' | 'cancelled'; why: string }
 
 /** Pure: how a move ends, or after what time to ask again if nothing changes. */
-export function judgeMove(
+export function judgeTaskMove(
   tx: ReadTx,
   service: Service,
   move: TaskMove,
-  { watchedMs, runningMs }: MoveTimes,
-): MoveEnd | { kind: 'waiting'; forMs: number } {
+  { watchedMs, runningMs }: TaskMoveTimes,
+): TaskMoveEnd | { kind: 'waiting'; forMs: number } {
   const task = tx.get('task', move.newTaskId)
   if (!task || !isWanted(task)) return { kind: 'cancelled', why: 'the new task was stopped' }
   const node = tx.get('node', task.nodeId)
@@ -83,14 +83,14 @@ export function judgeMove(
 }
 
 /** Stops one of the two tasks, and gives the slot back to the orchestrator. */
-export function endMove(tx: WriteTx, service: Service, move: TaskMove, end: MoveEnd, nowMs: number): void {
+export function endTaskMove(tx: WriteTx, service: Service, move: TaskMove, end: TaskMoveEnd, nowMs: number): void {
   const { move: _, moveFailures: earlier, ...rest } = service
   const [old, task] = [tx.get('task', move.oldTaskId), tx.get('task', move.newTaskId)]
   const known = task ?? old
   const name = known ? `${service.spec.name}.${known.slot}` : `a task of ${service.spec.name}`
   const subject = task ? `${name} to ${nameOf(tx, task.nodeId)}` : name
   const record = (reason: string): void =>
-    recordDecision(tx, service.id, { timeMs: nowMs, kind: MoveDecision[end.kind], reason })
+    recordDecision(tx, service.id, { timeMs: nowMs, kind: TaskMoveDecision[end.kind], reason })
   if (end.kind === 'completed') {
     // A task of a newer spec belongs to an update.
     for (const other of task ? wantedBeside(tx, task) : [])

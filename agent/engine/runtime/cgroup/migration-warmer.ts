@@ -15,7 +15,7 @@ const moveExpectedWithinMs = 60
  * period (10 to 20 ms), and the next ones do not, until another such period passes without any. Moving this process to
  * its own group, on another thread, takes that wait while a container or an exec is being set up.
  */
-export class MoveWarmer implements Disposable {
+export class MigrationWarmer implements Disposable {
   private untilMs = 0
   private isBusy = false
   private isClosed = false

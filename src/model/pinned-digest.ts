@@ -1,0 +1,9 @@
+/** Whether `pinned` is `image` with a digest, as `web:latest@sha256:...` is for `web` and for `web:latest`. */
+export function isPinnedForm(pinned: string, image: string): boolean {
+  return !image.includes('@') && [`${image}@`, `${image}:latest@`].some((start) => pinned.startsWith(start))
+}
+
+/** The warning for a service that keeps its digest because the registry did not give the current one. */
+export function keptDigestWarning(service: string, image: string): string {
+  return `the registry did not give the digest of image ${image}, so ${service} keeps the one that it has: for another build, try again later or use another tag`
+}
