@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import { canJoinHttpNetwork } from '#model/http-network.js'
@@ -11,6 +10,7 @@ import { isWithdrawn, pendingScheduling, type NetworkAttachment, type Task, type
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { Allocations } from './allocations.js'
 import { httpNetworkFor, HttpNetworkKeeper } from './http-network.js'
@@ -53,13 +53,11 @@ class Allocator implements LoopHandler {
   private plugins = new PluginNetworks(undefined, () => undefined)
   private readonly leases: PluginAddresses
   private http: HttpNetworkKeeper | undefined
-  private timer: Timer | undefined
   private budget = batchMax
 
   constructor(
-    private readonly deps: AllocatorDeps,
-    private readonly wake: () => void,
-    private readonly released?: ReleasedAddresses,
+    private readonly deps: AllocatorDeps & { released: ReleasedAddresses | undefined },
+    private readonly loop: Loop,
   ) {
     this.leases = new PluginAddresses({
       ...deps,
@@ -72,13 +70,12 @@ class Allocator implements LoopHandler {
       onNews: (holder) => {
         if (!holder) this.retry()
         else (holder.table === 'task' ? this.tasks : this.services).add(holder.id)
-        this.wake()
+        this.loop.wake()
       },
     })
   }
 
   reset(tx: ReadTx): void {
-    this.cancelRetry()
     this.leases.keepOnly((id) => tx.get('network', id) !== undefined)
     this.problems.clear()
     this.stuckTasks.clear()
@@ -87,7 +84,7 @@ class Allocator implements LoopHandler {
       // An answer for an earlier state is worth nothing: the plugin is asked again.
       if (this.plugins !== plugins) return
       this.networks.add(id)
-      this.wake()
+      this.loop.wake()
     })
     this.plugins = plugins
     this.state.restore(tx, this.deps.clock, this.deps.log, [])
@@ -100,7 +97,7 @@ class Allocator implements LoopHandler {
       for (const task of tasks) if (task.status.state === TaskState.new) this.tasks.add(task.id)
       yield
     }
-    for (const { networkId, address, restsUntilMs } of this.released?.resting() ?? [])
+    for (const { networkId, address, restsUntilMs } of this.deps.released?.resting() ?? [])
       this.state.ipam.rest(networkId, address, restsUntilMs)
     for (const network of tx.list('network')) this.networks.add(network.id)
     for (const service of tx.list('service')) this.services.add(service.id)
@@ -157,12 +154,6 @@ class Allocator implements LoopHandler {
 
   stop(): void {
     this.leases.keepOnly(() => false)
-    this.cancelRetry()
-  }
-
-  private cancelRetry(): void {
-    this.timer?.cancel()
-    this.timer = undefined
   }
 
   private round(tx: WriteTx): void {
@@ -401,14 +392,10 @@ class Allocator implements LoopHandler {
   }
 
   private schedule(): void {
-    if (this.timer) return
+    if (this.loop.hasTimer('retry')) return
     const nowMs = this.deps.clock.monotonicMs()
     const freeInMs = (this.state.ipam.nextFreeAtMs(nowMs) ?? Infinity) - nowMs
-    this.timer = this.deps.clock.setTimer(Math.max(1, Math.min(retryPeriodMs, freeInMs)), () => {
-      this.timer = undefined
-      this.retry()
-      this.wake()
-    })
+    this.loop.wakeAfter('retry', Math.max(1, Math.min(retryPeriodMs, freeInMs)), () => this.retry())
   }
 }
 
@@ -431,6 +418,5 @@ function* take(set: Set<string>, limit: number): Generator<string> {
 
 /** The allocation loop; `start` it while leading. `released` are addresses that the last leader has released. */
 export function allocatorLoop(deps: AllocatorDeps, released?: ReleasedAddresses): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Allocator(deps, () => loop.wake(), released))
-  return loop
+  return new StoreLoop({ ...deps, released }, Allocator)
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
+import { nullLogger } from '#base/log.js'
 import { UpdateState, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { chooseCanarySlots } from '../orchestrator/canary/slots.js'
@@ -13,6 +14,7 @@ import { isTaskDirty, type Place } from '../orchestrator/task-factory.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
+import { LoopScope } from '../store/loop-scope.js'
 
 /** The changes that the orchestrator makes to the tasks of a service. */
 export interface TaskChanges {
@@ -90,7 +92,11 @@ function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource
   if (service.runs) return { service, started: [], stopped: [], replaced: [] }
   const tasks = tx.tasksByService(service.id)
   // Slots that have used up their restarts are found as a new leader finds them.
-  const supervisor = new RestartSupervisor(clock, { ids, nowMs: () => clock.nowMs() }, () => undefined)
+  const supervisor = new RestartSupervisor(
+    clock,
+    { ids, nowMs: () => clock.nowMs() },
+    new LoopScope({ clock, log: nullLogger }),
+  )
   const { restarts, ended } = inFlight(service, tasks, clock.nowMs())
   supervisor.restoreHistory(isJob(service), restarts, ended)
   const { steps, update } = reconcilers[service.spec.mode.kind]({

@@ -1,4 +1,4 @@
-import { rfc3339, type Timer } from '#base/clock.js'
+import { rfc3339 } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import {
@@ -15,6 +15,7 @@ import type { SigningCa } from '#pki/root-ca.js'
 import { batch } from '../store/batch.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import { certificateIn } from '../store/route-secrets.js'
+import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { extraDomainsOf, wantedCertificates, type WantedCertificate } from './wanted-certificates.js'
@@ -43,22 +44,18 @@ class CertificateKeeper implements LoopHandler {
   private isWantedStale = false
   /** The names whose records may be outdated. */
   private readonly dueNames = new Set<string>()
-  /** The next check of all records, on the monotonic clock. Undefined while it is due. */
-  private check: { timer: Timer; atMs: number } | undefined
   private isDue = false
   private waitsForUpgrade = false
 
   constructor(
-    private readonly deps: LoopDeps,
-    private readonly signer: HttpSigner,
-    private readonly wake: () => void,
+    private readonly deps: LoopDeps & { signer: HttpSigner },
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
     this.routed.clear()
     for (const service of tx.list('service')) if (httpLabel in service.spec.labels) this.routed.set(service.id, service)
-    this.isWantedStale = true
-    this.checkAllSoon()
+    this.isDue = this.isWantedStale = true
   }
 
   observe(change: StoreChange): void {
@@ -79,10 +76,6 @@ class CertificateKeeper implements LoopHandler {
     else if (change.table === 'node') this.isDue ||= this.waitsForUpgrade
   }
 
-  stop(): void {
-    this.check?.timer.cancel()
-  }
-
   async run(): Promise<void> {
     if (!this.isDue) return
     this.isDue = false
@@ -91,7 +84,7 @@ class CertificateKeeper implements LoopHandler {
     if (this.isWantedStale) this.updateWanted(view)
     if (this.routed.size === 0 && view.count('httpCertificate') === 0) {
       this.dueNames.clear()
-      return this.cancelCheck()
+      return this.loop.cancelTimer('check all')
     }
     this.waitsForUpgrade = managersBefore(view, httpCertificatesSince).length > 0
     if (this.waitsForUpgrade) return
@@ -117,7 +110,9 @@ class CertificateKeeper implements LoopHandler {
   }
 
   private takeDueNames(view: ReadTx): string[] {
-    const all = this.check ? [] : [...this.wanted.keys(), ...view.list('httpCertificate').map(({ id }) => id)]
+    const all = this.loop.hasTimer('check all')
+      ? []
+      : [...this.wanted.keys(), ...view.list('httpCertificate').map(({ id }) => id)]
     const names = new Set([...all, ...this.dueNames])
     this.dueNames.clear()
     return [...names]
@@ -125,27 +120,9 @@ class CertificateKeeper implements LoopHandler {
 
   /** Moves the next check forward to the first moment at which one of the records changes by itself. */
   private scheduleCheck(records: readonly HttpCertificate[], nowMs: number): void {
-    const { clock } = this.deps
     const moments = records.flatMap(changeMomentsOf).filter((atMs) => atMs > nowMs)
     const delayMs = moments.reduce((least, atMs) => Math.min(least, atMs - nowMs), checkPeriodMaxMs)
-    const atMs = clock.monotonicMs() + delayMs
-    if (this.check && this.check.atMs <= atMs) return
-    this.cancelCheck()
-    const timer = clock.setTimer(delayMs, () => {
-      this.checkAllSoon()
-      this.wake()
-    })
-    this.check = { timer, atMs }
-  }
-
-  private checkAllSoon(): void {
-    this.cancelCheck()
-    this.isDue = true
-  }
-
-  private cancelCheck(): void {
-    this.check?.timer.cancel()
-    this.check = undefined
+    this.loop.wakeWithin('check all', delayMs, () => (this.isDue = true))
   }
 
   /** The older service comes first, as at the proxies. */
@@ -174,7 +151,7 @@ class CertificateKeeper implements LoopHandler {
         signed.set(name, {
           source: 'swarm',
           origin,
-          ...(await this.signer.issueHttpCertificate(root, want.names, nowMs)),
+          ...(await this.deps.signer.issueHttpCertificate(root, want.names, nowMs)),
         })
     }
     return signed
@@ -183,8 +160,8 @@ class CertificateKeeper implements LoopHandler {
   /** The root keeps its key and name when its domains change, so browsers go on trusting it for the earlier ones. */
   private async ensureRoot(view: ReadTx, extraDomains: string[], nowMs: number): Promise<SigningCa> {
     const old = view.get('httpAuthority', httpAuthorityId)
-    if (old && deepEqual(this.signer.extraDomainsIn(old.certPem), extraDomains)) return old
-    const root = await this.signer.createHttpRoot({ extraDomains, keyPem: old?.keyPem, nowMs })
+    if (old && deepEqual(this.deps.signer.extraDomainsIn(old.certPem), extraDomains)) return old
+    const root = await this.deps.signer.createHttpRoot({ extraDomains, keyPem: old?.keyPem, nowMs })
     await this.deps.store.update((tx) => {
       useRelease(tx, httpCertificatesSince, 'a certificate for HTTPS')
       if (old) tx.update('httpAuthority', { ...old, ...root })
@@ -274,6 +251,5 @@ function warningMomentOf({ notBeforeMs, notAfterMs }: IssuedCertificate): number
 
 /** The loop that keeps the records of the routes' certificates. Start it while leading. */
 export function certificateLoop(deps: LoopDeps, signer = httpSigner): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new CertificateKeeper(deps, signer, () => loop.wake()))
-  return loop
+  return new StoreLoop({ ...deps, signer }, CertificateKeeper)
 }

@@ -7,6 +7,7 @@ import type { Attempt, CallContext, Handlers, ServiceTable, WriteId } from '#wir
 import { methodsOf, type AnyHandler } from '#wire/transport.js'
 import { managersBefore } from '../store/releases.js'
 import type { Store, StoreEvent } from '../store/store.js'
+import { withUpdate } from '../store/with-update.js'
 
 const writeIdsSince = '0.3.0'
 
@@ -128,17 +129,5 @@ export class WriteOnce implements WriteRecord, Disposable {
       this.recent.delete(oldestId)
       this.forgottenIndex = Math.max(this.forgottenIndex, index)
     }
-  }
-}
-
-function withUpdate(store: Store, update: Store['update']): Store {
-  return {
-    update,
-    view: () => store.view(),
-    nextTurn: () => store.nextTurn(),
-    snapshot: () => store.snapshot(),
-    fork: () => store.fork(),
-    watch: (accept) => store.watch(accept),
-    viewAndWatch: (accept) => store.viewAndWatch(accept),
   }
 }

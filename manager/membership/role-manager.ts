@@ -1,4 +1,4 @@
-import type { Timer } from '#base/clock.js'
+import { onAbort } from '#base/abort.js'
 import { StatusError } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import { CertificateState, NodeRole, Reachability, type ManagerStatus, type Node } from '#model/node.js'
@@ -7,6 +7,7 @@ import { smallSwarmMax } from '../dispatcher/network-feed.js'
 import { batch } from '../store/batch.js'
 import { managersBefore, useRelease, usesRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
+import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { taskProgressSince } from '../store/task-progress.js'
 
@@ -91,18 +92,20 @@ class RoleManager implements LoopHandler {
   readonly name = 'role manager'
   readonly ignoresTasks = true
   private readonly nodes = new Set<string>()
-  private timer: Timer | undefined
-  private unsubscribe: (() => void) | undefined
+  private readonly raft: RaftMembership
 
   constructor(
-    private readonly deps: LoopDeps,
-    private readonly raft: RaftMembership,
-    private readonly wake: () => void,
-  ) {}
+    private readonly deps: LoopDeps & { raft: RaftMembership },
+    private readonly loop: Loop,
+  ) {
+    this.raft = deps.raft
+    onAbort(
+      loop.signal,
+      this.raft.subscribe(() => loop.wake()),
+    )
+  }
 
   reset(tx: ReadTx): void {
-    this.stop()
-    this.unsubscribe = this.raft.subscribe(() => this.wake())
     for (const node of tx.list('node')) this.nodes.add(node.id)
   }
 
@@ -113,19 +116,14 @@ class RoleManager implements LoopHandler {
   async run(): Promise<void> {
     for (const { nodeId } of this.raft.members()) this.nodes.add(nodeId)
     for (const id of [...this.nodes]) {
+      // The Raft group, unlike the store, would obey a loop that has stopped.
+      this.loop.signal.throwIfAborted()
       this.nodes.delete(id)
       await this.reconcile(id)
     }
     await this.syncStatuses()
     if (needsShorterLog(this.deps.store.view()))
       await this.deps.store.update((tx) => needsShorterLog(tx) && useRelease(tx, taskProgressSince, 'a large swarm'))
-  }
-
-  stop(): void {
-    this.timer?.cancel()
-    this.timer = undefined
-    this.unsubscribe?.()
-    this.unsubscribe = undefined
   }
 
   private async reconcile(id: string): Promise<void> {
@@ -188,15 +186,12 @@ class RoleManager implements LoopHandler {
 
   private requeue(id: string): void {
     this.nodes.add(id)
-    this.wake()
+    this.loop.wake()
   }
 
   private requeueLater(id: string): void {
     this.nodes.add(id)
-    this.timer ??= this.deps.clock.setTimer(retryPeriodMs, () => {
-      this.timer = undefined
-      this.wake()
-    })
+    this.loop.wakeWithin('retry', retryPeriodMs)
   }
 }
 
@@ -210,6 +205,5 @@ function needsShorterLog(tx: ReadTx): boolean {
 
 /** The loop that changes roles. Start it while leading. */
 export function roleManagerLoop(deps: LoopDeps, raft: RaftMembership): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new RoleManager(deps, raft, () => loop.wake()))
-  return loop
+  return new StoreLoop({ ...deps, raft }, RoleManager)
 }

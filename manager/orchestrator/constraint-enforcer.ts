@@ -147,5 +147,5 @@ class ConstraintEnforcer implements LoopHandler {
 
 /** The loop that enforces constraints. Start it while leading. */
 export function constraintEnforcerLoop(deps: LoopDeps): StoreLoop {
-  return new StoreLoop(deps, new ConstraintEnforcer(deps))
+  return new StoreLoop(deps, ConstraintEnforcer)
 }

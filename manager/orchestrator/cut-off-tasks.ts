@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
 import { NodeState, type Node } from '#model/node.js'
 import { firstContactMs, stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
@@ -6,6 +5,7 @@ import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task, type TaskStatus } from '#model/task.js'
 import { batch } from '../store/batch.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
 /** For a daemon that starts at the last moment, for its attempt to take the task out of load balancing, and for load. */
@@ -27,18 +27,19 @@ export function stoppedAfterMs({ spec }: Pick<Task, 'spec'>): number | undefined
 class CutOffTasks implements LoopHandler {
   readonly name = 'tasks of nodes that are cut off'
   readonly ignoresTasks = true
-  /** By node that is down. */
-  private readonly timers = new Map<string, Timer[]>()
+  /** The ids of the tasks that have a timer, by node that is down. */
+  private readonly awaited = new Map<string, string[]>()
   /** By task: whether its time is over, or has only begun. */
-  private readonly due = new Map<string, { nodeId: string; isOver: boolean }>()
+  private readonly due = new Map<string, boolean>()
 
   constructor(
     private readonly deps: LoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
-    this.stop()
+    this.awaited.clear()
+    this.due.clear()
     for (const node of tx.list('node')) this.noteNode(tx, node)
   }
 
@@ -51,34 +52,28 @@ class CutOffTasks implements LoopHandler {
   async run(): Promise<void> {
     const due = [...this.due]
     this.due.clear()
-    await batch(this.deps.store, due, (tx, [id, { isOver }]) => this.write(tx, id, isOver))
-  }
-
-  stop(): void {
-    for (const nodeId of [...this.timers.keys()]) this.forget(nodeId)
+    await batch(this.deps.store, due, (tx, [id, isOver]) => this.write(tx, id, isOver))
   }
 
   private noteNode(tx: ReadTx, { id: nodeId, status }: Node): void {
     if (status.state !== NodeState.down) return this.forget(nodeId)
-    if (this.timers.has(nodeId)) return
-    const timers = tx.tasksByNode(nodeId).flatMap((task) => {
+    if (this.awaited.has(nodeId)) return
+    const taskIds = tx.tasksByNode(nodeId).flatMap((task) => {
       const afterMs = isPlaced(task) ? stoppedAfterMs(task) : undefined
       if (afterMs === undefined) return []
-      this.due.set(task.id, { nodeId, isOver: false })
-      return this.deps.clock.setTimer(afterMs, () => {
-        this.due.set(task.id, { nodeId, isOver: true })
-        this.wake()
-      })
+      this.due.set(task.id, false)
+      this.loop.wakeAfter(task.id, afterMs, () => this.due.set(task.id, true))
+      return task.id
     })
-    this.timers.set(nodeId, timers)
+    this.awaited.set(nodeId, taskIds)
   }
 
   private forget(nodeId: string): void {
-    const timers = this.timers.get(nodeId)
-    if (!timers) return
-    for (const timer of timers) timer.cancel()
-    this.timers.delete(nodeId)
-    for (const [id, one] of this.due) if (one.nodeId === nodeId) this.due.delete(id)
+    for (const taskId of this.awaited.get(nodeId) ?? []) {
+      this.loop.cancelTimer(taskId)
+      this.due.delete(taskId)
+    }
+    this.awaited.delete(nodeId)
   }
 
   private write(tx: WriteTx, taskId: string, isOver: boolean): void {
@@ -95,6 +90,5 @@ class CutOffTasks implements LoopHandler {
 
 /** The loop that ends tasks which their nodes stop when they are cut off. Start it while leading. */
 export function cutOffTasksLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new CutOffTasks(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, CutOffTasks)
 }

@@ -77,5 +77,5 @@ function runsWith(tx: ReadTx, table: FileTable, id: string): boolean {
 
 /** The loop that removes unused versions of secrets and configs. Start it while leading. */
 export function fileVersionReaperLoop(deps: LoopDeps): StoreLoop {
-  return new StoreLoop(deps, new FileVersionReaper(deps))
+  return new StoreLoop(deps, FileVersionReaper)
 }

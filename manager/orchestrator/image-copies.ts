@@ -1,10 +1,11 @@
-import type { Timer } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { Availability, NodeRole, NodeState, type Node } from '#model/node.js'
 import { pinnedIdsOf, pinnedImagesSince, type KeepImageRequest } from '#model/pinned-image.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
+import type { Jobs } from '../store/loop-jobs.js'
+import type { Loop } from '../store/loop-scope.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
@@ -42,6 +43,11 @@ interface Needed {
   shortSinceMs?: number
 }
 
+interface Question {
+  nodeId: string
+  image: Needed
+}
+
 /**
  * Has two nodes, and each manager that has it anyway, keep every image that no registry has. A node releases an image
  * when it asks, before a prune, what services need. So a new leader need not know who keeps what.
@@ -50,16 +56,29 @@ class ImageCopies implements LoopHandler {
   readonly name = 'image copies'
   readonly ignoresTasks = true
   private needed = new Map<string, Needed>()
-  private readonly openByNode = new Map<string, number>()
-  private readonly stopped = new AbortController()
+  /** In the background, because a node may have to fetch the image. */
+  private readonly questions: Jobs<Question>
   private haveServicesChanged = false
   private isCheckDue = false
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: ImageCopiesDeps,
-    private readonly wake: () => void,
-  ) {}
+    private readonly loop: Loop,
+  ) {
+    this.questions = loop.jobs({
+      run: (question, signal) => this.askUntilKept(question, signal),
+      onFailure: ({ nodeId, image: { request, failedAtMs } }, err) => {
+        failedAtMs.set(nodeId, deps.clock.monotonicMs())
+        deps.log.warn('a node cannot keep a copy of an image', {
+          node: nodeId,
+          image: request.name,
+          id: request.id,
+          err,
+        })
+      },
+      onEnd: ({ nodeId, image }) => image.asked.delete(nodeId),
+    })
+  }
 
   reset(): void {
     this.haveServicesChanged = true
@@ -72,11 +91,6 @@ class ImageCopies implements LoopHandler {
     if (requestsOf(service).some(({ id }) => !this.needed.has(id))) this.haveServicesChanged = true
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    this.stopped.abort(new Error('this manager no longer leads'))
-  }
-
   async run(): Promise<void> {
     if (!this.haveServicesChanged && !this.isCheckDue) return
     const view = this.deps.store.view()
@@ -84,12 +98,7 @@ class ImageCopies implements LoopHandler {
     this.needed = listNeeded(view, before)
     for (const [id, image] of this.needed) if (this.isCheckDue || !before.has(id)) this.reconcile(view, image)
     this.haveServicesChanged = this.isCheckDue = false
-    if (this.needed.size === 0) return
-    this.timer ??= this.deps.clock.setTimer(checkPeriodMs, () => {
-      this.timer = undefined
-      this.isCheckDue = true
-      this.wake()
-    })
+    if (this.needed.size > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isCheckDue = true))
   }
 
   private reconcile(view: ReadTx, image: Needed): void {
@@ -104,7 +113,7 @@ class ImageCopies implements LoopHandler {
     const isChosen = (node: Node): boolean => isManager(node) || image.keepers.has(node.id) || image.asked.has(node.id)
     const chosen = holders.filter(isChosen)
     chosen.push(...holders.filter((node) => !isChosen(node)).slice(0, Math.max(0, copiesMin - chosen.length)))
-    for (const node of chosen) void this.ask(node.id, image)
+    for (const node of chosen) this.ask(node.id, image)
 
     if (holders.length === 0 || holders.length >= copiesMin || !images.isComplete) {
       delete image.shortSinceMs
@@ -115,37 +124,28 @@ class ImageCopies implements LoopHandler {
     if (nowMs - image.shortSinceMs < checkPeriodMs || image.asked.size > 0) return
     const others = view.list('node').filter((node) => canKeep(node) && !hasFailed(node) && node.id !== holders[0]?.id)
     const spare = chooseSpare(view, others, image.serviceId)
-    if (spare) void this.ask(spare.id, image)
+    if (spare) this.ask(spare.id, image)
   }
 
-  /** In the background, because the node may have to fetch the image. */
-  private async ask(nodeId: string, image: Needed): Promise<void> {
-    const open = this.openByNode.get(nodeId) ?? 0
-    if (image.keepers.has(nodeId) || image.asked.has(nodeId) || open >= openPerNodeMax) return
-    const { images, clock, log } = this.deps
-    const { id, name } = image.request
+  private ask(nodeId: string, image: Needed): void {
+    const key = `${nodeId} ${image.request.id}`
+    if (image.keepers.has(nodeId) || this.questions.has(key)) return
+    if (this.questions.running().filter((open) => open.nodeId === nodeId).length >= openPerNodeMax) return
     image.asked.add(nodeId)
-    this.openByNode.set(nodeId, open + 1)
-    using _allowed = images.allow(nodeId, id)
-    try {
-      while (!(await this.askOnce(nodeId, image.request))) if (this.needed.get(id) !== image) return
-      image.keepers.add(nodeId)
-    } catch (err) {
-      image.failedAtMs.set(nodeId, clock.monotonicMs())
-      if (!this.stopped.signal.aborted)
-        log.warn('a node cannot keep a copy of an image', { node: nodeId, image: name, id, err })
-    } finally {
-      image.asked.delete(nodeId)
-      const left = (this.openByNode.get(nodeId) ?? 1) - 1
-      if (left > 0) this.openByNode.set(nodeId, left)
-      else this.openByNode.delete(nodeId)
-    }
+    this.questions.start(key, { nodeId, image })
+  }
+
+  private async askUntilKept({ nodeId, image }: Question, signal: AbortSignal): Promise<void> {
+    const { id } = image.request
+    using _allowed = this.deps.images.allow(nodeId, id)
+    while (!(await this.askOnce(nodeId, image.request, signal))) if (this.needed.get(id) !== image) return
+    image.keepers.add(nodeId)
   }
 
   /** False if the node is still fetching: a large image takes longer than a question stays open. */
-  private async askOnce(nodeId: string, request: KeepImageRequest): Promise<boolean> {
+  private async askOnce(nodeId: string, request: KeepImageRequest, signal: AbortSignal): Promise<boolean> {
     try {
-      await this.deps.askToKeep(nodeId, request, this.stopped.signal)
+      await this.deps.askToKeep(nodeId, request, signal)
       return true
     } catch (thrown) {
       if (kindOf(thrown) === 'deadline') return false
@@ -204,6 +204,5 @@ function isManager({ spec }: Node): boolean {
 
 /** The loop that keeps copies of the images that no registry has. Start it while leading. */
 export function imageCopiesLoop(deps: ImageCopiesDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new ImageCopies(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, ImageCopies)
 }

@@ -10,6 +10,7 @@ import { wantedBeside } from '../store/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
+import type { Loop } from '../store/loop-scope.js'
 import type { LoopDeps, LoopHandler, StoreChange } from '../store/store-loop.js'
 import { inFlight } from './init-tasks.js'
 import { fitsSameTasks } from './placement.js'
@@ -85,21 +86,22 @@ export class ServiceLoop implements LoopHandler {
   private readonly filling = new Map<ServiceId, Filling>()
   private readonly factory: TaskFactory
   private budget = stepsMax
+  private readonly kind: ServiceKind
 
-  /** `wake` makes the loop run when a timer has fired. */
   constructor(
-    private readonly deps: LoopDeps,
-    private readonly kind: ServiceKind,
-    wake: () => void,
+    private readonly deps: LoopDeps & { kind: ServiceKind },
+    loop: Loop,
   ) {
-    this.name = `${kind.name} orchestrator`
+    this.kind = deps.kind
+    this.name = `${deps.kind.name} orchestrator`
     this.factory = { ids: deps.ids, nowMs: () => deps.clock.nowMs() }
-    this.restarts = new RestartSupervisor(deps.clock, this.factory, wake)
-    this.updates = new UpdateSupervisor(deps.clock, this.factory, this.restarts, deps.log, wake)
+    this.restarts = new RestartSupervisor(deps.clock, this.factory, loop)
+    this.updates = new UpdateSupervisor(deps.clock, this.factory, this.restarts, deps.log, loop)
   }
 
   reset(): void {
-    this.stop()
+    this.restarts.reset()
+    this.updates.reset()
     this.dirty.clear()
     this.unchecked.clear()
     this.changedTasks.clear()
@@ -151,11 +153,6 @@ export class ServiceLoop implements LoopHandler {
     }
     await Promise.all(commits)
     if (failures.length > 0) throw failures[0]
-  }
-
-  stop(): void {
-    this.restarts.reset()
-    this.updates.reset()
   }
 
   private async commitRound(): Promise<void> {

@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
 import { TaskState } from '#model/task-state.js'
 import { isWithdrawn, waitsForStartOrder, type Task } from '#model/task.js'
@@ -6,6 +5,7 @@ import type { Service } from '#model/service.js'
 import { batch } from '../store/batch.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { raiseDesired } from './plan.js'
 import { byStatusTime, isGlobal, isOver, isWanted } from './slots.js'
@@ -67,18 +67,16 @@ class TaskReaper implements LoopHandler {
   private readonly strays = new Set<string>()
   /** Tasks that were given up while they waited for a node or an address. Nobody else will end them. */
   private readonly withdrawn = new Set<string>()
-  private timer: Timer | undefined
   private slotsDue = false
   /** How many of the dirty slots the last check has left for the next one. */
   private repeated = 0
 
   constructor(
     private readonly deps: LoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(): void {
-    this.stop()
     this.dirty.clear()
     this.leaving.clear()
     this.orphanedServices.clear()
@@ -152,13 +150,8 @@ class TaskReaper implements LoopHandler {
     await batch(this.deps.store, doomed, (tx, id) => {
       if (tx.get('task', id)) tx.remove('task', id)
     })
-    if (this.checking) this.wake()
+    if (this.checking) this.loop.wake()
     else if (this.dirty.size > 0) this.schedule()
-  }
-
-  stop(): void {
-    this.timer?.cancel()
-    this.timer = undefined
   }
 
   private noteTask(task: Task): void {
@@ -179,11 +172,7 @@ class TaskReaper implements LoopHandler {
   }
 
   private schedule(): void {
-    this.timer ??= this.deps.clock.setTimer(batchPeriodMs, () => {
-      this.timer = undefined
-      this.slotsDue = true
-      this.wake()
-    })
+    this.loop.wakeWithin('slots', batchPeriodMs, () => (this.slotsDue = true))
   }
 
   /** Stops the tasks of removed services. */
@@ -282,6 +271,5 @@ class TaskReaper implements LoopHandler {
 
 /** The loop that deletes tasks. Start it while leading. */
 export function taskReaperLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new TaskReaper(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, TaskReaper)
 }

@@ -1,5 +1,6 @@
-import type { Clock, Timer } from '#base/clock.js'
+import type { Clock } from '#base/clock.js'
 import { NodeState, type Node } from '#model/node.js'
+import type { Loop } from '../store/loop-scope.js'
 
 /** Up to so many missing nodes hold nothing up: a small swarm's are back at once. */
 const missingMax = 100
@@ -13,13 +14,12 @@ export class ReturningNodes {
   private readonly ready = new Set<string>()
   private readonly sinceMs: number
   private placed = 0
-  private timer: Timer | undefined
 
-  /** Nodes that are missing after `waitMs` may never come. `wake` is called then. */
+  /** Nodes that are missing after `waitMs` may never come. The loop runs then. */
   constructor(
     private readonly clock: Clock,
     private readonly waitMs: () => number,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {
     this.sinceMs = clock.monotonicMs()
   }
@@ -44,16 +44,8 @@ export class ReturningNodes {
     const all = this.ready.size + this.missing.size
     const leftMs = this.sinceMs + this.waitMs() - this.clock.monotonicMs()
     if (this.missing.size <= missingMax || leftMs <= 0) return waiting
-    this.timer ??= this.clock.setTimer(leftMs, () => {
-      this.timer = undefined
-      this.wake()
-    })
+    this.loop.wakeWithin('returning nodes', leftMs)
     const share = Math.ceil(((this.placed + waiting) * this.ready.size) / all)
     return Math.max(0, Math.max(share, this.ready.size) - this.placed)
-  }
-
-  stop(): void {
-    this.timer?.cancel()
-    this.timer = undefined
   }
 }

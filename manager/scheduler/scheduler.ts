@@ -29,6 +29,7 @@ import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
 import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { VolumeHomes } from '../store/volume-homes.js'
 
@@ -62,20 +63,14 @@ export class Scheduler implements LoopHandler {
   private changes = 0
   private returning: ReturningNodes
 
-  /** `wake` makes the loop run when a timer has fired. */
   constructor(
     private readonly deps: SchedulerDeps,
-    private readonly wake: () => void = () => undefined,
+    private readonly loop: Loop,
   ) {
     this.returning = this.newReturning()
   }
 
-  stop(): void {
-    this.returning.stop()
-  }
-
   reset(): void {
-    this.stop()
     this.returning = this.newReturning()
     this.nodes = new NodeSet()
     this.oneOffs = new OneOffWaits()
@@ -348,7 +343,7 @@ export class Scheduler implements LoopHandler {
 
   private newReturning(): ReturningNodes {
     const { clock, store } = this.deps
-    return new ReturningNodes(clock, () => 2 * reconnectSpreadMsOf(store.view()), this.wake)
+    return new ReturningNodes(clock, () => 2 * reconnectSpreadMsOf(store.view()), this.loop)
   }
 
   private newVolumes(): VolumeSet {
@@ -377,6 +372,5 @@ function* chunks<T>(items: readonly T[]): Generator<T[]> {
 
 /** The scheduling loop. Start it while leading. */
 export function schedulerLoop(deps: SchedulerDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Scheduler(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Scheduler)
 }

@@ -5,8 +5,10 @@ import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
+import { LoopScope, type Loop } from './loop-scope.js'
 import { finishSteps, stepForAWhile, type Steps } from './steps.js'
 import type { ReadTx, Store, StoreEvent } from './store.js'
+import { withUpdate } from './with-update.js'
 
 /** The dependencies of every loop of a leader. */
 export interface LoopDeps {
@@ -22,7 +24,7 @@ export type StoreChange = Exclude<StoreEvent, { table: 'commit' | 'restore' }>
 
 /** The work of a loop. `StoreLoop` decides when it runs. */
 export interface LoopHandler {
-  /** The name of the loop in the log. */
+  /** The name of the loop in the log and in metrics. */
   readonly name: string
   /** Changes of tasks, which are most of all changes, neither reach `observe` nor cause a run. */
   readonly ignoresTasks?: boolean
@@ -38,6 +40,17 @@ export interface LoopHandler {
   stop?(): void
 }
 
+/** What a loop has done since it started. */
+export interface LoopFigures {
+  runs: number
+  /** Of runs and of jobs. */
+  failures: number
+  /** The time of the runs that have ended, with their waits for commits. */
+  runMs: number
+  /** How long the current run has lasted. 0 between runs. */
+  currentRunMs: number
+}
+
 const isNotCommit = ({ table }: StoreEvent): boolean => table !== 'commit'
 const isNotOfTask = ({ table }: StoreEvent): boolean => table !== 'task' && table !== 'commit'
 
@@ -45,23 +58,34 @@ const isNotOfTask = ({ table }: StoreEvent): boolean => table !== 'task' && tabl
  * Runs a handler on the store while this manager leads. Changes that arrive while a run waits for its commit are
  * handled together by the next one, so bursts are combined without a delay.
  */
-export class StoreLoop implements AsyncDisposable {
-  private stopped = false
+export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposable {
+  private readonly deps: LoopDeps
+  private readonly handler: LoopHandler
+  private readonly scope: LoopScope
   private wanted = false
-  private isRunning = false
+  /** Set during a run, on the monotonic clock. */
+  private runningSinceMs: number | undefined
+  private readonly totals = { runs: 0, failures: 0, runMs: 0 }
   /** Set while the handler reads the store, with the events that have come since. */
   private reading: { steps: Steps; backlog: StoreEvent[][] } | undefined
   private wakeRunner: (() => void) | undefined
   private subscription: Subscription<StoreEvent> | undefined
   private ending: Promise<unknown> | undefined
-  private readonly aborter = new AbortController()
   private readonly backoff: Backoff
 
-  constructor(
-    private readonly deps: LoopDeps,
-    private readonly handler: LoopHandler,
-  ) {
+  /** The handler gets a store that refuses its transactions once the loop has stopped, however late they come. */
+  constructor(deps: Deps, Handler: new (deps: Deps, loop: Loop) => LoopHandler) {
+    this.deps = deps
     this.backoff = new Backoff(deps.rng, 20, 5_000)
+    this.scope = new LoopScope(deps, () => this.wake())
+    const store = withUpdate(deps.store, (...transaction) =>
+      this.stopped ? Promise.reject(this.scope.signal.reason as Error) : deps.store.update(...transaction),
+    )
+    this.handler = new Handler({ ...deps, store }, this.scope)
+  }
+
+  get name(): string {
+    return this.handler.name
   }
 
   /** Reads the store and starts. Returns at once. */
@@ -70,38 +94,45 @@ export class StoreLoop implements AsyncDisposable {
     this.ending = Promise.all([this.pump(), this.runPasses()])
   }
 
-  /** Runs the handler soon although nothing changed, because one of its timers fired. */
-  wake(): void {
+  figures(): LoopFigures {
+    const { runs, failures, runMs } = this.totals
+    const nowMs = this.deps.clock.monotonicMs()
+    const currentRunMs = nowMs - (this.runningSinceMs ?? nowMs)
+    return { runs, failures: failures + this.scope.jobFailures, runMs, currentRunMs }
+  }
+
+  /** Ends the timers, jobs and writes at once. Then it waits for an unfinished run to end. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.scope[Symbol.dispose]()
+    this.handler.stop?.()
+    this.subscription?.close()
+    this.wake()
+    await this.ending
+    this.handler.stop?.()
+  }
+
+  private get stopped(): boolean {
+    return this.scope.signal.aborted
+  }
+
+  private wake(): void {
     this.wanted = true
     const wake = this.wakeRunner
     this.wakeRunner = undefined
     wake?.()
   }
 
-  /** Stops, and waits for an unfinished run to end. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    if (!this.stopped) {
-      this.stopped = true
-      this.handler.stop?.()
-      this.subscription?.close()
-      this.aborter.abort(new Error('the loop was stopped'))
-      this.wake()
-    }
-    await this.ending
-    // The unfinished run may have set new timers.
-    this.handler.stop?.()
-  }
-
   private resubscribe(): void {
     this.subscription?.close()
     const { tx, events } = this.deps.store.viewAndWatch(this.handler.ignoresTasks ? isNotOfTask : isNotCommit)
     this.subscription = events
+    this.scope.cancelTimers()
     this.handler.reset(tx)
     const backlog: StoreEvent[][] = []
     const steps = this.catchUp(tx, backlog)
     this.reading = { steps, backlog }
     // A run that waits for its commit must not go on with a part of the store.
-    if (this.isRunning) finishSteps(steps)
+    if (this.runningSinceMs !== undefined) finishSteps(steps)
     else stepForAWhile(steps, this.deps.clock, tx.count('task'))
     this.wake()
   }
@@ -165,8 +196,7 @@ export class StoreLoop implements AsyncDisposable {
           continue
         }
         this.wanted = false
-        this.isRunning = true
-        await this.handler.run().finally(() => (this.isRunning = false))
+        await this.runOnce()
         this.backoff.reset()
       } catch (thrown) {
         await this.recover(thrown)
@@ -174,11 +204,24 @@ export class StoreLoop implements AsyncDisposable {
     }
   }
 
+  private async runOnce(): Promise<void> {
+    const { clock } = this.deps
+    const sinceMs = (this.runningSinceMs = clock.monotonicMs())
+    try {
+      await this.handler.run()
+    } finally {
+      this.runningSinceMs = undefined
+      this.totals.runs++
+      this.totals.runMs += clock.monotonicMs() - sinceMs
+    }
+  }
+
   private async recover(thrown: unknown): Promise<void> {
     if (this.stopped) return
+    this.totals.failures++
     const level = kindOf(thrown) === 'unavailable' ? 'debug' : 'error'
     this.deps.log[level](`${this.handler.name}: failed and will try again`, { err: thrown })
-    await delay(this.deps.clock, this.backoff.nextMs(), this.aborter.signal).catch(() => undefined)
+    await delay(this.deps.clock, this.backoff.nextMs(), this.scope.signal).catch(() => undefined)
     if (!this.stopped) this.resubscribe()
   }
 }

@@ -1,6 +1,11 @@
 import { delay, type Clock } from './clock.js'
 import { jittered, type Rng } from './rng.js'
 
+/** The pause of a `Backoff` after so many failures in a row. */
+export function backoffMs(rng: Rng, initialMs: number, maximumMs: number, failures: number): number {
+  return jittered(rng, Math.min(maximumMs, initialMs * 2 ** Math.min(failures - 1, 30)), 0.2)
+}
+
 /** Pauses that double from `initialMs` up to `maximumMs`, each changed by up to a fifth at random. */
 export class Backoff {
   private attempt = 0
@@ -12,9 +17,7 @@ export class Backoff {
 
   /** The pause before the next attempt, in milliseconds. */
   nextMs(): number {
-    const base = Math.min(this.maximumMs, this.initialMs * 2 ** Math.min(this.attempt, 30))
-    this.attempt++
-    return jittered(this.rng, base, 0.2)
+    return backoffMs(this.rng, this.initialMs, this.maximumMs, ++this.attempt)
   }
 
   /** Call after a success. */

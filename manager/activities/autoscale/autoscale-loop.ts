@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { hasActivity, obstacleTo } from '#model/activity.js'
 import { autoscaleOf, awakeReplicasMin, type Autoscale } from '#model/autoscale.js'
 import { replicasBesideCanary } from '#model/canary.js'
@@ -15,6 +14,7 @@ import { findFallback } from '../../specs/worked.js'
 import { recordDecision } from '../../store/decisions.js'
 import { stepForAWhile, type Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface AutoscaleDeps extends LoopDeps {
@@ -44,11 +44,10 @@ const missedPeriodsMax = 5
 class Autoscaler implements LoopHandler {
   readonly name = 'autoscaler'
   private readonly watched = new Map<string, Watched>()
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: AutoscaleDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
@@ -76,12 +75,9 @@ class Autoscaler implements LoopHandler {
 
   async run(): Promise<void> {
     const { store, clock, usage } = this.deps
-    if (this.watched.size === 0) return this.stop()
-    if (this.timer) return
-    this.timer = clock.setTimer(usage.current.periodMs / 2, () => {
-      this.timer = undefined
-      this.wake()
-    })
+    if (this.watched.size === 0) return this.loop.cancelTimer('tick')
+    if (this.loop.hasTimer('tick')) return
+    this.loop.wakeAfter('tick', usage.current.periodMs / 2)
     const changes: Change[] = []
     const steps = this.decideAll(changes)
     while (!stepForAWhile(steps, clock)) await store.nextTurn()
@@ -89,11 +85,6 @@ class Autoscaler implements LoopHandler {
       const batch = changes.splice(0, changesPerTransaction)
       await store.update((tx) => batch.forEach((change) => this.apply(tx, change)))
     }
-  }
-
-  stop(): void {
-    this.timer?.cancel()
-    this.timer = undefined
   }
 
   private observeService(service: Service): void {
@@ -188,6 +179,5 @@ function activeSettingsOf(service: Service): Autoscale | undefined {
 
 /** The loop for services that scale by themselves. Start it while leading. */
 export function autoscaleLoop(deps: AutoscaleDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Autoscaler(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Autoscaler)
 }

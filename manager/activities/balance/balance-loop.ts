@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
 import { NodeState, type Node } from '#model/node.js'
@@ -12,6 +11,7 @@ import { endTaskMove, judgeTaskMove, startTaskMove } from './task-moves.js'
 import { isAwaitable } from '../../orchestrator/restart/predecessors.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 /** The longest wait for a task to stop, and give up its room, before the next move. */
@@ -45,17 +45,15 @@ class Balancer implements LoopHandler {
   /** When the next automatic plan is due. */
   private dueMs = Infinity
   private readonly leadsSinceMs: number
-  private timer: { atMs: number; timer: Timer } | undefined
 
   constructor(
     private readonly deps: LoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {
     this.leadsSinceMs = deps.clock.monotonicMs()
   }
 
   reset(tx: ReadTx): void {
-    this.stop()
     for (const set of [this.asking, this.moving, this.missing]) set.clear()
     this.queue = []
     this.cluster = tx.list('cluster')[0]
@@ -86,7 +84,7 @@ class Balancer implements LoopHandler {
     const scope = this.currentScope()
     if (!scope) {
       this.queue = []
-      return this.stop()
+      return this.wakeAt(Infinity)
     }
     if (this.queue.length > 0) return this.startNext(scope)
     const { clock } = this.deps
@@ -94,12 +92,7 @@ class Balancer implements LoopHandler {
     const atMs = scope.request === undefined ? this.dueMs : requestAtMs
     if (clock.monotonicMs() < atMs) return this.wakeAt(atMs)
     await this.plan(scope)
-    this.wake()
-  }
-
-  stop(): void {
-    this.timer?.timer.cancel()
-    this.timer = undefined
+    this.loop.wake()
   }
 
   private noteNode(node: Node, old: Node | undefined): void {
@@ -163,7 +156,7 @@ class Balancer implements LoopHandler {
       return confirmed !== undefined
     })
     if (isStarted) this.moving.add(planned.serviceId)
-    this.wake()
+    this.loop.wake()
   }
 
   /** Returns whether the service's move has ended. */
@@ -204,19 +197,11 @@ class Balancer implements LoopHandler {
   }
 
   private wakeAt(atMs: number): void {
-    if (this.timer?.atMs === atMs) return
-    this.stop()
-    if (atMs === Infinity) return
-    const timer = this.deps.clock.setTimer(atMs - this.deps.clock.monotonicMs(), () => {
-      this.timer = undefined
-      this.wake()
-    })
-    this.timer = { atMs, timer }
+    this.loop.wakeAfter('next step', atMs - this.deps.clock.monotonicMs())
   }
 }
 
 /** The loop that evens out the tasks of nodes. Start it while leading. */
 export function balanceLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Balancer(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Balancer)
 }

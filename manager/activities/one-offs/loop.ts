@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import type { ServiceId } from '#model/ids.js'
 import { isOneOff, oneOffExpiryMs, oneOffServiceId } from '#model/one-off.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -7,6 +6,7 @@ import { raiseDesired } from '../../orchestrator/plan.js'
 import { isInvalidNode } from '../../orchestrator/slots.js'
 import { staysForMove, stopsForMove } from '../../store/moving-volumes.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 /**
@@ -15,22 +15,22 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
  */
 class OneOffLoop implements LoopHandler {
   readonly name = 'one-off commands'
-  /** By the id of the job. */
-  private readonly expiries = new Map<ServiceId, { timer: Timer; isOver: boolean }>()
+  /** Whether its time is over, by the id of each job. */
+  private readonly expiries = new Map<ServiceId, boolean>()
 
   constructor(
     private readonly deps: LoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
-    this.stop()
+    this.expiries.clear()
     for (const { id, spec } of tx.list('service')) if (isOneOff(spec)) this.renew(id)
   }
 
   observe({ table, action, object }: StoreChange): void {
     if (table !== 'service') return
-    this.expiries.get(object.id)?.timer.cancel()
+    this.loop.cancelTimer(object.id)
     this.expiries.delete(object.id)
     if (action !== 'remove' && isOneOff(object.spec)) this.renew(object.id)
   }
@@ -38,24 +38,13 @@ class OneOffLoop implements LoopHandler {
   async run(): Promise<void> {
     if (this.expiries.size === 0) return
     await this.deps.store.update((tx) => {
-      for (const [id, { isOver }] of this.expiries) check(tx, id, isOver)
+      for (const [id, isOver] of this.expiries) check(tx, id, isOver)
     })
   }
 
-  stop(): void {
-    for (const { timer } of this.expiries.values()) timer.cancel()
-    this.expiries.clear()
-  }
-
   private renew(id: ServiceId): void {
-    const expiry = {
-      isOver: false,
-      timer: this.deps.clock.setTimer(oneOffExpiryMs, () => {
-        expiry.isOver = true
-        this.wake()
-      }),
-    }
-    this.expiries.set(id, expiry)
+    this.expiries.set(id, false)
+    this.loop.wakeAfter(id, oneOffExpiryMs, () => this.expiries.set(id, true))
   }
 }
 
@@ -75,6 +64,5 @@ function mustStop(tx: ReadTx, task: Task): boolean {
 
 /** The loop for the commands of `skep service run`. Start it while leading. */
 export function oneOffLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new OneOffLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, OneOffLoop)
 }

@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import type { JobRun } from '#model/job-runs.js'
@@ -13,6 +12,7 @@ import { scheduleOf, withSchedule } from '../../specs/schedule.js'
 import { TransactionTooLargeError } from '../../store/memory-store.js'
 import { holdsSchedules } from '../../store/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 /** Timers do not notice that the clock was set, so the loop checks it this often. */
@@ -39,12 +39,11 @@ class Schedules implements LoopHandler {
   /** When runs began by the monotonic clock, so that setting the clock does not change their time limits. */
   private readonly beganAtMs = new Map<string, Map<number, number>>()
   private clockOffsetMs = 0
-  private timer: { atMs: number; handle: Timer } | undefined
   private writesPerRound = writesMax
 
   constructor(
     private readonly deps: LoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
@@ -73,8 +72,8 @@ class Schedules implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    const { store } = this.deps
-    if (this.known.size === 0) return this.stop()
+    const { store, clock } = this.deps
+    if (this.known.size === 0) return this.loop.cancelTimer('next')
     this.collectDue()
     while (this.dirty.size > 0) {
       try {
@@ -86,12 +85,7 @@ class Schedules implements LoopHandler {
       }
       if (this.dirty.size > 0) await store.nextTurn()
     }
-    this.setTimer()
-  }
-
-  stop(): void {
-    this.timer?.handle.cancel()
-    this.timer = undefined
+    this.loop.wakeWithin('next', Math.min(this.earliestMs - clock.nowMs(), clockCheckPeriodMs))
   }
 
   private observeService({ id, spec, runs }: Service): void {
@@ -115,7 +109,7 @@ class Schedules implements LoopHandler {
     if (Math.abs(offsetMs - this.clockOffsetMs) >= clockJumpMsMin) {
       this.clockOffsetMs = offsetMs
       this.markDirty(this.known)
-      this.stop()
+      this.loop.cancelTimer('next')
     }
     if (nowMs < this.earliestMs) return
     this.earliestMs = Infinity
@@ -123,19 +117,6 @@ class Schedules implements LoopHandler {
       if (atMs <= nowMs) this.dirty.add(id)
       else this.earliestMs = Math.min(this.earliestMs, atMs)
     }
-  }
-
-  private setTimer(): void {
-    const { clock } = this.deps
-    const nowMs = clock.nowMs()
-    const atMs = Math.min(this.earliestMs, nowMs + clockCheckPeriodMs)
-    if (this.timer && this.timer.atMs <= atMs) return
-    this.stop()
-    const handle = clock.setTimer(atMs - nowMs, () => {
-      this.timer = undefined
-      this.wake()
-    })
-    this.timer = { atMs, handle }
   }
 
   /** The work of one transaction. A service that used up the budget comes again after the others. */
@@ -210,6 +191,5 @@ class Schedules implements LoopHandler {
 
 /** The loop for services with a schedule. Start it while leading. */
 export function scheduleLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Schedules(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Schedules)
 }

@@ -1,4 +1,4 @@
-import { TimeLimit, type Timer } from '#base/clock.js'
+import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Service } from '#model/service.js'
@@ -12,6 +12,8 @@ import { setSleepPhase, wakeService } from '../../specs/sleep-phase.js'
 import { findFallback, recordWorked } from '../../specs/worked.js'
 import { recordDecision } from '../../store/decisions.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface SleepLoopDeps extends LoopDeps {
@@ -25,8 +27,12 @@ interface Watch {
   key: string
   sinceMs: number
   measurement?: Measurement
-  isMeasuring?: boolean
-  timer?: Timer
+}
+
+interface Measuring {
+  service: Service
+  tasks: readonly Task[]
+  watch: Watch
 }
 
 const servicesPerTransaction = 100
@@ -44,16 +50,22 @@ class Sleep implements LoopHandler {
   private readonly dirty = new Set<string>()
   private readonly dependents = new Dependents()
   private readonly questions = new Semaphore(questionsAtOnce)
-  private stopping = new AbortController()
+  private readonly measurements: Jobs<Measuring>
 
   constructor(
     private readonly deps: SleepLoopDeps,
-    private readonly wake: () => void,
-  ) {}
+    private readonly loop: Loop,
+  ) {
+    this.measurements = loop.jobs({
+      run: (job, signal) => this.measure(job, signal),
+      onFailure: ({ service }, err) =>
+        deps.log.debug('cannot find out whether a service is idle', { service: service.id, err }),
+      onEnd: ({ service }) => this.dirty.add(service.id),
+    })
+  }
 
   reset(tx: ReadTx): void {
-    this.stop()
-    this.stopping = new AbortController()
+    for (const id of this.watches.keys()) this.forget(id)
     this.dependents.reset(tx)
     for (const service of tx.list('service')) {
       if (!usesSleep(service)) continue
@@ -79,7 +91,7 @@ class Sleep implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    while (this.dirty.size > 0 && !this.stopping.signal.aborted) {
+    while (this.dirty.size > 0) {
       await this.deps.store.update((tx) => {
         let count = 0
         for (const id of this.dirty) {
@@ -92,13 +104,9 @@ class Sleep implements LoopHandler {
     }
   }
 
-  stop(): void {
-    this.stopping.abort()
-    for (const id of this.watches.keys()) this.forget(id)
-  }
-
   private forget(id: string): void {
-    this.watches.get(id)?.timer?.cancel()
+    this.loop.cancelTimer(id)
+    this.measurements.cancel(id)
     this.watches.delete(id)
   }
 
@@ -106,8 +114,9 @@ class Sleep implements LoopHandler {
     const serving = tasks.filter(isServing).map((task) => task.id)
     const key = [sleep?.kind, specVersion, updateStatus?.state === 'paused', maySleep(spec), ...serving.sort()].join()
     const known = this.watches.get(id)
-    known?.timer?.cancel()
+    this.loop.cancelTimer(id)
     if (known?.key === key) return known
+    this.measurements.cancel(id)
     const watch = { key, sinceMs: this.deps.clock.monotonicMs() }
     this.watches.set(id, watch)
     return watch
@@ -125,13 +134,10 @@ class Sleep implements LoopHandler {
     const step = decideSleep({ service, tasks, fallback, neededBy, steadyMs, measurement: watch.measurement })
     switch (step.kind) {
       case 'wait':
-        // Timers take at most 24 days.
-        if (step.forMs < Infinity)
-          watch.timer = clock.setTimer(Math.min(Math.ceil(step.forMs), 86_400_000), () => this.revisit(id))
-        return
+        return this.loop.wakeAfter(id, Math.ceil(step.forMs), () => this.dirty.add(id))
       case 'measure':
         // The nodes hear of a phase only after its commit, which brings the service here again.
-        if (!watch.isMeasuring && service.meta.version >= 0) void this.measure(service, tasks.filter(isServing), watch)
+        if (service.meta.version >= 0) this.measurements.start(id, { service, tasks: tasks.filter(isServing), watch })
         return
       case 'doze':
       case 'end-phase':
@@ -152,34 +158,28 @@ class Sleep implements LoopHandler {
     }
   }
 
-  private revisit(id: string): void {
-    this.dirty.add(id)
-    this.wake()
-  }
-
-  private async measure(service: Service, tasks: readonly Task[], watch: Watch): Promise<void> {
-    const { id, sleep } = service
-    const { clock, log, waitForNodes } = this.deps
-    const { signal } = this.stopping
+  private async measure({ service, tasks, watch }: Measuring, signal: AbortSignal): Promise<void> {
+    const { clock, waitForNodes } = this.deps
     const askedAtMs = clock.monotonicMs() - watch.sinceMs
     let idleMs: number | undefined
-    watch.isMeasuring = true
     try {
-      if (sleep) await waitForNodes(signal)
-      const answers = await Promise.all(tasks.map((task) => this.questions.run(() => this.ask(service, task), signal)))
-      idleMs = answers.reduce((least, answer) => Math.min(least, answer))
-    } catch (err) {
-      log.debug('cannot find out whether a service is idle', { service: id, err })
+      if (service.sleep) await waitForNodes(signal)
+      const ask = (task: Task): Promise<number> => this.questions.run(() => this.ask(service, task, signal), signal)
+      idleMs = (await Promise.all(tasks.map(ask))).reduce((least, answer) => Math.min(least, answer))
+    } finally {
+      watch.measurement = { idleMs, askedAtMs, answeredAtMs: clock.monotonicMs() - watch.sinceMs }
     }
-    watch.isMeasuring = false
-    watch.measurement = { idleMs, askedAtMs, answeredAtMs: clock.monotonicMs() - watch.sinceMs }
-    if (!signal.aborted) this.revisit(id)
   }
 
-  private async ask(service: Service, task: Task): Promise<number> {
+  private async ask(service: Service, task: Task, signal: AbortSignal): Promise<number> {
     const { id, nodeId } = task
     const ports = watchedPortsOf(service, task)
-    using limit = new TimeLimit(this.deps.clock, answerTimeoutMs, () => unavailable(`node ${nodeId} does not answer`))
+    using limit = new TimeLimit(
+      this.deps.clock,
+      answerTimeoutMs,
+      () => unavailable(`node ${nodeId} does not answer`),
+      signal,
+    )
     const idleMs = await this.deps.askIdleMs(nodeId, { taskId: id, ports }, limit.signal)
     return Number.isFinite(idleMs) ? idleMs : 0
   }
@@ -189,6 +189,5 @@ const usesSleep = ({ spec, sleep }: Service): boolean => sleep !== undefined || 
 
 /** The loop for services that sleep when they are idle. Start it while leading. */
 export function sleepLoop(deps: SleepLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Sleep(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Sleep)
 }

@@ -13,6 +13,7 @@ import { batch } from '../../store/batch.js'
 import { managersBefore, useRelease } from '../../store/releases.js'
 import { holdsSchedules, withoutHeldTime } from '../../store/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface BackupLoopDeps extends LoopDeps {
@@ -48,7 +49,7 @@ class BackupLoop implements LoopHandler {
 
   constructor(
     private readonly deps: BackupLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
@@ -90,7 +91,7 @@ class BackupLoop implements LoopHandler {
     if (this.timer || !hasWork) return
     this.timer = clock.setTimer(tickMs, () => {
       this.timer = undefined
-      this.wake()
+      this.loop.wake()
     })
     if (managersBefore(store.view(), backupSchedulesSince).length > 0) return
     if (this.arePlansStale) await this.planAgain()
@@ -172,7 +173,7 @@ class BackupLoop implements LoopHandler {
     if (answer.idleMs < Infinity && !this.askAtMs.has(nodeId))
       this.askAtMs.set(nodeId, clock.monotonicMs() + Math.min(answer.idleMs, idleMaxMs))
     this.asked.delete(nodeId)
-    this.wake()
+    this.loop.wake()
   }
 
   private orderFor(
@@ -235,6 +236,5 @@ function closeRecord(tx: WriteTx, id: string): void {
 
 /** The loop behind the scheduled backups of services' volumes. Start it while leading. */
 export function backupLoop(deps: BackupLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new BackupLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, BackupLoop)
 }

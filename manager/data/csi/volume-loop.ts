@@ -8,6 +8,7 @@ import { callsOf, type DriverCall } from './driver-calls.js'
 import { settle } from './published.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface VolumeLoopDeps extends LoopDeps {
@@ -47,7 +48,7 @@ class VolumeReconciler implements LoopHandler {
 
   constructor(
     private readonly deps: VolumeLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
@@ -119,7 +120,7 @@ class VolumeReconciler implements LoopHandler {
     } finally {
       this.busy.delete(call.key)
       this.due.add(volumeId)
-      if (!signal.aborted) this.wake()
+      if (!signal.aborted) this.loop.wake()
     }
   }
 
@@ -137,7 +138,7 @@ class VolumeReconciler implements LoopHandler {
     pause.timer = clock.setTimer(pause.backoff.nextMs(), () => {
       pause.timer = undefined
       this.due.add(volumeId)
-      this.wake()
+      this.loop.wake()
     })
   }
 
@@ -149,6 +150,5 @@ class VolumeReconciler implements LoopHandler {
 
 /** The loop that takes care of cluster volumes. Start it while leading. */
 export function volumeLoop(deps: VolumeLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new VolumeReconciler(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, VolumeReconciler)
 }

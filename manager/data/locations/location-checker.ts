@@ -4,6 +4,7 @@ import { NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface LocationCheckerDeps extends LoopDeps {
@@ -38,7 +39,7 @@ class LocationChecker implements LoopHandler {
 
   constructor(
     private readonly deps: LocationCheckerDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(): void {
@@ -62,7 +63,7 @@ class LocationChecker implements LoopHandler {
       this.timer ??= clock.setTimer(checkPeriodMs, () => {
         this.timer = undefined
         this.areAllDue = true
-        this.wake()
+        this.loop.wake()
       })
     if (this.areAllDue) this.noteAll(view)
     this.askNodes(view)
@@ -120,7 +121,7 @@ class LocationChecker implements LoopHandler {
       this.deps.log.debug('cannot ask a node about its volumes', { node: nodeId, err: thrown })
     }
     this.asked.delete(nodeId)
-    this.wake()
+    this.loop.wake()
   }
 }
 
@@ -130,6 +131,5 @@ function isOfRemovedService(tx: ReadTx, { serviceId }: VolumeLocation): boolean 
 
 /** The loop that compares the records of local volumes with the nodes. Start it while leading. */
 export function locationCheckerLoop(deps: LocationCheckerDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new LocationChecker(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, LocationChecker)
 }

@@ -159,5 +159,5 @@ function isRunningOrAboutTo({ desiredState, status }: Task): boolean {
 
 /** The loop that records where local volumes are. Start it while leading. */
 export function locationRecorderLoop(deps: LoopDeps): StoreLoop {
-  return new StoreLoop(deps, new LocationRecorder(deps))
+  return new StoreLoop(deps, LocationRecorder)
 }

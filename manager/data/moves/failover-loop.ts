@@ -11,6 +11,7 @@ import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promo
 import type { StepDeps } from './steps.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface FailoverDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
@@ -43,7 +44,7 @@ class FailoverLoop implements LoopHandler {
 
   constructor(
     private readonly deps: FailoverDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(): void {
@@ -84,7 +85,7 @@ class FailoverLoop implements LoopHandler {
       this.timer ??= clock.setTimer(checkPeriodMs, () => {
         this.timer = undefined
         this.isDue = true
-        this.wake()
+        this.loop.wake()
       })
   }
 
@@ -137,6 +138,5 @@ function failoverAfterMs(tx: ReadTx, { primaryId, volumes, last }: VolumeStandby
 
 /** The loop behind the label `skep.promote=auto`. Start it while leading. */
 export function failoverLoop(deps: FailoverDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new FailoverLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, FailoverLoop)
 }

@@ -8,6 +8,7 @@ import { MoveSteps, type Progress, type StepDeps } from './steps.js'
 import { completePhase, failMove, reconcileMove, undoSwitch } from './transitions.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { lastMoveFrom } from '../../store/volume-homes.js'
 
@@ -41,7 +42,7 @@ class MoveLoop implements LoopHandler {
 
   constructor(
     private readonly deps: MoveLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(): void {
@@ -78,7 +79,7 @@ class MoveLoop implements LoopHandler {
       this.timer ??= clock.setTimer(expiryPeriodMs, () => {
         this.timer = undefined
         this.isDue = true
-        this.wake()
+        this.loop.wake()
       })
   }
 
@@ -183,6 +184,5 @@ function wantedJobs(tx: ReadTx): Map<string, Job> {
 
 /** The loop that moves volumes. Start it while leading. */
 export function moveLoop(deps: MoveLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new MoveLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, MoveLoop)
 }

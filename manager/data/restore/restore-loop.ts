@@ -27,6 +27,7 @@ import { recordRestoredVolumes } from '../../control/restored-volumes.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { GroupPlacer } from '../moves/group-placer.js'
 import { findUncleanTarget } from '../moves/takeovers.js'
@@ -79,7 +80,7 @@ class RestoreLoop implements LoopHandler {
 
   constructor(
     private readonly deps: RestoreLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(): void {
@@ -113,7 +114,7 @@ class RestoreLoop implements LoopHandler {
     if (this.hasLostVolumes && (isDue || waiting.length > 0))
       this.timer = clock.setTimer(tickMs, () => {
         this.timer = undefined
-        this.wake()
+        this.loop.wake()
       })
     if (!isDue) return
     const view = store.view()
@@ -227,7 +228,7 @@ class RestoreLoop implements LoopHandler {
     }
     if (this.jobs.get(group.key) === job) this.endJob(group.key)
     this.isDue = true
-    this.wake()
+    this.loop.wake()
   }
 
   private async askForVolumes(job: Job, target: Node): Promise<Partial<RestoreReport>> {
@@ -306,6 +307,5 @@ function mayGoOn(tx: ReadTx, { group: { sourceId }, targetId }: Job): boolean {
 
 /** The loop that restores the volumes of a swarm that was restored from a backup. Start it while leading. */
 export function restoreLoop(deps: RestoreLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new RestoreLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, RestoreLoop)
 }

@@ -12,6 +12,7 @@ import { batch } from '../../store/batch.js'
 import { isPausing } from '../../store/moving-volumes.js'
 import { managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
 import { sendImages } from '../moves/images.js'
@@ -58,7 +59,7 @@ class StandbyLoop implements LoopHandler {
 
   constructor(
     private readonly deps: StandbyLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
@@ -95,7 +96,7 @@ class StandbyLoop implements LoopHandler {
     if (this.timer || hasWork === 0) return
     this.timer = clock.setTimer(tickMs, () => {
       this.timer = undefined
-      this.wake()
+      this.loop.wake()
     })
     if (managersBefore(store.view(), volumeStandbysSince).length > 0) return
     if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
@@ -268,6 +269,5 @@ function placesOf(tx: ReadTx, volume: string): string {
 
 /** The loop that keeps standby copies of volumes. Start it while leading. */
 export function standbyLoop(deps: StandbyLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new StandbyLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, StandbyLoop)
 }

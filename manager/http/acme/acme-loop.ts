@@ -9,6 +9,7 @@ import { Issuer } from './issuer.js'
 import { orderAtMs, recheckPauseMs, renewalInfoAtMs, wantsAcme, type Authority } from './schedule.js'
 import { httpSettingsIn } from '../../store/http-settings.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface AcmeLoopDeps extends LoopDeps {
@@ -50,7 +51,7 @@ class AcmeLoop implements LoopHandler {
 
   constructor(
     private readonly deps: AcmeLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
@@ -213,12 +214,11 @@ class AcmeLoop implements LoopHandler {
 
   private scanSoon(): void {
     this.isQueueStale = true
-    this.wake()
+    this.loop.wake()
   }
 }
 
 /** The loop that gets certificates by ACME. Start it while leading. */
 export function acmeLoop(deps: AcmeLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new AcmeLoop(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, AcmeLoop)
 }

@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { obstacleTo } from '#model/activity.js'
 import { canarySettingsOf, isCanaryTask, type Canary, type CanaryFigures, type CanaryLimits } from '#model/canary.js'
 import { taskSpecsEqual } from '#model/equality.js'
@@ -7,6 +6,7 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { promoteCanary } from '../../store/canary-phases.js'
 import { recordDecision } from '../../store/decisions.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { isWanted } from '../slots.js'
@@ -52,15 +52,13 @@ class Canaries implements LoopHandler {
   readonly name = 'canaries'
   readonly ignoresTasks = true
   private readonly watches = new Map<string, Watch | undefined>()
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: CanaryLoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(tx: ReadTx): void {
-    this.stop()
     this.watches.clear()
     for (const service of tx.list('service')) if (limitsOf(service)) this.watches.set(service.id, undefined)
   }
@@ -73,18 +71,10 @@ class Canaries implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    if (this.watches.size === 0 || this.timer) return
-    this.timer = this.deps.clock.setTimer(periodMs, () => {
-      this.timer = undefined
-      this.wake()
-    })
+    if (this.watches.size === 0 || this.loop.hasTimer('tick')) return
+    this.loop.wakeAfter('tick', periodMs)
     const requests = this.deps.requests.read()
     for (const id of [...this.watches.keys()]) await this.deps.store.update((tx) => this.check(tx, id, requests))
-  }
-
-  stop(): void {
-    this.timer?.cancel()
-    this.timer = undefined
   }
 
   private check(tx: WriteTx, id: string, requests: RequestsView): void {
@@ -192,6 +182,5 @@ function countTime(watch: Watch, wanted: readonly Task[], nowMs: number | undefi
 
 /** Start it while leading. It has no timer in a swarm without such a canary. */
 export function canaryLoop(deps: CanaryLoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Canaries(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Canaries)
 }

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import type { Clock } from '#base/clock.js'
 import type { Cluster } from '#model/cluster.js'
 import type { TaskId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
@@ -12,6 +12,7 @@ import type { Task } from '#model/task.js'
 import { stopsForMove } from '../../store/moving-volumes.js'
 import { wantedBeside } from '../../store/slot-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
 import { newTask, serviceForReplacement, serviceInVersionOf, type NewTask, type TaskFactory } from '../task-factory.js'
@@ -30,7 +31,6 @@ interface DelayedStart {
   elapsed: boolean
   /** Set until the predecessor has stopped or its node is gone. */
   waitsFor?: { taskId: TaskId; nodeId: string }
-  timers: Timer[]
 }
 
 /**
@@ -47,16 +47,14 @@ export class RestartSupervisor {
   /** Since when tasks run whose restarts are limited within a window, by the monotonic clock. */
   private readonly runningSinceMs = new Map<TaskId, number>()
 
-  /** `wake` is called when `startDue` has something to do. */
   constructor(
     private readonly clock: Clock,
     private readonly factory: TaskFactory,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   /** Forgets everything. The caller then reads the store again. */
   reset(): void {
-    for (const delay of this.delays.values()) delay.timers.forEach((timer) => timer.cancel())
     this.delays.clear()
     this.waiters.clear()
     this.held.clear()
@@ -153,7 +151,7 @@ export class RestartSupervisor {
    */
   delayStart(tx: ReadTx, taskId: TaskId, delayMs: number, old?: Task): void {
     this.cancel(taskId)
-    const delay: DelayedStart = { elapsed: delayMs <= 0, timers: [] }
+    const delay: DelayedStart = { elapsed: delayMs <= 0 }
     this.delays.set(taskId, delay)
     if (old && isAwaitable(tx, old)) {
       delay.waitsFor = { taskId: old.id, nodeId: old.nodeId }
@@ -161,15 +159,13 @@ export class RestartSupervisor {
       this.waiters.set(old.id, waiting.add(taskId))
       const graceMs = (old.spec.container?.stopGracePeriodNs ?? defaults.stopGracePeriodNs) / 1e6
       const timeoutMs = Math.max(oldTaskTimeoutMs, graceMs + 10_000)
-      delay.timers.push(this.clock.setTimer(timeoutMs, () => this.stopWaiting(taskId)))
+      this.loop.wakeAfter(`predecessor ${taskId}`, timeoutMs, () => this.stopWaiting(taskId))
     }
-    if (!delay.elapsed) {
-      const elapse = () => {
+    if (!delay.elapsed)
+      this.loop.wakeAfter(`delay ${taskId}`, delayMs, () => {
         delay.elapsed = true
         this.check(taskId)
-      }
-      delay.timers.push(this.clock.setTimer(delayMs, elapse))
-    }
+      })
     this.check(taskId)
   }
 
@@ -235,7 +231,8 @@ export class RestartSupervisor {
     this.due.delete(taskId)
     this.held.release(taskId)
     if (!delay) return
-    delay.timers.forEach((timer) => timer.cancel())
+    this.loop.cancelTimer(`predecessor ${taskId}`)
+    this.loop.cancelTimer(`delay ${taskId}`)
     this.forgetWaiter(taskId, delay)
     this.delays.delete(taskId)
   }
@@ -259,6 +256,6 @@ export class RestartSupervisor {
     const delay = this.delays.get(taskId)
     if (!delay || !delay.elapsed || delay.waitsFor) return
     this.due.add(taskId)
-    this.wake()
+    this.loop.wake()
   }
 }

@@ -196,5 +196,5 @@ function viewOf(tx: ReadTx): DependencyView {
 
 /** The loop for the order in which services start. Start it while leading. */
 export function startOrderLoop(deps: LoopDeps): StoreLoop {
-  return new StoreLoop(deps, new StartOrderLoop(deps))
+  return new StoreLoop(deps, StartOrderLoop)
 }

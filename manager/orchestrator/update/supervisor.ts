@@ -1,5 +1,5 @@
 import { unreachable } from '#base/assert.js'
-import type { Clock, Timer } from '#base/clock.js'
+import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { obstacleTo } from '#model/activity.js'
 import { withScaledReplicas } from '#model/autoscale.js'
@@ -22,6 +22,7 @@ import { groupBySlot, isGlobal, isWanted, slotKey, type SlotKey } from '../slots
 import { isTaskDirty, neighbouringIds, newTask, type TaskFactory } from '../task-factory.js'
 import { rollBack, rollbackCompletedMessage } from './roll-back.js'
 import { concernsRollout, isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
+import type { Loop } from '../../store/loop-scope.js'
 
 /** Reading this many tasks takes about as long as one action. A new leader begins all rollouts again at once. */
 const tasksPerAction = 10
@@ -38,16 +39,15 @@ const isSameSpec = (old: Service, next: Service): boolean =>
 
 /** Runs the rollouts of services, at most one for each. A newer spec replaces the rollout of an older one. */
 export class UpdateSupervisor {
-  private readonly rollouts = new Map<ServiceId, { rollout: Rollout; timer?: Timer }>()
+  private readonly rollouts = new Map<ServiceId, Rollout>()
   private readonly ready = new Set<ServiceId>()
 
-  /** `wake` is called when `step` has something to do. */
   constructor(
     private readonly clock: Clock,
     private readonly factory: TaskFactory,
     private readonly restarts: RestartSupervisor,
     private readonly log: Logger,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(): void {
@@ -64,7 +64,7 @@ export class UpdateSupervisor {
    */
   update(tx: WriteTx, service: Service, slots: Plan['update']): void {
     if (service.canary) return this.updateCanary(tx, service, slots)
-    const running = this.rollouts.get(service.id)?.rollout
+    const running = this.rollouts.get(service.id)
     const state = service.updateStatus?.state
     // A rollout that is held begins all the same, so that users see what it waits for.
     const paused = obstacleTo('update', service) === 'failed'
@@ -84,13 +84,13 @@ export class UpdateSupervisor {
     const retried = state === undefined ? this.slotsToRetry(tx, service, slots) : []
     const ordered = [...retried, ...dirty.filter((slot) => !serves(slot)), ...dirty.filter(serves)]
     const keysOf = (some: Plan['update']): SlotKey[] => some.map(({ key }) => key)
-    this.rollouts.set(service.id, { rollout: new Rollout(service, keysOf(ordered), new Set(keysOf(retried))) })
+    this.rollouts.set(service.id, new Rollout(service, keysOf(ordered), new Set(keysOf(retried))))
     this.ready.add(service.id)
   }
 
   /** Rolls out the spec to the slots of the canary only. Each has to run before the canary waits, also for a new leader. */
   private updateCanary(tx: WriteTx, service: Service, slots: Plan['update']): void {
-    const running = this.rollouts.get(service.id)?.rollout.service
+    const running = this.rollouts.get(service.id)?.service
     const paused = service.updateStatus?.state === UpdateState.paused
     if (running && !paused && isSameSpec(running, service) && isSameCanary(running, service)) {
       this.ready.add(service.id)
@@ -106,7 +106,7 @@ export class UpdateSupervisor {
     }
     if (kept.length === 0 && awaitsStableTask(service, tasks, added)) return
     const keys = [...kept, ...added].map(({ key }) => key)
-    this.rollouts.set(service.id, { rollout: new Rollout(service, keys, new Set(keys)) })
+    this.rollouts.set(service.id, new Rollout(service, keys, new Set(keys)))
     this.ready.add(service.id)
   }
 
@@ -125,14 +125,13 @@ export class UpdateSupervisor {
   }
 
   cancel(serviceId: ServiceId): void {
-    this.rollouts.get(serviceId)?.timer?.cancel()
-    this.rollouts.delete(serviceId)
+    if (this.rollouts.delete(serviceId)) this.loop.cancelTimer(`rollout ${serviceId}`)
     this.ready.delete(serviceId)
   }
 
   /** A task of the service changed. */
   touch(serviceId: ServiceId, task: Task, old: Task | undefined): void {
-    const rollout = this.rollouts.get(serviceId)?.rollout
+    const rollout = this.rollouts.get(serviceId)
     if (!rollout) return
     if (concernsRollout(task, old)) rollout.slotChanged(slotKey(rollout.service, task))
     this.ready.add(serviceId)
@@ -140,7 +139,7 @@ export class UpdateSupervisor {
 
   /** Whether a rollout is at work in the task's slot. */
   isReplacing(serviceId: ServiceId, task: Task): boolean {
-    const rollout = this.rollouts.get(serviceId)?.rollout
+    const rollout = this.rollouts.get(serviceId)
     return rollout?.isStarting(slotKey(rollout.service, task)) ?? false
   }
 
@@ -150,14 +149,13 @@ export class UpdateSupervisor {
     for (const serviceId of [...this.ready]) {
       if (left <= 0) return
       this.ready.delete(serviceId)
-      const entry = this.rollouts.get(serviceId)
+      const rollout = this.rollouts.get(serviceId)
       const service = tx.get('service', serviceId)
-      if (!entry) continue
-      if (!service || !isSameCanary(entry.rollout.service, service)) {
+      if (!rollout) continue
+      if (!service || !isSameCanary(rollout.service, service)) {
         this.cancel(serviceId)
         continue
       }
-      const { rollout } = entry
       this.restoreStatus(tx, service, rollout.service)
       const view = this.view(tx, cluster, rollout.service, (count) => (left -= count / tasksPerAction))
       const actions = rollout.step(view, this.clock.monotonicMs(), left)
@@ -165,7 +163,7 @@ export class UpdateSupervisor {
       left -= actions.length
       if (rollout.hasMore) this.ready.add(serviceId)
       if (rollout.done) this.cancel(serviceId)
-      else this.schedule(serviceId, entry)
+      else this.schedule(serviceId, rollout)
     }
   }
 
@@ -181,14 +179,8 @@ export class UpdateSupervisor {
       tx.update('service', { ...service, updateStatus })
   }
 
-  private schedule(serviceId: ServiceId, entry: { rollout: Rollout; timer?: Timer }): void {
-    entry.timer?.cancel()
-    const atMs = entry.rollout.wakeAtMs
-    if (atMs === undefined) return
-    entry.timer = this.clock.setTimer(atMs - this.clock.monotonicMs(), () => {
-      this.ready.add(serviceId)
-      this.wake()
-    })
+  private schedule(serviceId: ServiceId, { wakeAtMs = Infinity }: Rollout): void {
+    this.loop.wakeAfter(`rollout ${serviceId}`, wakeAtMs - this.clock.monotonicMs(), () => this.ready.add(serviceId))
   }
 
   private isDirty(tx: WriteTx, service: Service, task: Task): boolean {

@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import type { RootCa } from '#model/cluster.js'
 import type { NodeId } from '#model/ids.js'
 import { CertificateState, type Node } from '#model/node.js'
@@ -7,6 +6,7 @@ import { createJoinToken } from '#pki/join-token.js'
 import { parseCertificate, rootDigest } from '#pki/root-ca.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 /** A node that was issued a certificate of the new root is asked again if it does not use it within this time. */
@@ -22,15 +22,13 @@ class Rotation implements LoopHandler {
   readonly ignoresTasks = true
   private readonly issuers = new Map<string, Issuer>()
   private readonly waitingSinceMs = new Map<NodeId, number>()
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: LoopDeps,
-    private readonly wake: () => void,
+    private readonly loop: Loop,
   ) {}
 
   reset(_tx: ReadTx): void {
-    this.stop()
     this.waitingSinceMs.clear()
   }
 
@@ -66,11 +64,6 @@ class Rotation implements LoopHandler {
     })
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    this.timer = undefined
-  }
-
   /** Nodes that were asked, or have answered, a short time ago are not asked again. */
   private isToAsk({ id, certificate }: Node, rotation: NonNullable<RootCa['rotation']>): boolean {
     if (certificate.state !== CertificateState.issued) {
@@ -82,10 +75,7 @@ class Rotation implements LoopHandler {
     const sinceMs = this.waitingSinceMs.get(id) ?? nowMs
     this.waitingSinceMs.set(id, sinceMs)
     if (nowMs - sinceMs >= reissueAfterMs) return this.waitingSinceMs.delete(id)
-    this.timer ??= this.deps.clock.setTimer(reissueAfterMs, () => {
-      this.timer = undefined
-      this.wake()
-    })
+    this.loop.wakeWithin('reissue', reissueAfterMs)
     return false
   }
 
@@ -136,6 +126,5 @@ function signedBy(chainPem: string | undefined, rootPem: string): boolean {
 
 /** The loop that carries out a rotation of the root CA. Start it while leading. */
 export function rotationLoop(deps: LoopDeps): StoreLoop {
-  const loop: StoreLoop = new StoreLoop(deps, new Rotation(deps, () => loop.wake()))
-  return loop
+  return new StoreLoop(deps, Rotation)
 }

@@ -1,10 +1,13 @@
-import { messageOf, StatusError } from '#base/errors.js'
+import { backoffMs } from '#base/backoff.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { NodeId } from '#model/ids.js'
 import { CertificateState, type Node, type NodeCertificate } from '#model/node.js'
 import { issueNodeCertificate } from '#pki/node-certificate.js'
 import type { SignExternally } from './external-ca.js'
 import { signerOf } from './trust.js'
 import type { ReadTx } from '../../store/store.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 /** Requests handled at once. An external CA may be slow, and no node should wait for another's certificate. */
@@ -15,19 +18,23 @@ class Signing implements LoopHandler {
   readonly name = 'certificate signing'
   readonly ignoresTasks = true
   private readonly pending = new Set<NodeId>()
-  /** Nodes whose request is being handled. */
-  private readonly inFlight = new Map<NodeId, Promise<void>>()
-  private wake: (() => void) | undefined
-  private readonly stopped = new AbortController()
+  /** One request of a node at a time. The node may send another while its first is handled. */
+  private readonly requests: Jobs<NodeId>
 
   constructor(
-    private readonly deps: LoopDeps,
-    private readonly signExternally: SignExternally | undefined,
-  ) {}
-
-  stop(): void {
-    this.pending.clear()
-    this.stopped.abort(new StatusError('cancelled', 'this manager no longer signs certificates'))
+    private readonly deps: LoopDeps & { signExternally: SignExternally | undefined },
+    loop: Loop,
+  ) {
+    this.requests = loop.jobs({
+      atOnce,
+      run: (id, signal) => this.sign(id, signal),
+      onFailure: (id, err) => {
+        this.pending.add(id)
+        const level = kindOf(err) === 'unavailable' ? 'debug' : 'error'
+        deps.log[level](`cannot store the certificate of node ${id}, retrying`, { err })
+      },
+      pauseMs: (failures) => backoffMs(deps.rng, 20, 5_000, failures),
+    })
   }
 
   reset(tx: ReadTx): void {
@@ -39,52 +46,25 @@ class Signing implements LoopHandler {
     if (change.table === 'node' && change.action !== 'remove') this.trackRequest(change.object)
   }
 
-  /** Continues until no request is left, including those that arrive while it runs. */
   async run(): Promise<void> {
-    const failures: unknown[] = []
-    do {
-      if (failures.length === 0) this.begin(failures)
-      if (this.inFlight.size > 0) await new Promise<void>((resolve) => (this.wake = resolve))
-    } while (this.inFlight.size > 0 || (this.pending.size > 0 && failures.length === 0))
-    if (failures.length > 0) throw failures[0]
-  }
-
-  /** Handles one request per node at a time. The node may send another while its first is handled. */
-  private begin(failures: unknown[]): void {
     for (const id of this.pending) {
-      if (this.inFlight.size >= atOnce) return
-      if (this.inFlight.has(id)) continue
+      if (this.requests.isFull) return
+      if (this.requests.has(id)) continue
       this.pending.delete(id)
-      const onEnded = (): void => {
-        this.inFlight.delete(id)
-        this.wakeUp()
-      }
-      this.inFlight.set(
-        id,
-        this.sign(id)
-          .catch((thrown: unknown) => void failures.push(thrown))
-          .then(onEnded),
-      )
+      this.requests.start(id, id)
     }
   }
 
   private trackRequest({ id, certificate }: Node): void {
     if (certificate.state !== CertificateState.pending || certificate.csrPem === undefined) return
     this.pending.add(id)
-    this.wakeUp()
   }
 
-  private wakeUp(): void {
-    const wake = this.wake
-    this.wake = undefined
-    wake?.()
-  }
-
-  private async sign(id: NodeId): Promise<void> {
+  private async sign(id: NodeId, signal: AbortSignal): Promise<void> {
     const { store } = this.deps
     const asked = store.view().get('node', id)?.certificate
     if (asked?.state !== CertificateState.pending || asked.csrPem === undefined) return
-    const answer = await this.answer(id, asked, asked.csrPem)
+    const answer = await this.answer(id, asked, asked.csrPem, signal)
     await store.update((tx) => {
       const node = tx.get('node', id)
       // The node has sent another request, or for another role: that one is signed next.
@@ -93,12 +73,17 @@ class Signing implements LoopHandler {
     })
   }
 
-  private async answer(id: NodeId, asked: NodeCertificate, csrPem: string): Promise<NodeCertificate> {
+  private async answer(
+    id: NodeId,
+    asked: NodeCertificate,
+    csrPem: string,
+    signal: AbortSignal,
+  ): Promise<NodeCertificate> {
     const cluster = this.deps.store.view().list('cluster')[0]
     try {
       if (!cluster) throw new StatusError('unavailable', 'the cluster has no root CA yet')
       const signer = signerOf(cluster.rootCa)
-      const external = this.signExternally?.(cluster, { csrPem, nodeId: id, role: asked.role }, this.stopped.signal)
+      const external = this.deps.signExternally?.(cluster, { csrPem, nodeId: id, role: asked.role }, signal)
       if (!external && signer.keyPem === '')
         throw new StatusError('unavailable', 'the key of the root is with an external CA, and the cluster names none')
       const certificatePem = await (external ??
@@ -119,7 +104,7 @@ class Signing implements LoopHandler {
       }
     } catch (thrown) {
       // The next leader signs it.
-      this.stopped.signal.throwIfAborted()
+      signal.throwIfAborted()
       this.deps.log.warn(`certificate not issued for node ${id}`, { err: thrown })
       return { ...asked, state: CertificateState.failed, message: messageOf(thrown) }
     }
@@ -128,4 +113,4 @@ class Signing implements LoopHandler {
 
 /** The loop that signs certificates, through an external CA if the cluster has one. Start it while leading. */
 export const signingLoop = (deps: LoopDeps, signExternally?: SignExternally): StoreLoop =>
-  new StoreLoop(deps, new Signing(deps, signExternally))
+  new StoreLoop({ ...deps, signExternally }, Signing)

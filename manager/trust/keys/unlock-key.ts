@@ -45,7 +45,7 @@ class UnlockFollower implements LoopHandler {
   readonly ignoresTasks = true
   private cluster: Cluster | undefined
 
-  constructor(private readonly apply: ApplyUnlockKey) {}
+  constructor(private readonly deps: { apply: ApplyUnlockKey }) {}
 
   reset(tx: ReadTx): void {
     this.cluster = tx.list('cluster')[0]
@@ -58,10 +58,10 @@ class UnlockFollower implements LoopHandler {
   async run(): Promise<void> {
     const { cluster } = this
     this.cluster = undefined
-    if (cluster) await this.apply(managerUnlockKey(cluster), cluster.meta.version)
+    if (cluster) await this.deps.apply(managerUnlockKey(cluster), cluster.meta.version)
   }
 }
 
 /** A loop on every manager that keeps its disk encrypted as the cluster's settings say. */
 export const unlockFollower = (deps: LoopDeps, apply: ApplyUnlockKey): StoreLoop =>
-  new StoreLoop(deps, new UnlockFollower(apply))
+  new StoreLoop({ ...deps, apply }, UnlockFollower)

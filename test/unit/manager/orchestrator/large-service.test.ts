@@ -8,6 +8,8 @@ import type { ServiceKind } from '#manager/orchestrator/service-loop.js'
 import { ServiceLoop } from '#manager/orchestrator/service-loop.js'
 import type { StoreChange } from '#manager/store/store-loop.js'
 import { reconcileReplicated } from '#manager/orchestrator/replicated/reconcile.js'
+import { LoopScope } from '#manager/store/loop-scope.js'
+import type { LoopDeps } from '#manager/store/store-loop.js'
 import { settle } from '#test/support/manual-clock.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
@@ -23,6 +25,9 @@ const kindWith = (over: Partial<ServiceKind>): ServiceKind => ({
   followsTasks: false,
   ...over,
 })
+
+const handlerOf = (deps: LoopDeps, kind: ServiceKind): ServiceLoop =>
+  new ServiceLoop({ ...deps, kind }, new LoopScope(deps))
 
 describe('a service with very many replicas', () => {
   it('is looked at in parts by a new leader', async () => {
@@ -45,11 +50,7 @@ describe('a service with very many replicas', () => {
         for (let slot = at + 1; slot <= at + 2_000; slot++)
           tx.create('task', task(`t${slot}`, { serviceId: 'web' as ServiceId, slot }))
       }, Infinity)
-    const loop = new ServiceLoop(
-      { store: parts, clock, ids, rng: seededRng(1), log: nullLogger },
-      kindWith({ verdict }),
-      () => undefined,
-    )
+    const loop = handlerOf({ store: parts, clock, ids, rng: seededRng(1), log: nullLogger }, kindWith({ verdict }))
     for (const steps = loop.read(store.view()); !steps.next().done; ) inOneGo = 0
     await loop.run()
     assert.equal(all, 12_000)
@@ -67,7 +68,7 @@ describe('a service with very many replicas', () => {
       },
     })
     const deps = { store, clock, ids, rng: seededRng(1), log: nullLogger }
-    const loop = new ServiceLoop(deps, kind, () => undefined)
+    const loop = handlerOf(deps, kind)
     const spec = serviceSpec('web', { mode: { kind: 'replicated', replicas: 2_500 } })
     await store.update((tx) => {
       tx.create('cluster', cluster())
@@ -112,7 +113,7 @@ describe('a service with very many replicas', () => {
       tx.create('node', node('n1', { status: { state: 'unknown', message: '', address: '' } }))
       tx.create('task', task('t1', { serviceId: 'a' as ServiceId, nodeId: 'n1' as NodeId }))
     })
-    const loop = new ServiceLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger }, kind, () => undefined)
+    const loop = handlerOf({ store, clock, ids, rng: seededRng(1), log: nullLogger }, kind)
     finishSteps(loop.read(store.view()))
     using events = store.watch(({ table }) => table !== 'commit')
     const afterNodeIs = async (state: 'ready' | 'down'): Promise<string[]> => {
@@ -139,11 +140,7 @@ describe('a service with very many replicas', () => {
         for (let slot = 1; slot <= 1_000; slot++)
           tx.create('task', task(`${name}${slot}`, { serviceId: name as ServiceId, slot }))
       }, Infinity)
-    const { updates } = new ServiceLoop(
-      { store, clock, ids, rng: seededRng(1), log: nullLogger },
-      kindWith({}),
-      () => undefined,
-    )
+    const { updates } = handlerOf({ store, clock, ids, rng: seededRng(1), log: nullLogger }, kindWith({}))
     const statesAfterStep = async (): Promise<unknown[]> => {
       await store.update((tx) => updates.step(tx, undefined, 200))
       return names.map((name) => store.view().get('service', name)?.updateStatus?.state)
@@ -182,7 +179,7 @@ describe('a service with very many replicas', () => {
       nextTurn: { value: () => Promise.resolve() },
     }) as typeof store
     const deps = { store: slow, clock, ids, rng: seededRng(1), log: nullLogger }
-    const loop = new ServiceLoop(deps, kindWith({ updates: true }), () => undefined)
+    const loop = handlerOf(deps, kindWith({ updates: true }))
     finishSteps(loop.read(store.view()))
     const running = loop.run()
     await settle()

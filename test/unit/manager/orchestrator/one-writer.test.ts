@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { RestartSupervisor } from '#manager/orchestrator/restart/supervisor.js'
+import { LoopScope } from '#manager/store/loop-scope.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -59,7 +60,11 @@ describe('a slot whose old task stops slowly', () => {
       desiredState: TaskState.ready,
       status: { ...old.status, state: TaskState.ready },
     }
-    const supervisor = new RestartSupervisor(manager.clock, { ids: manager.ids, nowMs: () => 0 }, () => undefined)
+    const supervisor = new RestartSupervisor(
+      manager.clock,
+      { ids: manager.ids, nowMs: () => 0 },
+      new LoopScope(manager.deps),
+    )
     await manager.store.update((tx) => {
       tx.create('task', next)
       supervisor.delayStart(tx, next.id, 0)

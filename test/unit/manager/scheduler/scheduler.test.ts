@@ -7,6 +7,7 @@ import { seededRng } from '#base/rng.js'
 import { Forecast } from '#manager/changes/forecast.js'
 import { batch } from '#manager/store/batch.js'
 import { Scheduler, schedulerLoop } from '#manager/scheduler/scheduler.js'
+import { LoopScope } from '#manager/store/loop-scope.js'
 import { settle } from '#test/support/manual-clock.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
@@ -156,7 +157,10 @@ describe('the scheduler', () => {
       if (event.table === 'task') placed.set(event.index, [...(placed.get(event.index) ?? []), event.object.serviceId])
       return false
     })
-    const scheduler = new Scheduler({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    const scheduler = new Scheduler(
+      { store, clock, ids, rng: seededRng(1), log: nullLogger },
+      new LoopScope({ clock, log: nullLogger }),
+    )
     scheduler.reset()
     finishSteps(scheduler.read(store.view()))
     await scheduler.run()
@@ -188,7 +192,10 @@ describe('the scheduler', () => {
       tx.create('node', testNode('n1'))
       tx.create('task', task('t1', { status: pending }))
     })
-    const scheduler = new Scheduler({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    const scheduler = new Scheduler(
+      { store, clock, ids, rng: seededRng(1), log: nullLogger },
+      new LoopScope({ clock, log: nullLogger }),
+    )
     scheduler.reset()
     finishSteps(scheduler.read(store.view()))
     cluster.hold()
@@ -206,7 +213,10 @@ describe('the scheduler', () => {
   it('notices a node that joins while "no suitable node" is being written', async () => {
     const { store, cluster, clock, ids } = createTestStore()
     await store.update((tx) => tx.create('task', task('t1', { status: pending })))
-    const scheduler = new Scheduler({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    const scheduler = new Scheduler(
+      { store, clock, ids, rng: seededRng(1), log: nullLogger },
+      new LoopScope({ clock, log: nullLogger }),
+    )
     scheduler.reset()
     finishSteps(scheduler.read(store.view()))
     cluster.hold()
