@@ -61,6 +61,7 @@ class Allocator implements LoopHandler {
   ) {
     this.leases = new PluginAddresses({
       ...deps,
+      loop,
       plugin: (name) => deps.networkPlugins?.ipam(name),
       isTaken: (subnet, networkId) =>
         (this.state.ipam.holderOf(subnet) ?? networkId) !== networkId ||
@@ -150,10 +151,6 @@ class Allocator implements LoopHandler {
       }
     }
     if (this.problems.size > 0 || this.stuckTasks.size > 0) this.schedule()
-  }
-
-  stop(): void {
-    this.leases.keepOnly(() => false)
   }
 
   private round(tx: WriteTx): void {

@@ -1,9 +1,9 @@
-import { Backoff } from '#base/backoff.js'
-import { delay, type Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import type { Network } from '#model/network.js'
 import { parseSubnet } from '#model/subnet.js'
 import { TaskState } from '#model/task-state.js'
+import type { Jobs } from '../store/loop-jobs.js'
+import type { Loop } from '../store/loop-scope.js'
 import type { LoopDeps } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
 import { addressesIn, hasAddress } from './address-list.js'
@@ -20,6 +20,9 @@ export interface Holder {
 }
 
 export interface LeaseKeeperDeps extends LoopDeps {
+  loop: Loop
+  /** They call `work`, `noteFailure` and, after each end, `resume`. */
+  jobs: Jobs<LeaseKeeper>
   /** Whether another network or a node's host has addresses of the subnet. */
   isTaken: (subnet: string) => boolean
   /** Called when there is an address for the holder, or without one when reasons for waiting have changed. */
@@ -44,7 +47,6 @@ const silentWaitMs = 4_000
 /** Ends of tasks are collected for this long, because looking for unused addresses reads all tasks of the network. */
 const sweepDelayMs = 1_000
 const retryMs = 5_000
-const retryMaxMs = 10_000
 /** A plugin that refuses a release this often does not have the address, or will never take it. */
 const releaseTriesMax = 3
 
@@ -60,21 +62,17 @@ export class LeaseKeeper implements Disposable {
   private readonly requests = new Map<string, Request>()
   /** Leased addresses and pools that nobody uses, and when they go back. */
   private readonly unused = new Map<string, { dueMs: number; refusals: number }>()
-  private readonly aborter = new AbortController()
-  private readonly book: LeaseBook
   private needsReplay = true
-  private hasWork = true
-  private wakeRunner: (() => void) | undefined
-  private timer: Timer | undefined
+  private hasWork = false
+  private isDisposed = false
+  private hasFailed = false
 
   constructor(
     private readonly deps: LeaseKeeperDeps,
     private readonly network: Pick<Network, 'id' | 'spec'>,
     private readonly plugin: IpamPlugin,
   ) {
-    this.book = new LeaseBook(deps, network, plugin, this.aborter.signal)
-    // The allocator creates it during a transaction, where no other can begin.
-    queueMicrotask(() => void this.run())
+    this.wake()
   }
 
   /**
@@ -94,71 +92,57 @@ export class LeaseKeeper implements Disposable {
 
   wake(): void {
     this.hasWork = true
-    this.wakeRunner?.()
+    this.resume()
   }
 
   /** An address may have become unused. */
-  sweepSoon(): void {
-    this.timer ??= this.deps.clock.setTimer(sweepDelayMs, () => {
-      this.timer = undefined
-      this.wake()
-    })
+  sweepSoon(delayMs = sweepDelayMs): void {
+    this.deps.loop.wakeWithin(this.network.id, delayMs, () => this.wake())
   }
 
   [Symbol.dispose](): void {
-    this.aborter.abort(new Error('this manager no longer allocates the network'))
-    this.timer?.cancel()
-    this.wake()
+    this.isDisposed = true
+    this.deps.jobs.cancel(this.network.id)
+    this.deps.loop.cancelTimer(this.network.id)
   }
 
-  private async run(): Promise<void> {
-    const { clock, rng } = this.deps
-    const { signal } = this.aborter
-    const backoff = new Backoff(rng, 500, retryMaxMs)
-    while (!signal.aborted) {
-      this.hasWork = false
-      try {
-        await this.reconcile()
-        backoff.reset()
-        this.report(undefined)
-        await this.idle()
-      } catch (thrown) {
-        if (signal.aborted) return
-        this.report(this.explain(thrown))
-        await delay(clock, backoff.nextMs(), signal).catch(() => undefined)
-        if (thrown instanceof GivenTwiceError) this.needsReplay = true
-        // It may have been restarted.
-        else if (!signal.aborted) this.needsReplay ||= await this.plugin.has('RequiresRequestReplay').catch(() => true)
-      }
-    }
+  resume(): void {
+    if (this.hasWork && !this.isDisposed) this.deps.jobs.start(this.network.id, this)
   }
 
-  /** Waits for work, or for the next release or retry that is due. */
-  private async idle(): Promise<void> {
-    if (this.hasWork) return
-    const { clock } = this.deps
+  /** Does what is due, and sets the timer for the next release or retry. */
+  async work(signal: AbortSignal): Promise<void> {
+    // It may have been restarted.
+    if (this.hasFailed) this.needsReplay ||= await this.plugin.has('RequiresRequestReplay').catch(() => true)
+    this.hasWork = this.hasFailed = false
+    await this.reconcile(new LeaseBook(this.deps, this.network, this.plugin, signal))
+    signal.throwIfAborted()
+    this.report(undefined)
     let nextMs = Infinity
     for (const { dueMs } of this.unused.values()) nextMs = Math.min(nextMs, dueMs)
     for (const { refusal } of this.requests.values()) nextMs = Math.min(nextMs, refusal?.untilMs ?? Infinity)
-    const waitMs = Math.max(sweepDelayMs, nextMs - clock.monotonicMs())
-    const timer = nextMs === Infinity ? undefined : clock.setTimer(waitMs, () => this.wake())
-    await new Promise<void>((resolve) => (this.wakeRunner = resolve))
-    timer?.cancel()
+    this.sweepSoon(Math.max(sweepDelayMs, nextMs - this.deps.clock.monotonicMs()))
   }
 
-  private async reconcile(): Promise<void> {
+  noteFailure(thrown: unknown): void {
+    this.hasWork = this.hasFailed = true
+    this.needsReplay ||= thrown instanceof GivenTwiceError
+    this.report(this.explain(thrown))
+  }
+
+  private async reconcile(book: LeaseBook): Promise<void> {
     // A transaction also sees the addresses that are being committed.
     const found = await this.deps.store.update((tx) => this.survey(tx))
     if (!found) return
     const { network, used, isEnding } = found
-    if (this.needsReplay) await this.book.replay(network, used)
+    if (this.needsReplay) await book.replay(network, used)
     this.needsReplay = false
     if (!isEnding && !isReady(network)) {
-      while (await borrowNextPart(network.spec, this.book, this.deps.isTaken));
+      while (await borrowNextPart(network.spec, book, this.deps.isTaken));
       return
     }
-    await this.returnUnused(used, isEnding)
-    if (!isEnding) return this.serveRequests(used)
+    await this.returnUnused(book, used, isEnding)
+    if (!isEnding) return this.serveRequests(book, used)
     await this.deps.store.update((tx) => {
       if (tx.get('network', network.id)?.leases?.pools.length === 0) tx.remove('network', network.id)
     })
@@ -208,8 +192,7 @@ export class LeaseKeeper implements Disposable {
    * Addresses rest first, as the addresses of the built-in allocator do, because the plugin may give them out again at
    * once.
    */
-  private async returnUnused(used: ReadonlySet<string>, isEnding: boolean): Promise<void> {
-    const { book } = this
+  private async returnUnused(book: LeaseBook, used: ReadonlySet<string>, isEnding: boolean): Promise<void> {
     for (const address of this.unused.keys()) if (used.has(address)) this.unused.delete(address)
     const spare = addressesIn(book.leases.addresses).filter((address) => !used.has(address))
     for (const address of spare) {
@@ -238,7 +221,7 @@ export class LeaseKeeper implements Disposable {
     }
   }
 
-  private async serveRequests(used: Set<string>): Promise<void> {
+  private async serveRequests(book: LeaseBook, used: Set<string>): Promise<void> {
     const { clock, store, onNews } = this.deps
     /** The refusal of an address of the plugin's choice, by family. Others would hear the same. */
     const exhausted = new Map<4 | 6, unknown>()
@@ -248,7 +231,7 @@ export class LeaseKeeper implements Disposable {
       if (given !== undefined || (wanted === '' && exhausted.has(family))) continue
       if ((refusal?.untilMs ?? 0) > clock.monotonicMs() || !this.waits(store.view(), holder)) continue
       try {
-        request.given = wanted === '' ? await this.borrowAny(family) : await this.borrowFixed(wanted, used)
+        request.given = wanted === '' ? await this.borrowAny(book, family) : await this.borrowFixed(book, wanted, used)
         used.add(request.given)
         delete request.refusal
         if (wanted === '') this.report(undefined)
@@ -268,12 +251,12 @@ export class LeaseKeeper implements Disposable {
     for (const thrown of exhausted.values()) throw thrown
   }
 
-  private async borrowAny(family: 4 | 6): Promise<string> {
+  private async borrowAny(book: LeaseBook, family: 4 | 6): Promise<string> {
     let refusal: unknown = new Error(`the network has no pool for IPv${family}`)
-    for (const pool of this.book.leases.pools) {
+    for (const pool of book.leases.pools) {
       if (pool.refused || parseSubnet(pool.subnet).family !== family) continue
       try {
-        return await this.book.borrowAddress(pool, '')
+        return await book.borrowAddress(pool, '')
       } catch (thrown) {
         if (!isRefusal(thrown) || thrown instanceof GivenTwiceError) throw thrown
         refusal = thrown
@@ -282,8 +265,7 @@ export class LeaseKeeper implements Disposable {
     throw refusal
   }
 
-  private async borrowFixed(address: string, used: ReadonlySet<string>): Promise<string> {
-    const { book } = this
+  private async borrowFixed(book: LeaseBook, address: string, used: ReadonlySet<string>): Promise<string> {
     const pool = book.poolOf(address)
     if (!pool) throw new Error(`address ${address} is in none of the network's subnets`)
     if (used.has(address)) throw new Error(`address ${address} is in use already`)
@@ -298,7 +280,7 @@ export class LeaseKeeper implements Disposable {
   }
 
   private report(problem: string | undefined): void {
-    if (problem === this.problem || this.aborter.signal.aborted) return
+    if (problem === this.problem) return
     this.problem = problem
     if (problem !== undefined) this.deps.log.warn(`allocator: network ${this.network.spec.name}: ${problem}`)
     this.deps.onNews()

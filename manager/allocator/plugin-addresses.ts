@@ -1,5 +1,8 @@
+import { backoffMs } from '#base/backoff.js'
 import { ipamPluginOf, type Network } from '#model/network.js'
 import { parseSubnet } from '#model/subnet.js'
+import type { Jobs } from '../store/loop-jobs.js'
+import type { Loop } from '../store/loop-scope.js'
 import type { LoopDeps } from '../store/store-loop.js'
 import { noLeases, type IpamPlugin } from './lease-book.js'
 import { LeaseKeeper, type Holder } from './lease-keeper.js'
@@ -7,6 +10,7 @@ import { leasedSubnets, plainAddress } from './leased-subnets.js'
 import { isAllocated } from './vip.js'
 
 export interface PluginAddressesDeps extends LoopDeps {
+  loop: Loop
   /** The IPAM plugin of this host with that name. Undefined if this manager has no plugins at all. */
   plugin: (name: string) => IpamPlugin | undefined
   /** Whether a network other than this one, or a node's host, has addresses of the subnet. */
@@ -21,8 +25,17 @@ export interface PluginAddressesDeps extends LoopDeps {
  */
 export class PluginAddresses {
   private readonly keepers = new Map<string, LeaseKeeper>()
+  /** By the id of the network. */
+  private readonly jobs: Jobs<LeaseKeeper>
 
-  constructor(private readonly deps: PluginAddressesDeps) {}
+  constructor(private readonly deps: PluginAddressesDeps) {
+    this.jobs = deps.loop.jobs({
+      run: (keeper, signal) => keeper.work(signal),
+      onFailure: (keeper, thrown) => keeper.noteFailure(thrown),
+      pauseMs: (failures) => backoffMs(deps.rng, 500, 10_000, failures),
+      onEnd: (keeper) => keeper.resume(),
+    })
+  }
 
   /** A new network with the subnets that its plugin gave. Networks without such a plugin stay as they are. */
   withSubnets(network: Network): Network {
@@ -76,7 +89,7 @@ export class PluginAddresses {
     this.keepers.delete(networkId)
   }
 
-  /** Ends the work for networks that are gone, or for all. */
+  /** Ends the work for networks that are gone. */
   keepOnly(exists: (networkId: string) => boolean): void {
     for (const id of this.keepers.keys()) if (!exists(id)) this.onNetworkRemoved(id)
   }
@@ -94,7 +107,7 @@ export class PluginAddresses {
     const plugin = this.deps.plugin(name)
     if (!plugin) throw new Error(`this manager has no plugins, so ${name} cannot be asked for addresses`)
     const isTaken = (subnet: string): boolean => this.deps.isTaken(subnet, network.id)
-    const keeper = new LeaseKeeper({ ...this.deps, isTaken }, network, plugin)
+    const keeper = new LeaseKeeper({ ...this.deps, isTaken, jobs: this.jobs }, network, plugin)
     this.keepers.set(network.id, keeper)
     return keeper
   }

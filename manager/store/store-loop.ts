@@ -36,8 +36,6 @@ export interface LoopHandler {
   observe(change: StoreChange): void
   /** Does the recorded work. Never runs twice at once. After a failure, `reset` is called and it runs again. */
   run(): Promise<void>
-  /** Cancels timers. Called once more when an unfinished run has ended. */
-  stop?(): void
 }
 
 /** What a loop has done since it started. */
@@ -104,11 +102,9 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
   /** Ends the timers, jobs and writes at once. Then it waits for an unfinished run to end. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.scope[Symbol.dispose]()
-    this.handler.stop?.()
     this.subscription?.close()
     this.wake()
     await this.ending
-    this.handler.stop?.()
   }
 
   private get stopped(): boolean {

@@ -1,7 +1,6 @@
-import type { Timer } from '#base/clock.js'
 import { groupBy } from '#base/group.js'
 import { backupSchedulesSince, mountsWithBackups } from '#model/data/backup-labels.js'
-import type { BackupOrder, BackupRecord, BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
+import type { BackupOrder, BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { applySettings, newerBackup, overdueAtMs } from '#model/data/backup-schedule.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/equality.js'
@@ -14,6 +13,7 @@ import { managersBefore, useRelease } from '../../store/releases.js'
 import { holdsSchedules, withoutHeldTime } from '../../store/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface BackupLoopDeps extends LoopDeps {
@@ -27,6 +27,12 @@ const afterFailureMs = 10_000
 const idleMaxMs = 5 * 60_000
 const askedAtOnce = 32
 
+interface Question {
+  nodeId: string
+  plans: BackupPlan[]
+  orders: BackupOrder[]
+}
+
 /**
  * Tells each node which volumes services want backed up there, and records what it reports. A node gets a secret only
  * from here. It is asked when its orders change and when it says that a backup is due.
@@ -39,18 +45,29 @@ class BackupLoop implements LoopHandler {
   private arePlansStale = true
   /** When to ask each node next, on the monotonic clock. */
   private readonly askAtMs = new Map<string, number>()
-  private readonly asked = new Set<string>()
+  /** By node. */
+  private readonly questions: Jobs<Question>
   /** The node that may write to each repository. restic cannot create or prune one while another host uses it. */
   private readonly writers = new Map<string, string>()
   /** The latest reports by the ids of their records, until they are written. */
   private readonly reports = new Map<string, Report & { nodeId: string }>()
-  private readonly stopped = new AbortController()
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: BackupLoopDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.questions = loop.jobs({
+      atOnce: askedAtOnce,
+      run: async (question, signal) => {
+        const { reports, idleMs } = readReports(await deps.sendOrders(question.nodeId, question.orders, signal))
+        this.noteAnswer(question, reports, question.plans.length === 0 ? Infinity : idleMs)
+      },
+      onFailure: (question, err) => {
+        deps.log.debug('cannot ask a node about its backups', { node: question.nodeId, err })
+        this.noteAnswer(question, new Map(), afterFailureMs)
+      },
+    })
+  }
 
   reset(tx: ReadTx): void {
     this.serviceIds.clear()
@@ -79,20 +96,12 @@ class BackupLoop implements LoopHandler {
     }
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    this.stopped.abort(new Error('this manager no longer leads'))
-  }
-
   async run(): Promise<void> {
-    const { store, clock } = this.deps
+    const { store } = this.deps
     const hasRecordsToClose = this.arePlansStale && store.view().count('volumeBackup') > 0
     const hasWork = this.serviceIds.size + this.plans.size + this.askAtMs.size > 0 || hasRecordsToClose
-    if (this.timer || !hasWork) return
-    this.timer = clock.setTimer(tickMs, () => {
-      this.timer = undefined
-      this.loop.wake()
-    })
+    if (this.loop.hasTimer('tick') || !hasWork) return
+    this.loop.wakeAfter('tick', tickMs)
     if (managersBefore(store.view(), backupSchedulesSince).length > 0) return
     if (this.arePlansStale) await this.planAgain()
     await this.writeRecords()
@@ -140,40 +149,31 @@ class BackupLoop implements LoopHandler {
 
   private askDueNodes(view: ReadTx): void {
     for (const [nodeId, atMs] of this.askAtMs) {
-      if (this.asked.size >= askedAtOnce) return
-      if (atMs > this.deps.clock.monotonicMs() || this.asked.has(nodeId)) continue
+      if (this.questions.isFull) return
+      if (atMs > this.deps.clock.monotonicMs() || this.questions.has(nodeId)) continue
       // An entry that is set again comes last, so the nodes take turns.
       this.askAtMs.delete(nodeId)
-      if (canAnswer(view.get('node', nodeId))) void this.askNode(view, nodeId)
+      if (canAnswer(view.get('node', nodeId))) this.askNode(view, nodeId)
       else this.releaseRepositories(nodeId, [])
     }
   }
 
-  /** In the background, so that a slow node delays no other. */
-  private async askNode(view: ReadTx, nodeId: string): Promise<void> {
-    const { clock, log } = this.deps
+  private askNode(view: ReadTx, nodeId: string): void {
     // Without orders, a node neither starts a backup nor finds one overdue.
     const plans = holdsSchedules(view) ? [] : (this.plans.get(nodeId) ?? [])
-    this.asked.add(nodeId)
-    let answer: { reports: Map<string, Report>; idleMs: BackupReports['idleMs'] }
-    try {
-      const orders = plans.flatMap((plan) => this.orderFor(view, plan) ?? [])
-      answer = readReports(await this.deps.sendOrders(nodeId, orders, this.stopped.signal))
-      if (plans.length === 0) answer.idleMs = Infinity
-    } catch (thrown) {
-      log.debug('cannot ask a node about its backups', { node: nodeId, err: thrown })
-      answer = { reports: new Map(), idleMs: afterFailureMs }
-    }
+    this.questions.start(nodeId, { nodeId, plans, orders: plans.flatMap((plan) => this.orderFor(view, plan) ?? []) })
+  }
+
+  /** `reports` are by volume. */
+  private noteAnswer({ nodeId, plans }: Question, reports: Map<string, Report>, idleMs: number): void {
     for (const { id, volume } of plans) {
-      const report = answer.reports.get(volume)
+      const report = reports.get(volume)
       if (report) this.reports.set(id, { ...report, nodeId })
     }
-    const running = plans.filter(({ volume }) => answer.reports.get(volume)?.isRunning)
+    const running = plans.filter(({ volume }) => reports.get(volume)?.isRunning)
     this.releaseRepositories(nodeId, running)
-    if (answer.idleMs < Infinity && !this.askAtMs.has(nodeId))
-      this.askAtMs.set(nodeId, clock.monotonicMs() + Math.min(answer.idleMs, idleMaxMs))
-    this.asked.delete(nodeId)
-    this.loop.wake()
+    if (idleMs < Infinity && !this.askAtMs.has(nodeId))
+      this.askAtMs.set(nodeId, this.deps.clock.monotonicMs() + Math.min(idleMs, idleMaxMs))
   }
 
   private orderFor(

@@ -1,7 +1,5 @@
-import { Backoff } from '#base/backoff.js'
-import type { Timer } from '#base/clock.js'
+import { backoffMs } from '#base/backoff.js'
 import { type ErrorKind, kindOf, messageOf } from '#base/errors.js'
-import { Semaphore } from '#base/semaphore.js'
 import type { CsiAnswer, CsiRequest } from '#model/data/csi.js'
 import { deepEqual } from '#model/equality.js'
 import { callsOf, type DriverCall } from './driver-calls.js'
@@ -9,6 +7,7 @@ import { settle } from './published.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface VolumeLoopDeps extends LoopDeps {
@@ -24,10 +23,9 @@ const retryMaxMs = 60_000
 /** After these, nobody knows whether the driver has done it. */
 const uncertain: readonly ErrorKind[] = ['unavailable', 'deadline', 'cancelled', 'exhausted', 'outOfSequence']
 
-interface Pause {
-  attempts: number
-  readonly backoff: Backoff
-  timer: Timer | undefined
+interface Job {
+  volumeId: string
+  call: DriverCall
 }
 
 /**
@@ -39,17 +37,20 @@ class VolumeReconciler implements LoopHandler {
   readonly name = 'cluster volumes'
   /** Volumes to check. */
   private readonly due = new Set<string>()
-  /** The keys of calls that are under way. */
-  private readonly busy = new Set<string>()
-  /** Failed calls, by volume and call. */
-  private readonly pauses = new Map<string, Map<string, Pause>>()
-  private readonly limit = new Semaphore(callsMax)
-  private readonly stopping = new AbortController()
+  private readonly calls: Jobs<Job>
 
   constructor(
     private readonly deps: VolumeLoopDeps,
-    private readonly loop: Loop,
-  ) {}
+    loop: Loop,
+  ) {
+    this.calls = loop.jobs({
+      atOnce: callsMax,
+      run: (job, signal) => this.perform(job, signal),
+      onFailure: (job, thrown) => this.recordFailure(job, thrown),
+      pauseMs: (failures) => backoffMs(deps.rng, retryFirstMs, retryMaxMs, failures),
+      onEnd: ({ volumeId }) => this.due.add(volumeId),
+    })
+  }
 
   reset(tx: ReadTx): void {
     for (const { id } of tx.list('volume')) this.due.add(id)
@@ -57,7 +58,7 @@ class VolumeReconciler implements LoopHandler {
 
   observe(change: StoreChange): void {
     if (change.table === 'volume') {
-      if (change.action === 'remove') this.forget(change.object.id)
+      if (change.action === 'remove') this.forgetFailures(change.object.id)
       else this.due.add(change.object.id)
     } else if (change.table === 'task') {
       for (const { id } of change.object.volumes?.attachments ?? []) this.due.add(id)
@@ -71,82 +72,51 @@ class VolumeReconciler implements LoopHandler {
     const nowMs = this.deps.clock.nowMs()
     await batch(this.deps.store, ids, (tx, id) => settle(tx, id, nowMs))
     const view = this.deps.store.view()
+    const busy = new Set(this.calls.running().map(({ call }) => call.key))
     for (const id of ids) {
       const volume = view.get('volume', id)
       for (const call of volume ? callsOf(volume) : []) {
-        if (this.busy.has(call.key) || this.pauses.get(id)?.get(call.id)?.timer) continue
-        this.busy.add(call.key)
-        void this.perform(id, call)
+        const job = { volumeId: id, call }
+        if (busy.has(call.key) || this.calls.has(keyOf(job))) continue
+        busy.add(call.key)
+        this.calls.start(keyOf(job), job)
       }
     }
-  }
-
-  stop(): void {
-    this.stopping.abort(new Error('this manager no longer leads'))
-    for (const id of [...this.pauses.keys()]) this.forget(id)
   }
 
   /** Volumes may have waited for this node or its driver, or are to be detached from it because it was removed. */
   private observeNode({ action, object, old }: Extract<StoreChange, { table: 'node' }>): void {
     const facts = ({ status, description }: typeof object): unknown => [status.state, description?.csi]
     if (action === 'update' && deepEqual(facts(old), facts(object))) return
-    for (const { id } of this.deps.store.view().list('volume')) {
-      this.forget(id)
-      this.due.add(id)
-    }
+    this.forgetFailures()
+    for (const { id } of this.deps.store.view().list('volume')) this.due.add(id)
   }
 
-  private async perform(volumeId: string, call: DriverCall): Promise<void> {
-    const { store, log } = this.deps
-    const { signal } = this.stopping
-    try {
-      const answer = await this.limit.run(async () => {
-        const { nodeId, request } = call.prepare(store.view(), this.pauses.get(volumeId)?.get(call.id)?.attempts ?? 0)
-        return this.deps.askDriver(nodeId, request, signal)
-      }, signal)
-      await store.update((tx) => call.recordSuccess(tx, answer))
-      this.pauses.get(volumeId)?.delete(call.id)
-    } catch (thrown) {
-      if (signal.aborted) return
-      const reason = messageOf(thrown)
-      log.warn('a storage driver did not do what a cluster volume needs, retrying', {
-        volume: volumeId,
-        call: call.id,
-        err: thrown,
-      })
-      this.retryLater(volumeId, call.id)
-      const isFinal = !uncertain.includes(kindOf(thrown))
-      await store.update((tx) => call.recordFailure(tx, reason, isFinal)).catch(() => undefined)
-    } finally {
-      this.busy.delete(call.key)
-      this.due.add(volumeId)
-      if (!signal.aborted) this.loop.wake()
-    }
+  private async perform(job: Job, signal: AbortSignal): Promise<void> {
+    const { store } = this.deps
+    const { nodeId, request } = job.call.prepare(store.view(), this.calls.failuresOf(keyOf(job)))
+    const answer = await this.deps.askDriver(nodeId, request, signal)
+    await store.update((tx) => job.call.recordSuccess(tx, answer))
   }
 
-  private retryLater(volumeId: string, callId: string): void {
-    const { clock, rng } = this.deps
-    const ofVolume = this.pauses.get(volumeId) ?? new Map<string, Pause>()
-    this.pauses.set(volumeId, ofVolume)
-    const pause = ofVolume.get(callId) ?? {
-      attempts: 0,
-      backoff: new Backoff(rng, retryFirstMs, retryMaxMs),
-      timer: undefined,
-    }
-    ofVolume.set(callId, pause)
-    pause.attempts++
-    pause.timer = clock.setTimer(pause.backoff.nextMs(), () => {
-      pause.timer = undefined
-      this.due.add(volumeId)
-      this.loop.wake()
+  private recordFailure({ volumeId, call }: Job, thrown: unknown): Promise<void> {
+    this.deps.log.warn('a storage driver did not do what a cluster volume needs, retrying', {
+      volume: volumeId,
+      call: call.id,
+      err: thrown,
     })
+    const isFinal = !uncertain.includes(kindOf(thrown))
+    return this.deps.store.update((tx) => call.recordFailure(tx, messageOf(thrown), isFinal))
   }
 
-  private forget(volumeId: string): void {
-    for (const { timer } of this.pauses.get(volumeId)?.values() ?? []) timer?.cancel()
-    this.pauses.delete(volumeId)
+  /** Of one volume, or of all. Calls that are under way go on. */
+  private forgetFailures(volumeId?: string): void {
+    const running = new Set(this.calls.running())
+    this.calls.cancelWhere((job) => !running.has(job) && job.volumeId === (volumeId ?? job.volumeId))
   }
 }
+
+const keyOf = ({ volumeId, call }: Job): string => `${volumeId} ${call.id}`
 
 /** The loop that takes care of cluster volumes. Start it while leading. */
 export function volumeLoop(deps: VolumeLoopDeps): StoreLoop {

@@ -1,10 +1,10 @@
-import type { Timer } from '#base/clock.js'
 import { volumeLocationsSince, type VolumeKind, type VolumeLocation } from '#model/data/volume-location.js'
 import { NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface LocationCheckerDeps extends LoopDeps {
@@ -28,19 +28,26 @@ class LocationChecker implements LoopHandler {
   readonly ignoresTasks = true
   /** Ids of records that are unchecked or whose service was removed. */
   private readonly due = new Set<string>()
-  /** Nodes that have not answered yet. */
-  private readonly asked = new Set<string>()
+  /** By node. */
+  private readonly questions: Jobs<{ nodeId: string; records: VolumeLocation[] }>
   private readonly answers: { record: VolumeLocation; kind: VolumeKind | undefined }[] = []
   /** When this leader first saw each record without its service and its node. */
   private withoutNodeSinceMs = new Map<string, number>()
-  private readonly stopped = new AbortController()
   private areAllDue = false
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: LocationCheckerDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.questions = loop.jobs({
+      run: async ({ nodeId, records }, signal) => {
+        const names = records.map(({ volume }) => volume)
+        const kinds = await deps.askVolumeKinds(nodeId, names, signal)
+        this.answers.push(...records.map((record, at) => ({ record, kind: kinds[at] })))
+      },
+      onFailure: ({ nodeId }, err) => deps.log.debug('cannot ask a node about its volumes', { node: nodeId, err }),
+    })
+  }
 
   reset(): void {
     this.due.clear()
@@ -51,20 +58,10 @@ class LocationChecker implements LoopHandler {
     if (change.table === 'volumeLocation' && change.object.kind === 'unchecked') this.due.add(change.object.id)
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    this.stopped.abort(new Error('this manager no longer leads'))
-  }
-
   async run(): Promise<void> {
-    const { store, clock } = this.deps
+    const { store } = this.deps
     const view = store.view()
-    if (view.count('volumeLocation') > 0)
-      this.timer ??= clock.setTimer(checkPeriodMs, () => {
-        this.timer = undefined
-        this.areAllDue = true
-        this.loop.wake()
-      })
+    if (view.count('volumeLocation') > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.areAllDue = true))
     if (this.areAllDue) this.noteAll(view)
     this.askNodes(view)
     await batch(store, this.answers.splice(0), (tx, { record, kind }) => {
@@ -98,7 +95,7 @@ class LocationChecker implements LoopHandler {
     for (const id of this.due) {
       const record = view.get('volumeLocation', id)
       const others = (record && byNode.get(record.nodeId)) ?? []
-      if (record && (this.asked.has(record.nodeId) || others.length >= namesMax)) continue
+      if (record && (this.questions.has(record.nodeId) || others.length >= namesMax)) continue
       this.due.delete(id)
       if (!record) continue
       const node = view.get('node', record.nodeId)
@@ -107,21 +104,7 @@ class LocationChecker implements LoopHandler {
         byNode.set(node.id, others)
       }
     }
-    for (const [nodeId, records] of byNode) void this.askNode(nodeId, records)
-  }
-
-  /** In the background, so that a slow node delays no other. */
-  private async askNode(nodeId: string, records: VolumeLocation[]): Promise<void> {
-    this.asked.add(nodeId)
-    try {
-      const names = records.map(({ volume }) => volume)
-      const kinds = await this.deps.askVolumeKinds(nodeId, names, this.stopped.signal)
-      this.answers.push(...records.map((record, at) => ({ record, kind: kinds[at] })))
-    } catch (thrown) {
-      this.deps.log.debug('cannot ask a node about its volumes', { node: nodeId, err: thrown })
-    }
-    this.asked.delete(nodeId)
-    this.loop.wake()
+    for (const [nodeId, records] of byNode) this.questions.start(nodeId, { nodeId, records })
   }
 }
 

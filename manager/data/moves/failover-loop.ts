@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { asksForAutoPromotion } from '#model/data/auto-promotion.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
@@ -12,6 +11,7 @@ import type { StepDeps } from './steps.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface FailoverDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
@@ -24,7 +24,6 @@ interface Outage {
   nodeIds: string[]
   /** On this leader's monotonic clock. */
   sinceMs: number
-  isPromoting: boolean
   loggedError: string
 }
 
@@ -38,14 +37,26 @@ class FailoverLoop implements LoopHandler {
   readonly ignoresTasks = true
   /** By the id of the standby record. */
   private readonly outages = new Map<string, Outage>()
-  private readonly stopped = new AbortController()
+  private readonly promotions: Jobs<{ standbyId: string; outage: Outage }>
   private isDue = false
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: FailoverDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.promotions = loop.jobs({
+      run: async ({ standbyId, outage }, signal) => {
+        const confirmed = await confirmStandbyPromotion(deps, standbyId, signal)
+        await deps.store.update((tx) => {
+          if (this.isOver(tx, standbyId, outage)) switchToStandby(tx, deps, confirmed, 'auto-promote')
+        })
+      },
+      onFailure: ({ outage }, err) => {
+        if (outage.loggedError !== messageOf(err)) deps.log.warn('an automatic promotion has to wait', { err })
+        outage.loggedError = messageOf(err)
+      },
+    })
+  }
 
   reset(): void {
     this.outages.clear()
@@ -61,11 +72,6 @@ class FailoverLoop implements LoopHandler {
     for (const [id, { nodeIds }] of this.outages) if (nodeIds.includes(change.object.id)) this.outages.delete(id)
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    this.stopped.abort(new Error('this manager no longer leads'))
-  }
-
   async run(): Promise<void> {
     const { store, clock } = this.deps
     if (!this.isDue) return
@@ -78,39 +84,17 @@ class FailoverLoop implements LoopHandler {
       const nodeIds = [standby.primaryId, standby.last?.nodeId ?? '']
       const known = this.outages.get(standby.id)
       if (String(known?.nodeIds) !== String(nodeIds))
-        this.outages.set(standby.id, { nodeIds, sinceMs: clock.monotonicMs(), isPromoting: false, loggedError: '' })
-      else if (known && !known.isPromoting && this.isOver(view, standby.id, known)) void this.promote(standby.id, known)
+        this.outages.set(standby.id, { nodeIds, sinceMs: clock.monotonicMs(), loggedError: '' })
+      else if (known && this.isOver(view, standby.id, known))
+        this.promotions.start(standby.id, { standbyId: standby.id, outage: known })
     }
-    if (standbys.length > 0)
-      this.timer ??= clock.setTimer(checkPeriodMs, () => {
-        this.timer = undefined
-        this.isDue = true
-        this.loop.wake()
-      })
+    if (standbys.length > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isDue = true))
   }
 
   private isOver(tx: ReadTx, standbyId: string, outage: Outage): boolean {
     const standby = tx.get('volumeStandby', standbyId)
     if (!standby || this.outages.get(standbyId) !== outage) return false
     return this.deps.clock.monotonicMs() - outage.sinceMs >= failoverAfterMs(tx, standby)
-  }
-
-  /** In the background, so that a slow node delays no other. */
-  private async promote(standbyId: string, outage: Outage): Promise<void> {
-    const { deps } = this
-    outage.isPromoting = true
-    try {
-      const confirmed = await confirmStandbyPromotion(deps, standbyId, this.stopped.signal)
-      await deps.store.update((tx) => {
-        if (!this.stopped.signal.aborted && this.isOver(tx, standbyId, outage))
-          switchToStandby(tx, deps, confirmed, 'auto-promote')
-      })
-    } catch (thrown) {
-      if (!this.stopped.signal.aborted && outage.loggedError !== messageOf(thrown))
-        deps.log.warn('an automatic promotion has to wait', { err: thrown })
-      outage.loggedError = messageOf(thrown)
-    }
-    outage.isPromoting = false
   }
 }
 

@@ -1,5 +1,4 @@
-import { Backoff } from '#base/backoff.js'
-import { delay, type Timer } from '#base/clock.js'
+import { backoffMs } from '#base/backoff.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
@@ -9,6 +8,7 @@ import { completePhase, failMove, reconcileMove, undoSwitch } from './transition
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { lastMoveFrom } from '../../store/volume-homes.js'
 
@@ -36,14 +36,20 @@ interface Job {
  */
 class MoveLoop implements LoopHandler {
   readonly name = 'volume mover'
-  private readonly jobs = new Map<string, AbortController>()
+  private readonly jobs: Jobs<Job>
   private isDue = false
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: MoveLoopDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.jobs = loop.jobs({
+      run: (job, signal) => this.runJob(job, signal),
+      onFailure: ({ move }, err) => deps.log.warn('a step of a volume move failed', { move: move.id, err }),
+      pauseMs: (failures) => backoffMs(deps.rng, 1_000, 30_000, failures),
+      onEnd: () => (this.isDue = true),
+    })
+  }
 
   reset(): void {
     this.isDue = true
@@ -53,11 +59,6 @@ class MoveLoop implements LoopHandler {
     if (change.table !== 'task') this.isDue = true
     else if (!this.isDue && change.object.spec.container?.mounts.length)
       this.isDue = localVolumeMounts(change.object.spec).length > 0
-  }
-
-  stop(): void {
-    this.timer?.cancel()
-    this.keepJobs(new Map())
   }
 
   async run(): Promise<void> {
@@ -74,41 +75,10 @@ class MoveLoop implements LoopHandler {
       if (isExpired && !keepsTasksOnDrainedNode(tx, move)) tx.remove('volumeMove', id)
       else reconcileMove(tx, this.deps, move)
     })
-    this.keepJobs(wantedJobs(store.view()))
-    if (moves.length > 0)
-      this.timer ??= clock.setTimer(expiryPeriodMs, () => {
-        this.timer = undefined
-        this.isDue = true
-        this.loop.wake()
-      })
-  }
-
-  private keepJobs(wanted: ReadonlyMap<string, Job>): void {
-    for (const [key, aborter] of this.jobs) {
-      if (wanted.has(key)) continue
-      aborter.abort(new Error('the step of the move is no longer needed'))
-      this.jobs.delete(key)
-    }
-    for (const [key, job] of wanted) {
-      if (this.jobs.has(key)) continue
-      const aborter = new AbortController()
-      this.jobs.set(key, aborter)
-      void this.repeatJob(job, aborter.signal)
-    }
-  }
-
-  /** Until the job has changed the move, or is no longer wanted. */
-  private async repeatJob(job: Job, signal: AbortSignal): Promise<void> {
-    const { clock, rng, log } = this.deps
-    const backoff = new Backoff(rng, 1_000, 30_000)
-    while (!signal.aborted) {
-      try {
-        return await this.runJob(job, signal)
-      } catch (thrown) {
-        if (!signal.aborted) log.warn('a step of a volume move failed', { move: job.move.id, err: thrown })
-      }
-      await delay(clock, backoff.nextMs(), signal).catch(() => undefined)
-    }
+    const wanted = wantedJobs(store.view())
+    this.jobs.cancelWhere((_, key) => !wanted.has(key))
+    for (const [key, job] of wanted) this.jobs.start(key, job)
+    if (moves.length > 0) this.loop.wakeWithin('expiry', expiryPeriodMs, () => (this.isDue = true))
   }
 
   private async runJob({ move, nodeId }: Job, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
-import { Backoff } from '#base/backoff.js'
-import { delay, type Timer } from '#base/clock.js'
+import { backoffMs } from '#base/backoff.js'
+import { delay } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
@@ -28,6 +28,7 @@ import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { GroupPlacer } from '../moves/group-placer.js'
 import { findUncleanTarget } from '../moves/takeovers.js'
@@ -51,18 +52,17 @@ const skipped: Refusal = (nodes) => `${nodeCount(nodes)} busy with other volumes
 
 interface Job {
   group: LostGroup
-  targetId: string
-  aborter: AbortController
+  target: Node
 }
 
 interface Failure {
   status: string
   /** The nodes that are asked again only when no other is left. */
   triedIds: string[]
-  /** On the monotonic clock. */
-  retryAtMs: number
-  backoff: Backoff
 }
+
+/** The node has neither the volumes nor a backup of them. The message is the status for users. */
+class LackingError extends Error {}
 
 /**
  * Finds a node for each volume of a restored swarm. Its old node comes first, if that has returned. Any other restores
@@ -72,16 +72,22 @@ interface Failure {
 class RestoreLoop implements LoopHandler {
   readonly name = 'volume restorer'
   /** Both by the key of the group. */
-  private readonly jobs = new Map<string, Job>()
+  private readonly jobs: Jobs<Job>
   private readonly failures = new Map<string, Failure>()
   private hasLostVolumes = false
   private isDue = false
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: RestoreLoopDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.jobs = loop.jobs({
+      run: (job, signal) => this.runJob(job, signal),
+      onFailure: (job, thrown) => this.noteFailure(job, thrown),
+      pauseMs: (failures) => tickMs + backoffMs(deps.rng, 2_000, 60_000, failures),
+      onEnd: () => (this.isDue = true),
+    })
+  }
 
   reset(): void {
     this.hasLostVolumes = true
@@ -94,41 +100,25 @@ class RestoreLoop implements LoopHandler {
       change.table !== 'task' || (change.action === 'create' && localVolumeMounts(change.object.spec).length > 0)
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    for (const key of this.jobs.keys()) this.endJob(key)
-  }
-
   async run(): Promise<void> {
-    const { store, clock } = this.deps
-    if (this.timer) return
-    const nowMs = clock.monotonicMs()
-    const waiting = [...this.failures].filter(([key]) => !this.jobs.has(key))
-    const isDue = this.isDue || waiting.some(([, { retryAtMs }]) => retryAtMs <= nowMs)
+    const { store } = this.deps
+    if (!this.isDue || this.loop.hasTimer('tick')) return
     this.isDue = false
-    if (isDue)
-      this.hasLostVolumes = store
-        .view()
-        .list('volumeLocation')
-        .some(({ restore }) => restore)
-    if (this.hasLostVolumes && (isDue || waiting.length > 0))
-      this.timer = clock.setTimer(tickMs, () => {
-        this.timer = undefined
-        this.loop.wake()
-      })
-    if (!isDue) return
     const view = store.view()
+    this.hasLostVolumes = view.list('volumeLocation').some(({ restore }) => restore)
+    if (this.hasLostVolumes) this.loop.wakeAfter('tick', tickMs)
     const groups = listLostGroups(view)
     const keys = new Set(groups.map(({ key }) => key))
     for (const key of this.failures.keys()) if (!keys.has(key)) this.failures.delete(key)
-    for (const [key, job] of this.jobs) if (!keys.has(key) || !mayGoOn(view, job)) this.endJob(key)
+    this.jobs.cancelWhere((job, key) => !keys.has(key) || !mayGoOn(view, job))
     if (groups.length === 0) return
     const placer = new GroupPlacer(view)
-    for (const { group, targetId } of this.jobs.values()) placer.reserve(group, targetId)
+    const running = this.jobs.running()
+    for (const { group, target } of running) placer.reserve(group, target.id)
     // What an earlier leader has begun comes first: its nodes are still at it.
     groups.sort((a, b) => Number(b.pending.targetId !== '') - Number(a.pending.targetId !== ''))
     const changes = groups.flatMap((group) => {
-      const change = this.jobs.has(group.key) ? undefined : this.advance(view, placer, group)
+      const change = running.some((job) => job.group.key === group.key) ? undefined : this.advance(view, placer, group)
       return change ? { group, change } : []
     })
     await batch(store, changes, (tx, { group, change }) => updatePending(tx, group, change))
@@ -137,14 +127,12 @@ class RestoreLoop implements LoopHandler {
   /** Starts a job if a node can take the group now. Returns what the store should say of it. */
   private advance(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Partial<PendingRestore> | undefined {
     const failure = this.failures.get(group.key)
-    if (failure && failure.retryAtMs > this.deps.clock.monotonicMs()) return { status: failure.status }
+    if (failure && this.jobs.has(group.key)) return { status: failure.status }
     const target = this.chooseTarget(tx, placer, group)
     if (target === undefined) return failure ? undefined : { status: `${waitsFor(group)}, after other restores` }
     if (typeof target === 'string') return { status: target }
-    const job = { group, targetId: target.id, aborter: new AbortController() }
-    this.jobs.set(group.key, job)
+    this.jobs.start(group.key, { group, target })
     placer.reserve(group, target.id)
-    void this.runJob(job, target)
     const activity = target.id === group.sourceId ? 'checks' : 'restores from the newest backup'
     return {
       targetId: target.id,
@@ -155,8 +143,9 @@ class RestoreLoop implements LoopHandler {
   /** A node, or why there is none. Undefined while the node that should be asked is busy. */
   private chooseTarget(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Node | string | undefined {
     const { volumes, sourceId, sourceName, pending } = group
+    const running = this.jobs.running()
     const isBusy = ({ id }: Node): boolean => {
-      const here = [...this.jobs.values()].filter(({ targetId }) => targetId === id)
+      const here = running.filter(({ target }) => target.id === id)
       const sharesName = here.some((job) => job.group.volumes.some((name) => volumes.includes(name)))
       return sharesName || here.length >= restoresPerNodeMax
     }
@@ -199,40 +188,24 @@ class RestoreLoop implements LoopHandler {
     return `${waitsFor(group)} to be restored: ${problem}. Add such a node, or change the service`
   }
 
-  /** In the background, so that a slow node delays no other. */
-  private async runJob(job: Job, target: Node): Promise<void> {
+  private async runJob(job: Job, signal: AbortSignal): Promise<void> {
     const { store } = this.deps
-    const { group } = job
-    const { signal } = job.aborter
-    const name = nodeName(target)
-    try {
-      await store.update((tx) => this.endMoves(tx, job))
-      const { lacking = [], momentMs = 0 } = await this.askForVolumes(job, target)
-      const missing = group.volumes.filter((volume) => lacking.includes(volume))
-      if (missing.length === 0) await store.update((tx) => signal.aborted || this.finish(tx, job, momentMs))
-      else {
-        const back = target.id === group.sourceId ? '' : `bring ${group.sourceName} back, or `
-        this.noteFailure(
-          job,
-          `${waitsFor({ volumes: missing })}, which ${name} neither has nor finds a backup of: ${back}go on with an empty one by "skep --node ${name} volume create ${missing[0]}"`,
-          false,
-        )
-      }
-    } catch (thrown) {
-      const error = messageOf(thrown).slice(0, errorLengthMax)
-      this.noteFailure(
-        job,
-        `${waitsFor(group)}, whose restore has failed on ${name} and is tried again: ${error}`,
-        true,
+    const { group, target } = job
+    await store.update((tx) => this.endMoves(tx, job))
+    const { lacking = [], momentMs = 0 } = await this.askForVolumes(job, signal)
+    const missing = group.volumes.filter((volume) => lacking.includes(volume))
+    if (missing.length > 0) {
+      const name = nodeName(target)
+      const back = target.id === group.sourceId ? '' : `bring ${group.sourceName} back, or `
+      throw new LackingError(
+        `${waitsFor({ volumes: missing })}, which ${name} neither has nor finds a backup of: ${back}go on with an empty one by "skep --node ${name} volume create ${missing[0]}"`,
       )
     }
-    if (this.jobs.get(group.key) === job) this.endJob(group.key)
-    this.isDue = true
-    this.loop.wake()
+    await store.update((tx) => signal.aborted || this.finish(tx, job, momentMs))
   }
 
-  private async askForVolumes(job: Job, target: Node): Promise<Partial<RestoreReport>> {
-    const { group } = job
+  private async askForVolumes(job: Job, signal: AbortSignal): Promise<Partial<RestoreReport>> {
+    const { group, target } = job
     // Such a node is only ever the old one, and has made no backups that could be newer than its data.
     if (!runsAtLeast(target, volumeRestoresSince)) return {}
     const view = this.deps.store.view()
@@ -241,16 +214,17 @@ class RestoreLoop implements LoopHandler {
       sources = listSources(view, findBackupRecords(view, group))
     } catch (thrown) {
       // The old node needs no secret if it still has the data.
-      const report = target.id === group.sourceId ? await this.repeatOrder(job, []) : undefined
+      const report = target.id === group.sourceId ? await this.repeatOrder(job, [], signal) : undefined
       if (report?.lacking?.length === 0) return report
       throw thrown
     }
-    return this.repeatOrder(job, sources)
+    return this.repeatOrder(job, sources, signal)
   }
 
   private async repeatOrder(
-    { group, targetId, aborter: { signal } }: Job,
+    { group, target: { id: targetId } }: Job,
     sources: BackupSource[],
+    signal: AbortSignal,
   ): Promise<Partial<RestoreReport>> {
     const { volumes, sourceId, pending } = group
     const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
@@ -270,39 +244,33 @@ class RestoreLoop implements LoopHandler {
 
   /** The one transaction after which the tasks start. The old node sets its data aside if it returns later. */
   private finish(tx: WriteTx, job: Job, momentMs: number): void {
-    const { group, targetId } = job
+    const { group, target } = job
     const { volumes, sourceId } = group
     if (!mayGoOn(tx, job) || findMarked(tx, group).length === 0) return
-    if (targetId === sourceId)
+    if (target.id === sourceId)
       for (const { restore: _, ...record } of findMarked(tx, group)) tx.update('volumeLocation', record)
-    else recordRestoredVolumes(tx, this.deps, { volumes, nodeId: targetId, backupNodeId: sourceId, momentMs })
+    else recordRestoredVolumes(tx, this.deps, { volumes, nodeId: target.id, backupNodeId: sourceId, momentMs })
   }
 
-  private noteFailure({ group, targetId, aborter }: Job, status: string, triesOthers: boolean): void {
-    if (aborter.signal.aborted) return
-    const { clock, rng, log } = this.deps
-    log.warn('cannot restore the volumes of a restored swarm', { volumes: group.volumes, node: targetId, status })
-    const { triedIds: earlier = [], backoff = new Backoff(rng, 2_000, 60_000) } = this.failures.get(group.key) ?? {}
+  private noteFailure({ group, target }: Job, thrown: unknown): void {
+    const isLacking = thrown instanceof LackingError
+    const error = messageOf(thrown).slice(0, errorLengthMax)
+    const status = isLacking
+      ? thrown.message
+      : `${waitsFor(group)}, whose restore has failed on ${nodeName(target)} and is tried again: ${error}`
+    const { log } = this.deps
+    log.warn('cannot restore the volumes of a restored swarm', { volumes: group.volumes, node: target.id, status })
+    const earlier = this.failures.get(group.key)?.triedIds ?? []
     // Once all have failed, the round begins again.
-    const triedIds = triesOthers ? [...(earlier.includes(targetId) ? [] : earlier), targetId] : []
-    this.failures.set(group.key, {
-      status,
-      triedIds,
-      backoff,
-      retryAtMs: clock.monotonicMs() + tickMs + backoff.nextMs(),
-    })
-  }
-
-  private endJob(key: string): void {
-    this.jobs.get(key)?.aborter.abort(new Error('the restore is no longer needed on that node'))
-    this.jobs.delete(key)
+    const triedIds = isLacking ? [] : [...(earlier.includes(target.id) ? [] : earlier), target.id]
+    this.failures.set(group.key, { status, triedIds })
   }
 }
 
 /** False if the target is lost, or the old node has returned with data that may be newer. */
-function mayGoOn(tx: ReadTx, { group: { sourceId }, targetId }: Job): boolean {
+function mayGoOn(tx: ReadTx, { group: { sourceId }, target }: Job): boolean {
   const isLost = (id: string): boolean => (tx.get('node', id)?.status.state ?? NodeState.down) === NodeState.down
-  return !isLost(targetId) && (targetId === sourceId || isLost(sourceId))
+  return !isLost(target.id) && (target.id === sourceId || isLost(sourceId))
 }
 
 /** The loop that restores the volumes of a swarm that was restored from a backup. Start it while leading. */

@@ -1,4 +1,3 @@
-import type { Timer } from '#base/clock.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import { mountsWithCopies } from '#model/data/copy-labels.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -13,6 +12,7 @@ import { isPausing } from '../../store/moving-volumes.js'
 import { managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
 import { sendImages } from '../moves/images.js'
@@ -34,13 +34,19 @@ const roundsPerNodeMax = 2
 interface Progress {
   /** When this differs from the record's, the rest is void. */
   workKey: string
-  running?: { aborter: AbortController; slots: string[] }
   /** These two are on the monotonic clock. */
   startedMs: number
   endedMs: number
+  /** The rounds in a row that have not succeeded, including one that runs. */
   failures: number
-  isSendingImages: boolean
   imageError: string
+}
+
+interface Round {
+  record: VolumeStandby
+  progress: Progress
+  /** What it counts against, for `roundsPerNodeMax`. */
+  slots: string[]
 }
 
 /** Keeps a record for the volumes whose labels ask for a standby copy, and runs their rounds in the background. */
@@ -50,17 +56,31 @@ class StandbyLoop implements LoopHandler {
   /** The services whose mounts ask for copies, and the nodes whose volumes do. */
   private readonly serviceIds = new Set<string>()
   private readonly nodeIds = new Set<string>()
-  /** These two are by the id of the record. */
+  /** These three are by the id of the record. */
   private readonly progress = new Map<string, Progress>()
   private readonly avoided = new Map<string, string[]>()
-  private readonly stopped = new AbortController()
+  private readonly rounds: Jobs<Round>
+  /** Beside the rounds, because the data matters more than a registry that is slow. */
+  private readonly imageTransfers: Jobs<Round>
   private plannedAtMs = -Infinity
-  private timer: Timer | undefined
 
   constructor(
     private readonly deps: StandbyLoopDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.rounds = loop.jobs({
+      run: (round, signal) => this.runRound(round, signal),
+      onFailure: (round, thrown) => this.recordFailure(round, thrown),
+      onEnd: ({ progress }) => (progress.endedMs = deps.clock.monotonicMs()),
+    })
+    this.imageTransfers = loop.jobs({
+      run: (round, signal) => this.sendImages(round, signal),
+      onFailure: ({ record, progress }, thrown) => {
+        const error = `${record.targetName} has the data, but cannot get the image: ${messageOf(thrown)}`
+        progress.imageError = error.slice(0, textLengthMax)
+      },
+    })
+  }
 
   reset(tx: ReadTx): void {
     this.serviceIds.clear()
@@ -85,19 +105,11 @@ class StandbyLoop implements LoopHandler {
     this.plannedAtMs = -Infinity
   }
 
-  stop(): void {
-    this.timer?.cancel()
-    this.stopped.abort(new Error('this manager no longer leads'))
-  }
-
   async run(): Promise<void> {
     const { store, clock } = this.deps
     const hasWork = this.serviceIds.size + this.nodeIds.size + this.progress.size + store.view().count('volumeStandby')
-    if (this.timer || hasWork === 0) return
-    this.timer = clock.setTimer(tickMs, () => {
-      this.timer = undefined
-      this.loop.wake()
-    })
+    if (this.loop.hasTimer('tick') || hasWork === 0) return
+    this.loop.wakeAfter('tick', tickMs)
     if (managersBefore(store.view(), volumeStandbysSince).length > 0) return
     if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
     const isLate = (record: VolumeStandby): boolean =>
@@ -136,13 +148,12 @@ class StandbyLoop implements LoopHandler {
     const busy = new Map<string, number>()
     const occupy = (slots: readonly string[]): void =>
       slots.forEach((slot) => busy.set(slot, (busy.get(slot) ?? 0) + 1))
+    for (const { slots } of this.rounds.running()) occupy(slots)
     for (const [id, progress] of this.progress) {
       const record = view.get('volumeStandby', id)
       const isCurrent = record !== undefined && workKeyOf(record) === progress.workKey
-      if (!isCurrent || !mayWork(view, record))
-        progress.running?.aborter.abort(new Error('the round is no longer needed'))
-      if (progress.running) occupy(progress.running.slots)
-      else if (!isCurrent) this.progress.delete(id)
+      if (!isCurrent || !mayWork(view, record)) this.rounds.cancel(id)
+      if (!isCurrent && !this.rounds.has(id)) this.progress.delete(id)
       if (!record) this.avoided.delete(id)
     }
     const due = view
@@ -155,7 +166,7 @@ class StandbyLoop implements LoopHandler {
       const slots = record.everyMs > 0 ? [`${kind} ${record.primaryId}`, `${kind} ${record.targetId}`] : []
       if (slots.some((slot) => (busy.get(slot) ?? 0) >= roundsPerNodeMax)) continue
       occupy(slots)
-      void this.runRound(record, slots)
+      this.startRound(record, slots)
     }
   }
 
@@ -163,7 +174,7 @@ class StandbyLoop implements LoopHandler {
   private dueAtMs({ id, everyMs, last, targetId }: VolumeStandby): number {
     const { clock } = this.deps
     const progress = this.progress.get(id)
-    if (progress?.running) return Infinity
+    if (this.rounds.has(id)) return Infinity
     if (!progress) {
       const waitMs = last?.nodeId === targetId ? last.momentMs + everyMs - clock.nowMs() : 0
       // A moment in the future comes from a leader whose clock was ahead.
@@ -176,39 +187,28 @@ class StandbyLoop implements LoopHandler {
     return Math.max(startedMs + everyMs, endedMs + everyMs / 2)
   }
 
-  private async runRound(record: VolumeStandby, slots: string[]): Promise<void> {
-    const { clock, log } = this.deps
-    const aborter = new AbortController()
-    const signal = AbortSignal.any([aborter.signal, this.stopped.signal])
-    const progress: Progress = this.progress.get(record.id) ?? {
-      ...{ workKey: workKeyOf(record), startedMs: 0, endedMs: 0, failures: 0 },
-      ...{ isSendingImages: false, imageError: '' },
-    }
-    this.progress.set(
-      record.id,
-      Object.assign(progress, { running: { aborter, slots }, startedMs: clock.monotonicMs() }),
-    )
-    const round = new StandbyRound(this.deps, record, signal)
-    try {
-      if (record.everyMs === 0) await round.retire()
-      else {
-        void this.sendImages(record, progress)
-        await round.copy(() => progress.imageError)
-        this.avoided.delete(record.id)
-      }
-      progress.failures = 0
-    } catch (thrown) {
-      progress.failures++
-      if (!signal.aborted)
-        await this.recordFailure(record, progress, thrown).catch((err: unknown) =>
-          log.debug('cannot record that a standby copy has failed', { volumes: record.volumes, err }),
-        )
-    }
-    progress.endedMs = clock.monotonicMs()
-    delete progress.running
+  private startRound(record: VolumeStandby, slots: string[]): void {
+    const fresh = { workKey: workKeyOf(record), startedMs: 0, endedMs: 0, failures: 0, imageError: '' }
+    const progress = this.progress.get(record.id) ?? fresh
+    progress.startedMs = this.deps.clock.monotonicMs()
+    progress.failures++
+    this.progress.set(record.id, progress)
+    const round = { record, progress, slots }
+    if (record.everyMs > 0) this.imageTransfers.start(`${record.id} ${progress.workKey}`, round)
+    this.rounds.start(record.id, round)
   }
 
-  private async recordFailure(record: VolumeStandby, { failures }: Progress, thrown: unknown): Promise<void> {
+  private async runRound({ record, progress }: Round, signal: AbortSignal): Promise<void> {
+    const round = new StandbyRound(this.deps, record, signal)
+    if (record.everyMs === 0) await round.retire()
+    else {
+      await round.copy(() => progress.imageError)
+      this.avoided.delete(record.id)
+    }
+    progress.failures = 0
+  }
+
+  private async recordFailure({ record, progress: { failures } }: Round, thrown: unknown): Promise<void> {
     const { id, targetId, volumes } = record
     this.deps.log.warn('a standby copy has failed', { volumes, err: thrown })
     const isPassing = ['unavailable', 'deadline', 'exhausted'].includes(kindOf(thrown))
@@ -227,28 +227,15 @@ class StandbyLoop implements LoopHandler {
     )
   }
 
-  /** Beside the round, because the data matters more than a registry that is slow. */
-  private async sendImages(
-    { primaryId, targetId, targetName, volumes }: VolumeStandby,
-    progress: Progress,
-  ): Promise<void> {
-    if (progress.isSendingImages) return
+  private async sendImages({ record, progress }: Round, signal: AbortSignal): Promise<void> {
+    const { primaryId, targetId, volumes } = record
     const { deps } = this
     const view = deps.store.view()
-    progress.isSendingImages = true
-    try {
-      await sendImages(view, groupWith(groupsOn(view, primaryId), volumes).slots, {
-        allow: (id) => deps.allowImage(targetId, id),
-        ask: (image) => deps.askNode(targetId, moveImageQuestion, image, this.stopped.signal),
-      })
-      progress.imageError = ''
-    } catch (thrown) {
-      progress.imageError = `${targetName} has the data, but cannot get the image: ${messageOf(thrown)}`.slice(
-        0,
-        textLengthMax,
-      )
-    }
-    progress.isSendingImages = false
+    await sendImages(view, groupWith(groupsOn(view, primaryId), volumes).slots, {
+      allow: (id) => deps.allowImage(targetId, id),
+      ask: (image) => deps.askNode(targetId, moveImageQuestion, image, signal),
+    })
+    progress.imageError = ''
   }
 }
 

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
-import type { Timer } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
+import { onAbort } from '#base/abort.js'
+import { kindOf, unavailable } from '#base/errors.js'
+import { Scope } from '#base/scope.js'
 import type { HttpSettings } from '#model/http-settings.js'
 import { digestOf } from '#sys/digest.js'
 import type { AcmeNetwork } from './acme-network.js'
@@ -10,6 +11,7 @@ import { orderAtMs, recheckPauseMs, renewalInfoAtMs, wantsAcme, type Authority }
 import { httpSettingsIn } from '../../store/http-settings.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
 export interface AcmeLoopDeps extends LoopDeps {
@@ -22,7 +24,13 @@ export interface AcmeLoopDeps extends LoopDeps {
 interface Session {
   authority: Authority
   issuer: Issuer
-  aborter: AbortController
+  scope: Scope
+}
+
+interface Job {
+  name: string
+  work: 'order' | 'renewalInfo'
+  issuer: Issuer
 }
 
 const namesAtOnce = 8
@@ -36,9 +44,8 @@ class AcmeLoop implements LoopHandler {
   readonly name = 'ACME loop'
   readonly ignoresTasks = true
   private readonly names = new Set<string>()
-  private readonly running = new Set<string>()
-  /** The failures in a row of each name under this leader. Those that cost no order are recorded nowhere else. */
-  private readonly retries = new Map<string, { failures: number; atMs: number }>()
+  /** By name. Their failures that cost no order are recorded nowhere else. */
+  private readonly jobs: Jobs<Job>
   /** The names that are due, the most urgent last. */
   private queue: string[] = []
   private isQueueStale = false
@@ -46,13 +53,24 @@ class AcmeLoop implements LoopHandler {
   private session: Session | undefined
   /** Shared by all names, until the proxies need something new. */
   private proxiesReady: Promise<void> | undefined
-  private timer: Timer | undefined
-  private isStopped = false
 
   constructor(
     private readonly deps: AcmeLoopDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.jobs = loop.jobs({
+      atOnce: namesAtOnce,
+      run: async ({ name, work, issuer }) => {
+        if (work === 'renewalInfo') await issuer.updateRenewal(name)
+        else if (!(await issuer.obtainCertificate(name))) throw unavailable('no certificate was issued')
+      },
+      onFailure: ({ name }, err) =>
+        deps.log[kindOf(err) === 'unavailable' ? 'debug' : 'error']('cannot work on a certificate', { name, err }),
+      pauseMs: recheckPauseMs,
+      onEnd: () => (this.isQueueStale = true),
+    })
+    onAbort(loop.signal, () => this.endSession())
+  }
 
   reset(tx: ReadTx): void {
     this.names.clear()
@@ -66,7 +84,7 @@ class AcmeLoop implements LoopHandler {
       const { id } = change.object
       if (change.action === 'remove' || !wantsAcme(change.object)) {
         this.names.delete(id)
-        this.retries.delete(id)
+        this.jobs.cancel(id)
       } else if (!this.names.has(id)) {
         this.names.add(id)
         this.proxiesReady = undefined
@@ -75,22 +93,15 @@ class AcmeLoop implements LoopHandler {
     this.isQueueStale = true
   }
 
-  stop(): void {
-    this.isStopped = true
-    this.timer?.cancel()
-    this.endSession('this manager no longer leads')
-  }
-
   async run(): Promise<void> {
     const { store, clock } = this.deps
     if (!this.isQueueStale && this.queue.length === 0) return
     if (this.names.size === 0) {
-      this.timer?.cancel()
+      this.loop.cancelTimer('scan')
       this.isQueueStale = false
-      return this.endSession('no name needs a certificate')
+      return this.endSession()
     }
     const session = await this.ensureSession(httpSettingsIn(store.view()))
-    if (this.isStopped) return
     this.startDueNames(session)
     const mayScan = this.queue.length === 0 || clock.monotonicMs() - this.scannedAtMs >= scanIntervalMs
     if (!this.isQueueStale || !mayScan) return
@@ -103,22 +114,22 @@ class AcmeLoop implements LoopHandler {
     const { trustedProxies: _proxies, httpsPort: _port, ...relevant } = settings
     const settingsDigest = digestOf(JSON.stringify(relevant, Object.keys(relevant).sort()))
     if (this.session?.authority.settingsDigest === settingsDigest) return this.session
-    this.endSession('the ACME settings have changed')
+    this.endSession()
     const authority = { directoryUrl: settings.acmeDirectoryUrl, settingsDigest }
     const trust = {
       id: settingsDigest,
       insecure: false,
       ca: [...(await network.readHostRoots()), settings.acmeRootPem],
     }
-    const aborter = new AbortController()
-    const { signal } = aborter
+    this.loop.signal.throwIfAborted()
+    const scope = new Scope()
+    const { signal } = scope
     setMaxListeners(2 * namesAtOnce, signal)
-    const transport = network.createTransport()
-    signal.addEventListener('abort', () => transport[Symbol.dispose]())
+    const transport = scope.use(network.createTransport())
     const client = new AcmeClient({ directoryUrl: authority.directoryUrl, trust, transport, clock, signal })
     const waitForProxies = this.proxyWaiter(authority, signal)
     const issuer = new Issuer({ ...this.deps, client, settings, authority, waitForProxies, signal })
-    this.session = { authority, issuer, aborter }
+    this.session = { authority, issuer, scope }
     this.isQueueStale = true
     return this.session
   }
@@ -137,11 +148,11 @@ class AcmeLoop implements LoopHandler {
     }
   }
 
-  private endSession(reason: string): void {
-    this.session?.aborter.abort(new Error(reason))
+  private endSession(): void {
+    this.jobs.cancelWhere(() => true)
+    void this.session?.scope[Symbol.asyncDispose]()
     this.session = undefined
     this.queue = []
-    this.retries.clear()
   }
 
   /** Queues the names that are due, and sets the timer for the next one. */
@@ -151,70 +162,42 @@ class AcmeLoop implements LoopHandler {
     const due: { name: string; rank: number }[] = []
     let sleepMs = sleepMsMax
     for (const name of this.names) {
-      if (this.running.has(name)) continue
+      if (this.jobs.has(name)) continue
       const { work, atMs } = this.nextWork(view, name, authority)
       if (atMs > nowMs) sleepMs = Math.min(sleepMs, atMs - nowMs)
       else {
         // Orders come first. Among them, names with fewer failures come first, and then renewals.
         const isNew = view.get('httpCertificate', name)?.issued?.source !== 'acme'
-        const rank = work === 'order' ? 2 * (this.retries.get(name)?.failures ?? 0) + Number(isNew) : 2
+        const rank = work === 'order' ? 2 * this.jobs.failuresOf(name) + Number(isNew) : 2
         due.push({ name, rank })
       }
     }
     this.queue = due.sort((a, b) => b.rank - a.rank).map(({ name }) => name)
     this.isQueueStale = false
     this.scannedAtMs = clock.monotonicMs()
-    this.timer?.cancel()
-    this.timer = clock.setTimer(sleepMs, () => this.scanSoon())
+    this.loop.wakeAfter('scan', sleepMs, () => (this.isQueueStale = true))
   }
 
-  private nextWork(view: ReadTx, name: string, authority: Authority): { work: 'order' | 'renewalInfo'; atMs: number } {
+  private nextWork(view: ReadTx, name: string, authority: Authority): { work: Job['work']; atMs: number } {
     const record = view.get('httpCertificate', name)
     if (!record || !wantsAcme(record)) return { work: 'order', atMs: Infinity }
     const account = view.get('acmeAccount', authority.directoryUrl)
     const nowMs = this.deps.clock.nowMs()
-    const retryAtMs = this.retries.get(name)?.atMs ?? 0
     const forOrderMs = orderAtMs(record, account, authority)
     const forInfoMs = renewalInfoAtMs(record, account, authority, nowMs)
     const work = forOrderMs <= Math.max(forInfoMs, nowMs) ? 'order' : 'renewalInfo'
-    return { work, atMs: Math.max(Math.min(forOrderMs, forInfoMs), retryAtMs) }
+    return { work, atMs: Math.min(forOrderMs, forInfoMs) }
   }
 
   private startDueNames(session: Session): void {
     const { store, clock } = this.deps
-    while (this.running.size < namesAtOnce) {
+    while (!this.jobs.isFull) {
       const name = this.queue.pop()
       if (name === undefined) return
       const { work, atMs } = this.nextWork(store.view(), name, session.authority)
-      if (atMs <= clock.nowMs()) void this.runWork(session, name, work)
+      if (atMs <= clock.nowMs()) this.jobs.start(name, { name, work, issuer: session.issuer })
       else this.isQueueStale = true
     }
-  }
-
-  /** In the background, so that a slow name delays no other. */
-  private async runWork({ issuer, aborter }: Session, name: string, work: 'order' | 'renewalInfo'): Promise<void> {
-    const { clock, log } = this.deps
-    this.running.add(name)
-    let hasSucceeded = false
-    try {
-      if (work === 'renewalInfo') await issuer.updateRenewal(name)
-      hasSucceeded = work === 'renewalInfo' || (await issuer.obtainCertificate(name))
-    } catch (thrown) {
-      const level = aborter.signal.aborted || kindOf(thrown) === 'unavailable' ? 'debug' : 'error'
-      log[level]('cannot work on a certificate', { name, err: thrown })
-    }
-    this.running.delete(name)
-    if (hasSucceeded || aborter.signal.aborted || !this.names.has(name)) this.retries.delete(name)
-    else {
-      const failures = (this.retries.get(name)?.failures ?? 0) + 1
-      this.retries.set(name, { failures, atMs: clock.nowMs() + recheckPauseMs(failures) })
-    }
-    this.scanSoon()
-  }
-
-  private scanSoon(): void {
-    this.isQueueStale = true
-    this.loop.wake()
   }
 }
 

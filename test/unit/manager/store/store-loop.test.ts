@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { readdirSync, readFileSync } from 'node:fs'
 import { delay } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
@@ -98,6 +99,20 @@ describe('a loop over the store', () => {
 })
 
 describe('the timers of a loop', () => {
+  it('are the only ones in handlers, which have no cancellation or backoff of their own either', () => {
+    const root = new URL('../../../../manager/', import.meta.url)
+    const sources = readdirSync(root, { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.ts') && !path.startsWith('store/'))
+      .map((path) => ({ path, text: readFileSync(new URL(path, root), 'utf8') }))
+      .filter(({ text }) => /\bLoopHandler\b|\/loop-scope\.js'/.test(text))
+    assert(sources.length > 25)
+    const own = /\bset(Timer|Timeout|Interval)\(|new (AbortController|Backoff)\b/
+    assert.deepEqual(
+      sources.filter(({ text }) => own.test(text)).map(({ path }) => path),
+      [],
+    )
+  })
+
   it('keeps one for each key: the last by wakeAfter, the earliest by wakeWithin', async () => {
     await using test = startLoop()
     const { loop, clock, seen } = test
