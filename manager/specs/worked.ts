@@ -95,7 +95,9 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
   const hadTrial = state === UpdateState.completed || (maySleep(spec) && workedOf(service).previous && !isRollingOut)
   const isSuspect = hadTrial || tasks.some(({ status }) => status.state === TaskState.failed)
   const monitorMs = (spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
-  const lastingMs = wasMonitored ? monitorMs : isSuspect ? Math.max(monitorMs, steadyAfterMs) : -Infinity
+  // A task that has only just started may be about to crash, so it displaces no version that has worked.
+  const trialMs = wasMonitored || workedOf(service).previous ? monitorMs : -Infinity
+  const lastingMs = isSuspect && !wasMonitored ? Math.max(monitorMs, steadyAfterMs) : trialMs
   const works = ({ jobIteration, status }: Task): boolean =>
     jobIteration === undefined
       ? status.state === TaskState.running && nowMs - (status.appliedAtMs ?? status.timestampMs) >= lastingMs

@@ -246,6 +246,23 @@ describe('the last version that worked', () => {
     assert.equal(swarm.web.previousSpec?.task.container?.image, 'v3')
   })
 
+  for (const [what, between] of Object.entries({ replaced: undefined, 'scaled and replaced': replicas(2) }))
+    it(`is not one that was ${what} within its monitor time`, async () => {
+      await using swarm = await Swarm.with()
+      await swarm.update(withImage('v2'), 1)
+      assert.deepEqual(swarm.running, ['v2'])
+      if (between) await swarm.update(between, 1)
+      await swarm.update(withImage('v3'))
+      await swarm.rollBack()
+      assert.equal(swarm.web.spec.task.container?.image, 'v1')
+    })
+
+  it('is a first version as soon as that runs, for want of a better one', async () => {
+    await using swarm = await Swarm.with({ update: { ...defaultUpdateConfig, monitorNs: 3_600e9 } })
+    await swarm.update(withImage('bad'), 20)
+    assert.deepEqual([swarm.web.updateStatus?.state, swarm.running], ['paused', ['v1']])
+  })
+
   it('is taken from the previous spec if a manager of 0.2.0 has dropped the record', async () => {
     await using swarm = await Swarm.with({ ...sleeps, ...afterApi })
     await swarm.deployWithBadApi(withImage('v2'))
