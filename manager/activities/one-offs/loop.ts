@@ -1,10 +1,9 @@
 import type { ServiceId } from '#model/ids.js'
 import { isOneOff, oneOffExpiryMs, oneOffServiceId } from '#model/one-off.js'
-import { isPlaced, type Task } from '#model/task.js'
+import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { mustLeave } from '../must-leave.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
-import { isInvalidNode } from '../../orchestrator/slots.js'
-import { staysForMove, stopsForMove } from '../../store/moving-volumes.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -51,15 +50,10 @@ class OneOffLoop implements LoopHandler {
 function check(tx: WriteTx, id: ServiceId, hasExpired: boolean): void {
   const job = tx.get('service', id)
   const ownerId = job && oneOffServiceId(job.spec)
-  if (ownerId === undefined) return
+  if (!job || ownerId === undefined) return
   if (hasExpired || !tx.get('service', ownerId)) return tx.remove('service', id)
-  for (const task of tx.tasksByService(id)) if (mustStop(tx, task)) raiseDesired(tx, task.id, TaskState.shutdown)
-}
-
-function mustStop(tx: ReadTx, task: Task): boolean {
-  if (!isPlaced(task)) return false
-  if (task.rejection !== undefined || stopsForMove(tx, task)) return true
-  return isInvalidNode(tx.get('node', task.nodeId)) && !staysForMove(tx, task)
+  for (const task of tx.tasksByService(id))
+    if (isPlaced(task) && mustLeave(tx, job, task)) raiseDesired(tx, task.id, TaskState.shutdown)
 }
 
 /** The loop for the commands of `skep service run`. Start it while leading. */

@@ -2,20 +2,18 @@ import { defaults } from '#model/defaults.js'
 import type { JobRun } from '#model/job-runs.js'
 import type { JobSchedule } from '#model/job-schedule.js'
 import type { Node } from '#model/node.js'
-import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { mustLeave } from '../must-leave.js'
 import { planRun, runRestartPolicy } from './run-plan.js'
 import { activeRuns, endRun, getScheduled } from './runs.js'
-import { exclusionReason } from '../../orchestrator/global/reconcile.js'
 import { matchesPlacement } from '../../orchestrator/placement.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
 import { taskToAwait } from '../../orchestrator/restart/predecessors.js'
-import { isGlobal, isInvalidNode, isOver, isWanted } from '../../orchestrator/slots.js'
+import { isGlobal, isOver, isWanted } from '../../orchestrator/slots.js'
 import { newTask, serviceForEmptySlot, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { recordWorked } from '../../specs/worked.js'
-import { staysForMove, stopsForMove } from '../../store/moving-volumes.js'
-import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { WriteTx } from '../../store/store.js'
 
 /** How often a slot checks whether its earlier task has stopped, which may belong to another service. */
 const predecessorPollMs = 1_000
@@ -50,15 +48,6 @@ export function retireTasks(tx: WriteTx, id: string, { overlap }: JobSchedule, b
     const state = wantedState(task)
     if (state > task.desiredState && budget.left-- > 0) raiseDesired(tx, task.id, state)
   }
-}
-
-function mustLeave(tx: ReadTx, service: Service, task: Task): boolean {
-  if (task.rejection !== undefined || stopsForMove(tx, task)) return true
-  if (task.nodeId === '') return false
-  const node = tx.get('node', task.nodeId)
-  return isGlobal(service)
-    ? exclusionReason({ service }, node) !== undefined
-    : isInvalidNode(node) && !staysForMove(tx, task)
 }
 
 /** Creates the tasks that a run lacks, or records its end. Returns when to call it again, or Infinity. */
