@@ -20,6 +20,7 @@ import { EndpointMode, type Service, type ServiceSpec, type TaskSpec } from '#mo
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { chooseMounts } from './mounts.js'
+import { describeVersion } from './versions.js'
 import { commandTask } from '../../orchestrator/start-order/pre-start.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { writeSpec } from '../../specs/write-spec.js'
@@ -63,7 +64,7 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
     { actor, nowMs: factory.nowMs() },
   )
   tx.create('task', { ...newTask(factory, tx.list('cluster')[0], job, { slot: 1 }, TaskState.ready), ...identity })
-  return { serviceId, taskId, warnings }
+  return { serviceId, taskId, warnings: [...describeVersion(tx, owner), ...warnings] }
 }
 
 /** Keeps a one-off from expiring. With `start`, its prepared task starts. */

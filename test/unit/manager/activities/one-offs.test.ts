@@ -87,6 +87,45 @@ describe('a one-off command', () => {
     assert.deepEqual([job.endpoint?.virtualIps ?? [], servicesOf(job)], [[], []])
   })
 
+  describe('of a service with two versions', () => {
+    const imageAndWarnings = async (): Promise<unknown[]> => {
+      const oneOff = await prepare()
+      return [taskOf(oneOff).spec.container?.image, ...oneOff.warnings]
+    }
+    const update = async (flags: string): Promise<void> => {
+      await skep(`service update -d --no-resolve-image ${flags} db`)
+      await daemon.manager.pass(10_000, 1_000)
+    }
+    beforeEach(async () => {
+      daemon.manager.agent.behave = ({ spec }) => (spec.container?.image === 'db:bad' ? 'fail' : 'run')
+      await skep('service create -d --no-resolve-image --name db --replicas 2 db:1')
+    })
+
+    it('runs the newest although its tasks fail, as they may for want of a migration', async () => {
+      await update('--image db:bad')
+      assert.deepEqual(await imageAndWarnings(), [
+        'db:bad',
+        'the command runs the newest version of db (image db:bad), whose update is paused. The service still uses an earlier one (image db:1)',
+      ])
+    })
+
+    it('runs that of a canary, and says nothing once it is the only one', async () => {
+      await update('--image db:2 --update-canary 1')
+      assert.match((await imageAndWarnings()).join(' '), /^db:2 .*image db:2\), which is a canary\. .*image db:1/)
+      await skep('service promote -d db')
+      await daemon.manager.pass(10_000, 1_000)
+      assert.deepEqual(await imageAndWarnings(), ['db:2'])
+    })
+
+    it('says that it runs the earlier one after a rollback', async () => {
+      await update('--image db:bad --update-failure-action rollback')
+      assert.deepEqual(await imageAndWarnings(), [
+        'db:1',
+        'the last update of db was rolled back, so the command runs the version before it (image db:1)',
+      ])
+    })
+  })
+
   it('starts only when its client says so, also under the next leader', async () => {
     await createDb('--replicas 0')
     const oneOff = await prepare()
