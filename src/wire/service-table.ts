@@ -29,6 +29,11 @@ export interface Method<Request, Response, Kind extends CallKind> {
    * responses (proto/multiplex.proto).
    */
   readonly frequent?: boolean
+  /**
+   * For a frequent call that writes, and that no session ties to a term. A manager forwards it alone, because a batch
+   * names no term.
+   */
+  readonly needsTerm?: boolean
 }
 
 /** A declared service. `GrpcServer` serves it, and `clientOf` calls it. Paths are derived from the names. */
@@ -51,7 +56,7 @@ const declare =
     request: Codec<Request>,
     response: Codec<Response>,
     roles: readonly CallerRole[],
-    options: { readOnly?: boolean; frequent?: boolean } = {},
+    options: { readOnly?: boolean; frequent?: boolean; needsTerm?: boolean } = {},
   ): Method<Request, Response, Kind> => ({ kind, request, response, roles, ...options })
 
 export const unary = declare(CallKind.unary)

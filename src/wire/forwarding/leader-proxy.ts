@@ -92,12 +92,15 @@ export class LeaderRouter {
           })
         })
       }
-      return { path, method, handle: routed, ...(answer && { answer: this.answerThroughLeader(path, answer, routed) }) }
+      if (!answer) return { path, method, handle: routed }
+      const alone: Answer = (request, call) => only(routed(once(request), call))
+      const batched = method.needsTerm ? alone : this.answerThroughLeader(path, answer, alone)
+      return { path, method, handle: routed, answer: batched }
     })
   }
 
   /** Tries a call of a batch once with the present leader. If that had no effect, it is routed as other calls are. */
-  private answerThroughLeader(path: string, answer: Answer, routed: ServedMethod['handle']): Answer {
+  private answerThroughLeader(path: string, answer: Answer, alone: Answer): Answer {
     const { leadership, connections } = this.options
     return async (request, call) => {
       if (call.forwardedBy !== undefined) return this.handleLocally(() => answer(request, call), call)
@@ -110,7 +113,7 @@ export class LeaderRouter {
       } catch (thrown) {
         if (!(thrown instanceof NotAppliedError)) throw thrown
       }
-      return only(routed(once(request), call))
+      return alone(request, call)
     }
   }
 

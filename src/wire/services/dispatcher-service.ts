@@ -240,6 +240,7 @@ export const dispatcherService = service('Dispatcher', {
   wakeService: unary(codec<WakeServiceRequest>(skep.v1.WakeServiceRequest), emptyCodec, nodes, {
     readOnly: true,
     frequent: true,
+    needsTerm: true,
   }),
   reportDataPath: unary(codec<ReportDataPathRequest>(skep.v1.ReportDataPathRequest), emptyCodec, nodes, {
     readOnly: true,

@@ -14,6 +14,7 @@ import { FinalAnswerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { GrpcServer } from '#wire/grpc/grpc-server.js'
 import { LeaderRouter, type Leader, type Leadership } from '#wire/forwarding/leader-proxy.js'
+import { dispatcherService, type WakeServiceRequest } from '#wire/services/dispatcher-service.js'
 import { logBrokerService, type PublishLogsMessage } from '#wire/services/logbroker-service.js'
 import type { CallContext } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
@@ -282,6 +283,28 @@ describe('calls to the leader', () => {
     follower.leadership.currentTerm = 3
     await follower.own.removeService('web')
     assert.deepEqual(removals, ['web'])
+  })
+
+  it('are bound to their term if they wake a service, although nodes send those in batches', async () => {
+    const woken: string[] = []
+    const table = { name: dispatcherService.name, methods: { wakeService: dispatcherService.methods.wakeService } }
+    const handlers = {
+      wakeService: async ({ serviceId }: WakeServiceRequest) => {
+        woken.push(serviceId)
+        return {}
+      },
+    }
+    const [leading, follower] = [await manager('m1', {}), await manager('m2', {}, 200)]
+    for (const one of [leading, follower]) one.server.serve(one.router.serveOrForward(table, handlers))
+    leading.leadership.set({ self: true })
+    leading.leadership.currentTerm = 3
+    follower.leadership.set(leading.leader())
+    const worker = scope.use(new ConnectionPool(await cluster.identity('w1', 'worker'), systemClock))
+    const { wakeService } = clientOf(table, worker.to(`127.0.0.1:${follower.server.port}`))
+    await assert.rejects(wakeService({ serviceId: 'late' }), /does not lead in term 1/)
+    follower.leadership.currentTerm = 3
+    await wakeService({ serviceId: 'web' })
+    assert.deepEqual(woken, ['web'])
   })
 
   it("reach the leader with the id of their write, and end with the leader's final answer", async () => {
