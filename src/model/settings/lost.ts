@@ -9,9 +9,9 @@ export function lostSettings(old: ServiceSpec, next: ServiceSpec): string[] {
   const [before, after] = [labelSetsOf(old), labelSetsOf(next)]
   const sentences = settings.flatMap((setting) => {
     if (!setting.lost) return []
-    const nextValues = valuesOf(setting, after)
-    return [...valuesOf(setting, before)].flatMap(([volume, value]) =>
-      (setting.lost?.(value, nextValues.get(volume)) ?? []).map(
+    const nextLabels = labelsWith(setting, after)
+    return [...labelsWith(setting, before)].flatMap(([volume, labels]) =>
+      (setting.lost?.(valueOf(setting, labels), valueOf(setting, nextLabels.get(volume)), labels) ?? []).map(
         (what) => `${what}${volume === undefined ? '' : ` of volume ${volume}`}. ${howToKeep(setting)}`,
       ),
     )
@@ -20,11 +20,11 @@ export function lostSettings(old: ServiceSpec, next: ServiceSpec): string[] {
 }
 
 /** By the names of volumes. Of several mounts of a volume, one with the label counts. */
-function valuesOf(setting: Setting, sets: readonly LabelSet[]): Map<string | undefined, unknown> {
-  const values = new Map<string | undefined, unknown>()
+function labelsWith(setting: Setting, sets: readonly LabelSet[]): Map<string | undefined, LabelSet['labels']> {
+  const found = new Map<string | undefined, LabelSet['labels']>()
   for (const { on, labels, volume } of sets)
-    if (on === setting.on) values.set(volume, values.get(volume) ?? valueOf(setting, labels))
-  return values
+    if (on === setting.on && found.get(volume)?.[setting.label] === undefined) found.set(volume, labels)
+  return found
 }
 
 function howToKeep(setting: Setting): string {

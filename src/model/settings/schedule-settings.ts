@@ -45,6 +45,8 @@ export const scheduleSettings = {
       name: 'schedule-overlap',
       help: 'Action when the last run has not ended ("skip", "queue", "replace", "allow") (default "skip")',
     },
+    lost: (old, next, labels) =>
+      scheduleLabel in labels && old !== 'allow' && next === 'allow' ? ['the rule that its runs do not overlap'] : [],
   }),
 
   timeout: declareSetting({
@@ -54,6 +56,7 @@ export const scheduleSettings = {
     parse: (text) => parseScheduleDuration(text, 'schedule-timeout'),
     respell: respellDuration,
     flag: { name: 'schedule-timeout', help: 'Stop a run after this time (s|m|h|d)', valueName: 'duration' },
+    lost: (old, next) => (old && !next ? ['the timeout of its runs'] : []),
   }),
 
   window: declareSetting({

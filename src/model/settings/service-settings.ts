@@ -1,17 +1,11 @@
 import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
-import { autoscaleLabel, parseAutoscale } from '../autoscale.js'
-import { canaryLabel, parseCanary } from '../canary.js'
-import {
-  httpLabel,
-  httpRoutesOf,
-  httpRoutesSince,
-  parseHttpRoutes,
-  routeAddress,
-  type HttpRoute,
-} from '../http-route.js'
+import { atLargestScale, autoscaleLabel, autoscaleOf, parseAutoscale } from '../autoscale.js'
+import { canaryLabel, parseCanary, type CanarySettings } from '../canary.js'
+import { httpLabel, httpRoutesOf, httpRoutesSince, parseHttpRoutes } from '../http-route.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../network-table.js'
 import type { ServiceSpec } from '../service.js'
+import { lostRoutes } from './lost-routes.js'
 import { declareSetting, parseWord } from './setting.js'
 import { respellPairs, respellRoutes } from './spelling.js'
 
@@ -31,7 +25,11 @@ export const serviceSettings = {
     composeKey: 'x-canary',
     isRemovedBy: (text) => text === '0',
     isNotInherited: true,
-    lost: (old, next) => (old && !next ? ['the canary of its updates'] : []),
+    warn: explainWholeCanary,
+    lost(old, next) {
+      if (old && !next) return ['the canary of its updates']
+      return old?.limits && !next?.limits ? ['the automatic rollback of its canary'] : []
+    },
   }),
 
   rebalance: declareSetting({
@@ -81,6 +79,7 @@ export const serviceSettings = {
     composeKey: 'x-autoscale',
     isRemovedBy: (text) => text === 'none',
     isNotInherited: true,
+    lost: (old, next) => (old && !next ? ['autoscaling, so its replicas no longer follow the load'] : []),
   }),
 
   volumePolicy: declareSetting({
@@ -140,19 +139,13 @@ export const serviceSettings = {
   }),
 }
 
-function lostRoutes(old: readonly HttpRoute[] = [], next: readonly HttpRoute[] = []): string[] {
-  const kept = new Map(next.map((route) => [routeAddress(route), route]))
-  return old.flatMap((before) => {
-    const name = `the HTTP route ${routeAddress(before)}`
-    const after = kept.get(routeAddress(before))
-    if (!after) return [name]
-    const lacks = (has: (route: HttpRoute) => boolean): boolean => has(before) && !has(after)
-    return [
-      ...(lacks(({ allowedSubnets }) => allowedSubnets.length > 0) ? [`the allow list of ${name}`] : []),
-      ...(lacks(({ basicAuthSecret }) => basicAuthSecret !== undefined) ? [`the basic-auth of ${name}`] : []),
-      ...(lacks(({ https }) => https !== 'off') ? [`HTTPS for ${name}`] : []),
-    ]
-  })
+function explainWholeCanary({ count }: CanarySettings, spec: ServiceSpec): string | undefined {
+  const { mode } = atLargestScale(spec)
+  if (mode.kind !== 'replicated' || mode.replicas === 0 || mode.replicas > count) return undefined
+  const remedy = autoscaleOf(spec)
+    ? `raise max above ${count}`
+    : `run more than ${count} ${count === 1 ? 'replica' : 'replicas'}`
+  return `gives every task the new version, and leaves none to compare it with or to fall back on: ${remedy}`
 }
 
 /** The PROXY protocol header needs a TCP port in ingress mode whose number is known. */

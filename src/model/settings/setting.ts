@@ -45,8 +45,11 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
   check?(spec: ServiceSpec): void
   /** Why the value will not do what the user probably expects, with the remedy. */
   warn?(value: Value, spec: ServiceSpec, labels: Labels): string | undefined
-  /** The routes or protections that a change of the value takes away. Undefined stands for no label, or a wrong value. */
-  lost?(old: Value | undefined, next: Value | undefined): string[]
+  /**
+   * The routes or protections that a change of the value takes away. Undefined stands for no label, or a wrong value.
+   * `labels` are those before the change.
+   */
+  lost?(old: Value | undefined, next: Value | undefined, labels: Labels): string[]
 }
 
 /** A flag of `service create` and `service update`. For a volume: of `volume create` and `volume update`, and of `--mount`. */

@@ -62,6 +62,8 @@ export const volumeSettings = {
     label: BackupLabel.keep,
     help: 'how many backups are kept',
     parse: parseKeep,
+    lost: (old = Infinity, next = Infinity, labels) =>
+      asksForBackups(labels) && next < old ? [`all but the last ${next} backups`] : [],
   }),
 
   backupSecret: declareSetting({

@@ -41,6 +41,15 @@ describe('the declarations of labels', () => {
 describe('the warnings about settings', () => {
   const warningOf = (given: Given): string => settingWarnings(specOf(given)).join('\n')
 
+  it('name a canary that would get every task', () => {
+    const withCanary = (Replicas: number, labels: Labels = {}): string =>
+      warningOf({ service: { 'skep.canary': '2', ...labels }, rest: { Mode: { Replicated: { Replicas } } } })
+    const upTo = (max: number): Labels => ({ 'skep.autoscale': `min=1,max=${max},cpu=70%` })
+    assert.match(withCanary(1, upTo(2)), /skep\.canary gives every task the new version.* raise max above 2/)
+    assert.match(withCanary(2), /skep\.canary gives every task the new version.* run more than 2 replicas/)
+    assert.deepEqual([withCanary(1, upTo(3)), withCanary(3), withCanary(0)], ['', '', ''])
+  })
+
   it('name a setting on the wrong object, with its place', () => {
     assert.deepEqual(settingWarnings(specOf({ service: { 'skep.backup.schedule': '@daily', 'skep.copies': '2' } })), [
       `service db: the label skep.backup.schedule has no effect. It belongs on a volume: use --mount with volume-label, or in a stack file skep.backup.schedule in the volume's "labels"`,
@@ -210,6 +219,53 @@ describe('the losses of a change', () => {
         'HTTPS for the HTTP route b.test',
       ],
     )
+  })
+
+  it('name what is weaker in a route that stays', () => {
+    for (const [old, next, what] of [
+      ['allow=10.1.0.0/16', 'allow=10.0.0.0/8', 'the exclusion of clients in 10.0.0.0/8 from the HTTP route a.test'],
+      [
+        'allow=10.0.0.0/8',
+        'allow=10.0.0.0/8 allow=::/0',
+        'the exclusion of clients in ::/0 from the HTTP route a.test',
+      ],
+      ['', 'https=optional', 'the redirect to HTTPS of the HTTP route a.test'],
+      ['hsts', 'hsts=0', 'HSTS for the HTTP route a.test'],
+      ['cert=own', '', 'the own certificate of the HTTP route a.test'],
+      ['redirect-www', '', 'the HTTP route www.a.test'],
+      ['hsts cert=own', 'https=off', 'HTTPS for the HTTP route a.test'],
+      ['basic-auth=staff', 'basic-auth=staff, a.test/api=81', 'the basic-auth of the HTTP route a.test for /api'],
+    ])
+      assert.deepEqual(lost(routed(`a.test=80 ${old}`), routed(`a.test=80 ${next}`)), [what])
+  })
+
+  it('are none if a route keeps its names and lets in no further client', () => {
+    for (const [old, next] of [
+      ['allow=10.0.0.0/8', 'allow=10.1.0.0/16'],
+      ['allow=10.0.0.0/24 allow=10.0.1.0/24', 'allow=10.0.0.0/23'],
+      ['redirect-www', ', www.a.test=80'],
+      ['hsts', 'hsts, a.test/api=81'],
+    ])
+      assert.deepEqual(lost(routed(`a.test=80 ${old}`), routed(`a.test=80 ${next}`)), [])
+  })
+
+  it('name what skep no longer does by itself', () => {
+    const job = { 'skep.schedule': '@daily' }
+    for (const [old, next, what] of [
+      [{ 'skep.autoscale': 'min=1,max=3,cpu=70%' }, {}, 'autoscaling'],
+      [{ 'skep.autoscale': 'min=0,idle=10m' }, {}, 'autoscaling'],
+      [{ 'skep.canary': '1,time=5m,max-failures=2%' }, { 'skep.canary': '1' }, 'the automatic rollback of its canary'],
+      [{ ...job, 'skep.schedule.timeout': '1h' }, job, 'the timeout of its runs'],
+      [job, { ...job, 'skep.schedule.overlap': 'allow' }, 'the rule that its runs do not overlap'],
+    ] as const)
+      assert.deepEqual(lost({ service: old }, { service: next }), [what])
+  })
+
+  it('name the backups that a lower number to keep deletes', () => {
+    const keeping = (count: string): Given => ({ volume: { ...backups, 'skep.backup.keep': count } })
+    for (const old of [keeping('30'), { volume: backups }])
+      assert.deepEqual(lost(old, keeping('3')), ['all but the last 3 backups of volume data'])
+    for (const old of [keeping('2'), {}]) assert.deepEqual(lost(old, keeping('3')), [])
   })
 
   it('name each protection that is removed or switched off', () => {
