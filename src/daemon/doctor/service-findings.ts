@@ -1,6 +1,9 @@
+import { hasActivity } from '#model/activity.js'
 import type { Finding } from '#model/doctor-report.js'
 import type { Node } from '#model/node.js'
 import { isJobMode, RestartCondition, UpdateState, type Service } from '#model/service.js'
+import { settingFaults } from '#model/settings/faults.js'
+import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 
@@ -32,8 +35,41 @@ interface FindingDeps {
 /** The problems of a service, whose tasks are given with their history. Empty if it runs as it should. */
 export function serviceFindings(deps: FindingDeps, tasks: readonly Task[]): Finding[] {
   const { service } = deps
-  if (service.runs && service.runs.recent.at(-1)?.state !== 'running') return runFindings(service)
-  return [...updateFindings(service), ...taskFindings(deps, slotsOf(deps, tasks))]
+  const isBetweenRuns = service.runs && service.runs.recent.at(-1)?.state !== 'running'
+  const ofTasks = isBetweenRuns ? runFindings(service) : taskFindings(deps, slotsOf(deps, tasks))
+  const hasWaitingTask = tasks.some((task) => isWanted(task) && task.status.message === waitsForStartOrder)
+  const ofHold = hasWaitingTask && ofTasks.length > 0 ? [] : holdFindings(deps)
+  return [...updateFindings(service), ...ofHold, ...ofTasks, ...settingFindings(service)]
+}
+
+/** The old version may serve, sleep or run on its schedule meanwhile, and then no task shows that the new one waits. */
+function holdFindings({ service, nowMs }: FindingDeps): Finding[] {
+  const { spec, previousSpec, startOrder, updateStatus, meta } = service
+  if (!previousSpec || !hasActivity(service, 'held') || hasActivity(service, 'failed')) return []
+  const sinceMs = updateStatus?.startedAtMs ?? meta.updatedAtMs
+  const level = nowMs - sinceMs < stableAfterMs ? 'warning' : 'problem'
+  const message = `${spec.name}: its new version ${startOrder?.waitsFor || 'waits for its turn'}`
+  const remedy = `mend what it waits for, or end the update with "skep service rollback ${spec.name}"`
+  return [{ Check: 'update', Level: level, Message: message, Remedy: remedy }]
+}
+
+/** The answer to a change has named these once, or an older release has stored them without a word. */
+function settingFindings({ spec }: Service): Finding[] {
+  const remedy = `change the label in its stack file, or with "skep service update ${spec.name}"`
+  const finding = (level: Finding['Level'], message: string): Finding => ({
+    Check: 'settings',
+    Level: level,
+    Message: message,
+    Remedy: remedy,
+  })
+  const faults = limited(
+    settingFaults(spec).map(({ message }) => message),
+    'faults of labels',
+  )
+  return [
+    ...faults.map((fault) => finding('problem', `service ${spec.name}: ${fault}`)),
+    ...settingWarnings(spec).map((warning) => finding('warning', warning)),
+  ]
 }
 
 /** Between its runs, a service with a schedule is as good as its last run. */

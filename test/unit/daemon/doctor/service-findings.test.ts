@@ -106,6 +106,40 @@ describe('findings about a service', () => {
     ])
   })
 
+  describe('whose newer version does not run', () => {
+    const dependsOn = [{ service: 'api', condition: 'service_healthy', restart: false, optional: false } as const]
+    const held = (ageMs: number): Partial<Service> => ({
+      spec: serviceSpec('db', { before: { dependsOn, preStart: [] } }),
+      previousSpec: serviceSpec('db'),
+      specVersion: 9,
+      startOrder: { readyVersion: 1, waitsFor: 'waits until api is healthy', followed: {} },
+      meta: { version: 10, createdAtMs: 0, updatedAtMs: nowMs - ageMs },
+    })
+    const scheduled = { runs: { schedule: '@daily', recent: [] } } as unknown as Partial<Service>
+
+    it('say what it waits for, whether the old one serves, sleeps or has a schedule', () => {
+      const waits = 'db: its new version waits until api is healthy'
+      assert.deepEqual(findings(1, [up], held(5_000)), [`warning: ${waits}`])
+      assert.deepEqual(findings(1, [up], held(90_000)), [`problem: ${waits}`])
+      assert.deepEqual(findings(0, [], held(90_000)), [`problem: ${waits}`])
+      assert.deepEqual(findings(0, [], { ...held(90_000), ...scheduled }), [`problem: ${waits}`])
+    })
+
+    it('name the paused update of a job with a schedule', () => {
+      const updateStatus = { state: 'paused', message: 'its pre_start has failed' } as const
+      assert.deepEqual(findings(0, [], { ...held(0), ...scheduled, updateStatus }), [
+        'problem: db: its pre_start has failed',
+      ])
+    })
+  })
+
+  it('name stored settings that have no effect', () => {
+    const withLabels = (labels: Record<string, string>): string =>
+      findings(1, [up], { spec: serviceSpec('db', { labels }) }).join('\n')
+    assert.match(withLabels({ 'skep.backup.schedule': '@daily' }), /^warning: service db: .* belongs on a volume/)
+    assert.match(withLabels({ 'skep.http': 'db.test=port' }), /^problem: service db: .*db\.test=port/)
+  })
+
   it('judge a job by its last run', () => {
     const job = (...tasks: [string, number][]): string[] =>
       findings(
