@@ -85,7 +85,16 @@ describe('images that no registry has', function () {
 
   it('run on all nodes, roll out after a rebuild with either client, and roll back after a prune', async () => {
     await build('one')
-    const settings = ['--mode', 'global', '--update-parallelism', '0', '--rollback-parallelism', '0']
+    const settings = [
+      '--mode',
+      'global',
+      '--update-monitor',
+      '10ms',
+      '--update-parallelism',
+      '0',
+      '--rollback-parallelism',
+      '0',
+    ]
     const created = await builder.trySkep('service', 'create', '-d', '--name', 'app', ...settings, 'app:1')
     assert.deepEqual([created.code, created.stderr], [0, ''])
     await waitForVersion('app', 'one')
