@@ -7,14 +7,14 @@ import type { Cluster } from '#model/cluster.js'
 import { isHttpNetwork } from '#model/http-network.js'
 import type { IpamConfig, Network } from '#model/network.js'
 import type { Node } from '#model/node.js'
-import type { Endpoint, Service } from '#model/service.js'
+import { givenUpPorts, type Endpoint, type PortConfig, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
 import { familyOf } from '#base/ip-family.js'
 import type { ReadTx } from '../store/store.js'
 import { hostSubnetsOf, addressRestMs, Ipam } from './ipam.js'
 import { PortSpace } from './ports.js'
-import { isAllocated, isReady } from './vip.js'
+import { endpointSpecOf, isAllocated, isReady } from './vip.js'
 import { VniPool } from './vni.js'
 
 const serviceOwner = (id: string): string => `service:${id}`
@@ -166,6 +166,30 @@ export class Allocations {
       for (const vip of added) this.ipam.release(vip.networkId, vip.address, owner, nowMs - addressRestMs)
       throw thrown
     }
+  }
+
+  /**
+   * Frees the ports that other services have given up, if they hold any that this one asks for. Otherwise two services that
+   * exchange ports would wait for each other. Returns those services with the endpoints that remain.
+   */
+  takeGivenUpPorts(tx: ReadTx, service: Service): { holder: Service; endpoint: Endpoint }[] {
+    const holders = new Set(endpointSpecOf(service).ports.flatMap((port) => this.ports.holderOf(port) ?? []))
+    holders.delete(service.id)
+    return [...holders].flatMap((id) => {
+      const holder = tx.get('service', id)
+      const givenUp = holder ? givenUpPorts(holder) : []
+      if (!holder?.endpoint || givenUp.length === 0) return []
+      const isKept = (port: PortConfig): boolean =>
+        !givenUp.some(
+          ({ publishedPort, protocol }) => publishedPort === port.publishedPort && protocol === port.protocol,
+        )
+      const { spec, ports, virtualIps } = holder.endpoint
+      // The endpoint's spec loses them too, so that a rollback asks for them again.
+      const endpoint = { spec: { ...spec, ports: spec.ports.filter(isKept) }, ports: ports.filter(isKept), virtualIps }
+      this.ports.release(id)
+      this.ports.claim({ id, name: holder.spec.name }, endpoint.ports)
+      return { holder, endpoint }
+    })
   }
 
   /** The address families of the service's virtual IPs on the network. */

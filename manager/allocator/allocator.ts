@@ -227,6 +227,8 @@ class Allocator implements LoopHandler {
       const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), ingress)
       for (const network of networks) if (!isReady(network)) throw new Error(this.waitingFor(network))
       if (this.isCurrent(service, networks)) return this.problems.has(id) ? this.clearProblem(id) : undefined
+      for (const { holder, endpoint } of this.state.takeGivenUpPorts(tx, service))
+        tx.update('service', { ...holder, endpoint })
       const endpoint = this.state.allocateEndpoint(
         service,
         spec,

@@ -54,6 +54,11 @@ export class PortSpace {
     })
   }
 
+  /** The id of the service that holds the port. */
+  holderOf(port: PortConfig): string | undefined {
+    return port.publishMode === PublishMode.ingress ? this.owners.get(key(port))?.id : undefined
+  }
+
   release(serviceId: string): void {
     for (const [port, owner] of this.owners) if (owner.id === serviceId) this.owners.delete(port)
   }

@@ -62,6 +62,7 @@ export class AddressForecast {
       const find = (target: string): Network | undefined => this.after.get('network', target)
       const ingress = this.after.list('network').find(({ spec }) => spec.ingress)
       const networks = virtualIpNetworks(service, find, ingress).map((network) => this.readyNetwork(network))
+      this.allocations.takeGivenUpPorts(this.after, service)
       this.allocations.allocateEndpoint(service, endpointSpecOf(service), networks, this.nowMs)
     })
   }

@@ -5,7 +5,9 @@ import type { AppliedChange, ChangeRequest } from '#model/change-plan.js'
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import type { NetworkSpec } from '#model/network.js'
+import { isOneOff } from '#model/one-off.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { limited } from '#model/settings/warnings.js'
 import { describeForeignObject, stackLabel } from '#model/stack.js'
 import { isSameFile, updateUsers, type ChangedFile, type FileSpec, type FileTable } from '../control/file-versions.js'
 import { changeContent, createFile, relabelFile } from '../control/files.js'
@@ -35,10 +37,14 @@ export interface Outcome {
 
 /**
  * Writes all changes of a request into a transaction. It goes on after a refusal, to name all of them. Services are removed
- * first, because that frees their ports and routes. The others are written in the order of the request.
+ * first, and the others are written in the order of the request. In any order, one may take the ports and routes of another.
  */
 export function writeChanges(tx: WriteTx, deployment: Deployment, ids: IdSource, origin: Origin): Steps<Outcome> {
-  return new ChangeWriter(tx, deployment, ids, origin).write()
+  const { services, rolledBackServices = [] } = deployment.request
+  // A rollback does not write the spec that the request has for it.
+  const written = services.filter(({ name }) => !rolledBackServices.includes(name))
+  const alongside = new Map(written.map((spec) => [spec.name, spec]))
+  return new ChangeWriter(tx, deployment, ids, { ...origin, alongside }).write()
 }
 
 class ChangeWriter {
@@ -110,8 +116,23 @@ class ChangeWriter {
       if (!deepEqual(old.spec.labels, spec.labels)) relabelFile(tx, table, old, spec)
     } else id = changeContent(tx, table, old, spec, ids.objectId(), this.serviceNames, this.origin.nowMs).id
     const action = !old ? 'create' : id === old.id ? 'unchanged' : 'update'
-    this.record({ kind: table, name: spec.name, id, action, warnings: [] }, old?.id)
+    const warnings = old && action === 'update' ? this.warnOfOtherUsers(table, old.id, spec.name) : []
+    this.record({ kind: table, name: spec.name, id, action, warnings }, old?.id)
     return action
+  }
+
+  /** Two stacks can give their files one name by mistake. */
+  private warnOfOtherUsers(table: FileTable, id: string, name: string): string[] {
+    const { stack } = this.request
+    if (stack === undefined) return []
+    const sentences = this.tx
+      .servicesUsing(table, id)
+      .filter(({ spec }) => spec.labels[stackLabel] !== stack && !isOneOff(spec))
+      .map(
+        ({ spec }) =>
+          `service ${spec.name} is not of the stack ${stack}, and gets the new content of ${table} ${name} too`,
+      )
+    return limited(sentences, 'services get it')
   }
 
   private putNetwork(spec: NetworkSpec): void {

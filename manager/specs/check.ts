@@ -11,6 +11,13 @@ export interface CheckContext {
   /** The service that is to get the spec. Absent for a new one. */
   present?: Service | undefined
   isRollback: boolean
+  /** The specs that services get in the same transaction, by name. One may take a port or route that another gives up. */
+  alongside?: ReadonlyMap<string, ServiceSpec> | undefined
+}
+
+/** The spec that a service has at the end of the transaction. */
+export function finalSpecOf({ spec }: Service, { alongside }: Pick<CheckContext, 'alongside'>): ServiceSpec {
+  return alongside?.get(spec.name) ?? spec
 }
 
 /**

@@ -4,7 +4,8 @@ import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
 import { httpSettingsIn } from '../store/http-settings.js'
 import type { ReadTx } from '../store/store.js'
-import { listing, type Check } from './check.js'
+import { finalSpecOf, listing, type Check, type CheckContext } from './check.js'
+import { portsOf } from './service-conflicts.js'
 
 type ProxyPorts = Pick<HttpSettings, 'httpPort' | 'httpsPort'>
 
@@ -12,21 +13,21 @@ type ProxyPorts = Pick<HttpSettings, 'httpPort' | 'httpsPort'>
 export function publisherOf(
   tx: ReadTx,
   ports: ProxyPorts,
-  exceptId?: string,
+  context: Partial<Pick<CheckContext, 'id' | 'alongside'>> = {},
 ): { service: Service; port: number } | undefined {
   for (const service of tx.list('service')) {
-    const port = proxyPortAmong(service.spec.endpoint?.ports, ports) ?? proxyPortAmong(service.endpoint?.ports, ports)
-    if (port !== undefined && service.id !== exceptId) return { service, port }
+    const port = proxyPortAmong(portsOf(service, context), ports)
+    if (port !== undefined && service.id !== context.id) return { service, port }
   }
   return undefined
 }
 
-const publishedProxyPort = listing(function* (spec, { tx, id: serviceId }) {
+const publishedProxyPort = listing(function* (spec, context) {
   if (!spec.endpoint?.ports.length) return
-  const ports = httpSettingsIn(tx)
+  const ports = httpSettingsIn(context.tx)
   const port = proxyPortAmong(spec.endpoint.ports, ports)
   if (port === undefined) return
-  const routed = httpRoutesOf(spec.labels).length > 0 ? spec : otherRoutedService(tx, serviceId)?.spec
+  const routed = httpRoutesOf(spec.labels).length > 0 ? spec : otherRouteOwner(context, 'any', '', () => true)?.spec
   if (!routed) return
   yield `port '${port}' is already in use by the proxy for the HTTP routes of service '${routed.name}': publish another port, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
 })
@@ -42,12 +43,11 @@ const unreachableTasks = listing(function* ({ name, labels, mode, task }, { tx }
   }
 })
 
-const takenAddress = listing(function* (spec, { tx, id: serviceId }) {
-  const isOther = ({ id }: Service): boolean => id !== serviceId
+const takenAddress = listing(function* (spec, context) {
   const certificates = new Map<string, string>()
   for (const route of httpRoutesOf(spec.labels)) {
     for (const address of addressesOf(route)) {
-      const other = tx.servicesWithRoute('address', address).find(isOther)
+      const other = otherRouteOwner(context, 'address', address, (one) => addressesOf(one).includes(address))
       if (other)
         yield `HTTP route ${address} is already in use by service '${other.spec.name}' (${other.id}): choose another name or path, or remove the route there first`
     }
@@ -58,9 +58,7 @@ const takenAddress = listing(function* (spec, { tx, id: serviceId }) {
       name === route.name && certificateSecret !== undefined && certificateSecret.toLowerCase() !== own.toLowerCase()
     const other = hasOtherCertificate(route)
       ? spec
-      : tx
-          .servicesWithRoute('certificate', route.name)
-          .find((service) => isOther(service) && httpRoutesOf(service.spec.labels).some(hasOtherCertificate))?.spec
+      : otherRouteOwner(context, 'certificate', route.name, hasOtherCertificate)?.spec
     if (other)
       yield `${route.name} already has its certificate from another secret, by a route of service '${other.name}': give cert= in only one route of a name`
   }
@@ -75,10 +73,12 @@ const missingSecret = listing(function* (spec, { tx }) {
 })
 
 /** Only the swarm's first route has to look at all services: from then on, none can publish the ports. */
-const takenProxyPort = listing(function* (spec, { tx, id: serviceId }) {
-  if (httpRoutesOf(spec.labels).length === 0 || tx.servicesWithRoute('any', '', 1).length > 0) return
+const takenProxyPort = listing(function* (spec, context) {
+  const { tx } = context
+  const keepsRoute = (service: Service): boolean => httpRoutesOf(finalSpecOf(service, context).labels).length > 0
+  if (httpRoutesOf(spec.labels).length === 0 || tx.servicesWithRoute('any', '').some(keepsRoute)) return
   const ports = httpSettingsIn(tx)
-  const found = publisherOf(tx, ports, serviceId)
+  const found = publisherOf(tx, ports, context)
   if (!found) return
   const { service, port } = found
   yield `HTTP routes need port '${port}', which is already in use by service '${service.spec.name}' (${service.id}): remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
@@ -93,11 +93,19 @@ export const routeConflictChecks: readonly Check[] = [
   takenProxyPort,
 ]
 
-function otherRoutedService(tx: ReadTx, serviceId: string | undefined): Service | undefined {
-  return tx.servicesWithRoute('any', '', 2).find(({ id }) => id !== serviceId)
+/** Another service that has such a route, and keeps it to the end of the transaction. */
+function otherRouteOwner(
+  context: CheckContext,
+  by: 'any' | 'address' | 'certificate',
+  key: string,
+  matches: (route: HttpRoute) => boolean,
+): Service | undefined {
+  return context.tx
+    .servicesWithRoute(by, key)
+    .find((other) => other.id !== context.id && httpRoutesOf(finalSpecOf(other, context).labels).some(matches))
 }
 
-function proxyPortAmong(ports: readonly PortConfig[] = [], { httpPort, httpsPort }: ProxyPorts): number | undefined {
+function proxyPortAmong(ports: readonly PortConfig[], { httpPort, httpsPort }: ProxyPorts): number | undefined {
   return ports.find(
     ({ protocol, publishedPort }) =>
       protocol === Protocol.tcp && (publishedPort === httpPort || publishedPort === httpsPort),

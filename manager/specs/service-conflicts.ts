@@ -1,7 +1,7 @@
 import { invalid, StatusError } from '#base/errors.js'
-import { PublishMode, type PortConfig, type Service, type TaskSpec } from '#model/service.js'
+import { givenUpPorts, PublishMode, type PortConfig, type Service, type TaskSpec } from '#model/service.js'
 import type { ReadTx } from '../store/store.js'
-import { forEach, listing, once, type Check } from './check.js'
+import { finalSpecOf, forEach, listing, once, type Check, type CheckContext } from './check.js'
 
 /** An update keeps the name and the mode. */
 export const checkSameService: Check = once(({ name, mode }, { present }) => {
@@ -64,12 +64,13 @@ export const checkStartOrder: Check = forEach(
  * No other service publishes the same port. An ingress port is taken on every node; in host mode, two services may
  * publish the same port on different nodes.
  */
-export const checkPorts: Check = listing(function* ({ endpoint }, { tx, id }) {
+export const checkPorts: Check = listing(function* ({ endpoint }, context) {
+  const { tx, id } = context
   const wanted = (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0)
   if (wanted.length === 0) return
   for (const service of tx.list('service')) {
     if (service.id === id) continue
-    for (const taken of portsOf(service))
+    for (const taken of portsOf(service, context))
       for (const port of wanted) {
         if (port.publishedPort !== taken.publishedPort || port.protocol !== taken.protocol) continue
         const inUse = `port '${port.publishedPort}' is already in use by service '${service.spec.name}' (${service.id})`
@@ -87,7 +88,9 @@ export const checkIngress: Check = once(({ endpoint }, { tx }) => {
   )
 })
 
-/** The ports that the spec names, and those that the allocator chose. */
-function portsOf(service: Service): PortConfig[] {
-  return [...(service.spec.endpoint?.ports ?? []), ...(service.endpoint?.ports ?? [])]
+/** The ports that a service has at the end of the transaction: those that its spec names, and those that the allocator chose. */
+export function portsOf(service: Service, context: Pick<CheckContext, 'alongside'>): PortConfig[] {
+  const spec = finalSpecOf(service, context)
+  const givenUp = givenUpPorts({ ...service, spec })
+  return [...(spec.endpoint?.ports ?? []), ...(service.endpoint?.ports ?? []).filter((port) => !givenUp.includes(port))]
 }

@@ -9,6 +9,7 @@ import { recordDecision } from '../store/decisions.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
+import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, withWorked } from './worked.js'
@@ -33,6 +34,7 @@ export type SpecChange =
 export interface Origin {
   actor: Actor
   nowMs: number
+  alongside?: CheckContext['alongside']
 }
 
 export interface Written {
@@ -48,13 +50,14 @@ export const lossesMark = '. Warning: '
  * Admits a spec and stores it. Nothing else sets a service's `spec`, `previousSpec` or their versions. A spec that is not
  * admitted throws a `StatusError` before anything is written, so the transaction can go on.
  */
-export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs }: Origin): Written {
+export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, alongside }: Origin): Written {
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
   const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const admitted = admit(tx, {
     id,
     present,
     nowMs,
+    alongside,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
     isRollback: !('spec' in change),
     owner: 'owner' in change ? change.owner : undefined,

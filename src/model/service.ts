@@ -413,3 +413,17 @@ export interface Endpoint {
   /** One address per network in CIDR notation, and an IPv6 one if the network has it. */
   virtualIps: { networkId: string; address: string }[]
 }
+
+/**
+ * The ports of a service's endpoint that an earlier spec has named by their numbers, and its spec no longer names. A port whose
+ * number the spec now leaves open keeps it.
+ */
+export function givenUpPorts({ spec, endpoint }: Pick<Service, 'spec' | 'endpoint'>): PortConfig[] {
+  return (endpoint?.ports ?? []).filter(({ publishedPort, targetPort, protocol, publishMode }) => {
+    const isAlike = (port: PortConfig): boolean => port.protocol === protocol && port.publishMode === publishMode
+    const isNamed = (port: PortConfig): boolean => isAlike(port) && port.publishedPort === publishedPort
+    const isOpen = (port: PortConfig): boolean =>
+      isAlike(port) && port.publishedPort === 0 && port.targetPort === targetPort
+    return endpoint?.spec.ports.some(isNamed) && !spec.endpoint?.ports.some((port) => isNamed(port) || isOpen(port))
+  })
+}

@@ -102,6 +102,61 @@ describe('a deployment that the managers apply', () => {
     }
   })
 
+  describe('passes ports and routes between its services', () => {
+    const withKeys = (a: string, b: string): string => `services: {a: {image: "x:1", ${a}}, b: {image: "x:1", ${b}}}`
+    const [port81, port82, proxyPort] = [81, 82, 80].map((port) => `ports: ["${port}:80"]`) as [string, string, string]
+    const [routeA, routeB] = ['x-http: a.test=80', 'x-http: b.test=80']
+    const published = (name: string): unknown => service(name).endpoint?.ports.map((port) => port.publishedPort)
+    const succeed = async (text: string): Promise<void> => {
+      assert.doesNotMatch((await deploy(text, '--resolve-image never --plan')).stdout, /error|will wait/)
+      const { code, stderr } = await deploy(text)
+      assert.equal(code, 0, stderr)
+      await settle()
+    }
+    beforeEach(() => run('network create --driver overlay --ingress ingress'))
+
+    it('in either direction, and both at once', async () => {
+      await succeed(withKeys('', `${port81}, ${routeA}`))
+      await succeed(withKeys(`${port81}, ${routeA}`, `${port82}, ${routeB}`))
+      assert.deepEqual([published('a'), published('b')], [[81], [82]])
+      await succeed(withKeys(`${port82}, ${routeB}`, `${port81}, ${routeA}`))
+      assert.deepEqual([published('a'), published('b')], [[82], [81]])
+      assert.deepEqual(daemon.manager.running(service('a').id)[0]?.endpoint?.ports[0]?.publishedPort, 82)
+    })
+
+    it("and the proxy's port", async () => {
+      await succeed(withKeys('', proxyPort))
+      await succeed(withKeys(routeA, ''))
+      await succeed(withKeys('', routeA))
+      await succeed(withKeys(proxyPort, ''))
+      assert.deepEqual(published('a'), [80])
+    })
+
+    it('but never to two of them', async () => {
+      await succeed(withKeys('', `${port81}, ${routeA}`))
+      for (const [a, b] of [
+        [port81, port81],
+        // A port without a number keeps the one that it has.
+        [port81, 'ports: ["80"]'],
+        [routeA, routeA],
+        [proxyPort, routeA],
+      ] as const)
+        assert.match((await deploy(withKeys(a, b))).stderr, /is already in use/, `${a} and ${b}`)
+      const third = `services: {a: {image: "x:1", ${proxyPort}}, aa: {image: "x:1", ${routeB}}, b: {image: "x:1"}}`
+      assert.match((await deploy(third)).stderr, /HTTP routes need port '80'/)
+    })
+  })
+
+  it('names the services of others that get its new secret', async () => {
+    await deploy(file(1))
+    await run('service create -d --no-resolve-image --name theirs --secret shop_key x:1')
+    assert.equal((await deploy(file(2))).stderr, '')
+    assert.equal(
+      (await deploy(file(2).replace('content: k', 'content: other'))).stderr,
+      'service theirs is not of the stack shop, and gets the new content of secret shop_key too\n',
+    )
+  })
+
   it('is whole although the stack was removed meanwhile', async () => {
     await deploy(file(1))
     meanwhile('apply', () => run('stack rm shop'))
