@@ -24,6 +24,6 @@ export interface Context {
   readonly clock: Clock
   /** Aborted when Ctrl-C or SIGTERM ends the command. */
   readonly signal: AbortSignal
-  /** Until it is disposed, signals call `handler` instead of ending the command. */
-  takeSignals(handler: (signal: NodeJS.Signals) => void): Disposable
+  /** Until it is disposed, signals call `handler` instead of ending the command. `withSigpipe`: so does a closed output. */
+  takeSignals(handler: (signal: NodeJS.Signals) => void, options?: { withSigpipe: boolean }): Disposable
 }

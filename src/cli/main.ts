@@ -17,6 +17,8 @@ const endedBy = (signal: NodeJS.Signals): number => 128 + constants.signals[sign
 class Signals {
   private readonly controller = new AbortController()
   private readonly handlers: ((signal: NodeJS.Signals) => void)[] = []
+  /** Set once a verb handles a closed output. It stays, because later writes fail too while the verb cleans up. */
+  private onClosedOutput: (() => void) | undefined
   /** Resolves with the exit code when a signal ends the command. */
   readonly ended: Promise<number>
 
@@ -40,7 +42,14 @@ class Signals {
     return this.controller.signal
   }
 
-  take(handler: (signal: NodeJS.Signals) => void): Disposable {
+  /** The reader of our output is gone (`skep ps | head -1`). */
+  closeOutput(): void {
+    if (this.onClosedOutput) this.onClosedOutput()
+    else process.exit(endedBy('SIGPIPE'))
+  }
+
+  take(handler: (signal: NodeJS.Signals) => void, { withSigpipe = false } = {}): Disposable {
+    if (withSigpipe) this.onClosedOutput = () => handler('SIGPIPE')
     this.handlers.push(handler)
     const others = forwardedSignals.map((name) => ({ name, listener: () => handler(name) }))
     for (const { name, listener } of others) process.on(name, listener)
@@ -81,7 +90,7 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
     environment,
     clock: systemClock,
     signal: signals.signal,
-    takeSignals: (handler) => signals.take(handler),
+    takeSignals: (handler, options) => signals.take(handler, options),
   }
 }
 
@@ -90,11 +99,11 @@ function flushStream(stream: NodeJS.WriteStream): Promise<void> {
 }
 
 function main(): void {
-  for (const stream of [process.stdout, process.stderr]) {
-    // The reader of our output is gone (`skep ps | head -1`).
-    stream.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? endedBy('SIGPIPE') : 1))
-  }
   const signals = new Signals()
+  for (const stream of [process.stdout, process.stderr])
+    stream.on('error', ({ code }: NodeJS.ErrnoException) =>
+      code === 'EPIPE' ? signals.closeOutput() : process.exit(1),
+    )
   const program: Program = {
     sections: async () => (await import('./tree.js')).sections,
     command: loadCommand,

@@ -82,6 +82,7 @@ describe('services with local volumes in a swarm', function () {
     const append = ['service', 'run', '-i', 'app', 'sh', '-c', 'cat >> /data/rows; cat /data/rows']
     assert.equal((await manager.run(process.execPath, [...skep, ...append], { input: 'new\n' })).stdout, 'old\nnew\n')
     assert.equal((await run('nslookup app. | grep -c $(hostname -i)')).stdout, '0\n')
+    await manager.run('sh', ['-c', '"$@" service run app yes | head -1', 'sh', process.execPath, ...skep])
     assert.doesNotMatch(await manager.skep('service', 'ls'), /app_run/)
     await eventually(
       'no container is left',

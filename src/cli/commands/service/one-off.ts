@@ -19,7 +19,7 @@ import { startFailureCode } from '../container/run.js'
 const pollPeriodMs = 100
 /** Longer than the default grace period of a task that has to stop. */
 const removalWaitMs = 20_000
-const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']
+const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGPIPE']
 const endStates = ['complete', 'shutdown', 'failed', 'rejected', 'orphaned']
 /** The exit code if the command did not run to its own end, as that of `run`. */
 const notRunCode = 125
@@ -33,10 +33,11 @@ export async function runOneOff(context: Context, ref: string, request: OneOffCr
   const signal = AbortSignal.any([context.signal, ended.signal])
   const oneOff = new OneOff({ context, signal, created })
   try {
-    // A second signal, during the removal, ends this process at once.
-    using _signals = context.takeSignals((name) => {
+    const end = (name: NodeJS.Signals): void => {
       if (endingSignals.includes(name)) ended.abort(new ExitError(128 + constants.signals[name]))
-    })
+    }
+    // A second signal, during the removal, ends this process at once.
+    using _signals = context.takeSignals(end, { withSigpipe: true })
     oneOff.keepRenewing().catch((thrown: unknown) => ended.abort(thrown))
     return await unlessAborted(oneOff.run(request), signal)
   } finally {
