@@ -17,7 +17,7 @@ const secondsOfUnits: readonly [RegExp, number][] = [
   [/^(w|weeks?)$/i, 7 * 24 * 3600],
 ]
 const durationLengthMax = 50
-const durationPart = /(\d+(?:\.\d+)?) *([a-z]+) */gi
+const durationPart = /(\d+(?:\.\d+)?)\s*([a-z]+)\s*/gi
 
 /** `1d12h`, `2 weeks` or `10 min` as a duration of Go. A day has 24 hours. */
 export function respellDuration(text: string): string {
@@ -38,7 +38,7 @@ export function respellPairs(...durationKeys: string[]): (text: string) => strin
     const value = pair.slice(at).trim()
     const respelled = durationKeys.includes(pair.slice(0, at - 1).trim())
       ? respellDuration(value)
-      : value.replace(/^([\d.]+) +%$/, '$1%')
+      : value.replace(/^([\d.]+)\s+%$/, '$1%')
     return respelled === value ? pair : pair.slice(0, at) + respelled
   }
   return (text) => text.split(',').map(respellPair).join(',')

@@ -1,10 +1,11 @@
 import { closest } from '#base/suggest.js'
 import { guessSetting, howToSet, shownLabel } from './advice.js'
 import { explainWrongValue } from './faults.js'
-import { ownLabels } from './own-labels.js'
+import { ownLabels, PreStartLabel } from './own-labels.js'
 import { valueOf, type Carrier, type Setting } from './setting.js'
 import { findSetting, labelSetsOf, usesIn, type LabelSet, type SettingUse } from './settings.js'
 import type { Labels } from '../data/backup-labels.js'
+import { oneOffServiceLabel } from '../one-off.js'
 import type { ServiceSpec } from '../service.js'
 
 const warningsMax = 20
@@ -18,6 +19,9 @@ export function settingWarnings(spec: ServiceSpec): string[] {
   const found = [
     ...sets.flatMap((set) => explainIgnored(set, ownerOf(set), uses)),
     ...uses.flatMap((use) => explainUse(use, spec)),
+    ...[oneOffServiceLabel, PreStartLabel.owner]
+      .filter((label) => label in spec.labels)
+      .map((label) => `the label ${label} marks a job of skep's own, so skep will remove this service: leave it out`),
   ]
   return limited(found, 'warnings about labels').map((sentence) => `service ${spec.name}: ${sentence}`)
 }
@@ -45,10 +49,14 @@ function explainIgnored({ on, labels }: LabelSet, owner: string, uses: readonly 
   return Object.entries(labels).flatMap(([label, text]) => {
     const setting = findSetting(label)
     if (setting?.on === on || isOwn.has(label)) return []
-    const ignored = `the label ${label.slice(0, labelLengthMax)}${owner} has no effect`
+    const shown = label.slice(0, labelLengthMax)
+    const ignored = `the label ${/\s/.test(shown) ? JSON.stringify(shown) : shown}${owner} has no effect`
     // The labels of a Compose file's job go to both the service and its containers.
     if (setting)
       return uses.some((use) => use.label === label && use.text === text) ? [] : `${ignored}. It ${belongs(setting)}`
+    // An entry of a list of labels, written as `KEY = VALUE` or `KEY: VALUE`.
+    const [start = ''] = label.trim().split(/[\s:]/, 1)
+    if (findSetting(start)?.on === on) return `${ignored}: write ${start}=VALUE, without spaces or a colon`
     const meant = guessFromLabel(label)
     if (meant)
       return `${ignored}. Did you mean ${shownLabel(meant)}?${meant.on === on ? '' : ` That ${belongs(meant)}`}`

@@ -45,7 +45,7 @@ describe('settings on the command line', () => {
   })
 
   it('reads the keys of a stack as it reads the flags', async () => {
-    const file = fileWith('x-http: web.test=80 hsts=365d, x-canary: "1,weight=10 %"')
+    const file = fileWith('x-http: web.test=80 hsts=365d, x-canary: "1,weight=10\u00a0%"')
     await succeed(deploy, file)
     assert.equal((await specOf('shop_web')).labels['skep.canary'], '1,weight=10%')
     assert.equal((await run(`${deploy} --plan`, file)).code, 0)

@@ -111,6 +111,19 @@ describe('the warnings about settings', () => {
       assert.match(warningOf(given), expected)
   })
 
+  it('name an entry of a list of labels that has spaces or a colon', () => {
+    for (const label of ['skep.http ', 'skep.http: a.test'])
+      assert.equal(
+        warningOf({ service: { [label]: '80' } }),
+        `service db: the label "${label}" has no effect: write skep.http=VALUE, without spaces or a colon`,
+      )
+  })
+
+  it('name a label that would make skep take the service for its own job', () => {
+    for (const label of ['skep.one-off.service', 'skep.pre-start.service'])
+      assert.match(warningOf({ service: { [label]: 'abc' } }), /skep will remove this service/)
+  })
+
   it('name a time zone that misleads', () => {
     const bst = /ambiguous time zone BST, which is read as Asia\/Dhaka: use a full name, such as Europe\/London$/
     assert.match(warningOf({ service: { 'skep.schedule': '@daily', 'skep.schedule.zone': 'BST' } }), bst)
