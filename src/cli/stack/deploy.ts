@@ -1,4 +1,4 @@
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
 import { nothingChanged, type AppliedChangesJson } from '#model/change-plan.js'
@@ -26,6 +26,9 @@ export async function deployStack(
   file: StackFile,
   options: DeployOptions,
 ): Promise<ServiceSpec[] | number> {
+  // A pipe whose first command has failed gives an empty file.
+  if (options.prune && file.locations.size === 0)
+    throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
   const prepared = await prepareStack(context, stack, file, options)
   const changes = changesOf(prepared, options)
   // Older managers plan the removal of a service only if it is named.

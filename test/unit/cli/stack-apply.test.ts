@@ -157,6 +157,14 @@ describe('a deployment that the managers apply', () => {
     )
   })
 
+  it('prunes nothing by an empty file, but all by one that says so', async () => {
+    await deploy(file(1))
+    const { code, stderr } = await deploy('\n', '--prune')
+    assert.deepEqual([code, view().count('service')], [1, 3])
+    assert.match(stderr, /^the Compose file is empty/)
+    assert.deepEqual([(await deploy('services: {}', '--prune')).code, view().count('service')], [0, 0])
+  })
+
   it('is whole although the stack was removed meanwhile', async () => {
     await deploy(file(1))
     meanwhile('apply', () => run('stack rm shop'))
