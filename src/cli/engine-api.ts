@@ -10,6 +10,7 @@ export function createEngineApi({ host, tls }: Endpoint, node: string | undefine
     new Client({
       host,
       dialSsh: createSharedSshDialer(),
+      reusesSessions: true,
       ...(tls && { tls }),
       ...(apiVersion && { apiVersion }),
       ...(node !== undefined && { node }),

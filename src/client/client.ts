@@ -13,6 +13,8 @@ export interface ClientOptions {
   /** `unix:///path`, `tcp://host:port`, or `ssh://user@host` with `dialSsh`. */
   host: string
   dialSsh?: SshDialer
+  /** Keeps SSH connections open between requests, which only suits a process that ends with `process.exit`. */
+  reusesSessions?: boolean
   tls?: ClientTls
   /** Sets the version (`DOCKER_API_VERSION`). Otherwise the daemon is asked once. */
   apiVersion?: string
@@ -33,6 +35,7 @@ export class Client {
     const host = parseHost(options.host, tls !== undefined)
     const direct = new HttpClient(host, tls, dialSsh)
     this.http = node === undefined ? direct : new HttpClient(host, tls, dialSsh, () => connectNode(direct, node))
+    if (options.reusesSessions) this.http.reuseSessions()
     this.version = options.apiVersion
   }
 

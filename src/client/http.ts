@@ -1,4 +1,10 @@
-import { request as httpRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http'
+import {
+  request as httpRequest,
+  type Agent,
+  type ClientRequest,
+  type IncomingMessage,
+  type RequestOptions,
+} from 'node:http'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex, Readable } from 'node:stream'
@@ -7,6 +13,7 @@ import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js
 import { readAtMost } from '#base/streams.js'
 import { headErrorHeader } from '#model/engine-api/extensions.js'
 import { hostText, type Host, type SshHost } from './host.js'
+import { ReusedSessions } from './reused-sessions.js'
 
 /** A client's PEM texts. */
 export interface ClientTls {
@@ -50,6 +57,8 @@ const jsonBytesMax = 256 * 1024 * 1024
 
 /** HTTP to one daemon. Errors are `StatusError`s with the daemon's message. */
 export class HttpClient {
+  private sessions: ReusedSessions | undefined
+
   constructor(
     private readonly host: Host,
     private readonly tls: ClientTls | undefined,
@@ -58,10 +67,15 @@ export class HttpClient {
     private readonly dialNode?: () => Promise<Duplex>,
   ) {}
 
+  /** Over SSH, reads of JSON share their connections from now on. The process no longer ends by itself. */
+  reuseSessions(): void {
+    if (this.host.kind === 'ssh' && !this.dialNode) this.sessions ??= new ReusedSessions(() => this.connection())
+  }
+
   /** Sends a request and returns the answer once its headers arrive. Throws for 4xx and 5xx. */
-  async send(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+  async send(method: string, path: string, options: CallOptions = {}, agent?: Agent): Promise<IncomingMessage> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = this.open(method, path, options)
+      const request = this.open(method, path, options, agent)
       request.once('response', resolve)
       request.once('error', (cause) => reject(this.connectionError(cause)))
       this.writeBody(request, options, reject)
@@ -72,7 +86,9 @@ export class HttpClient {
 
   /** The JSON of the answer. Undefined without a body. */
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
-    const text = await bodyText(await this.send(method, path, options))
+    // A write gets a new connection: on one that has just broken, nobody would know whether it has arrived.
+    const agent = method === 'GET' ? this.sessions : undefined
+    const text = await bodyText(await this.send(method, path, options, agent))
     if (text === '') return undefined as T
     try {
       return JSON.parse(text) as T
@@ -137,7 +153,7 @@ export class HttpClient {
     throw new StatusError('unsupported', `${hostText(host)}: this client cannot connect over SSH`)
   }
 
-  private open(method: string, path: string, options: CallOptions): ClientRequest {
+  private open(method: string, path: string, options: CallOptions, agent?: Agent): ClientRequest {
     const headers: Record<string, string> = { 'User-Agent': 'skep', ...options.headers }
     if (options.body !== undefined) headers['Content-Type'] = 'application/json'
     // A daemon that refuses early would close the connection while we write, and its answer would be lost.
@@ -152,6 +168,7 @@ export class HttpClient {
       ...(options.signal && { signal: options.signal }),
     }
     const { host } = this
+    if (agent) return httpRequest({ ...common, host: 'localhost', agent })
     if (this.dialNode || host.kind === 'ssh') {
       const { agent: _none, ...call } = common
       const createConnection: RequestOptions['createConnection'] = (_options, done) => {

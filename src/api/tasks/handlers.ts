@@ -26,7 +26,7 @@ function taskHandlers(swarm: SwarmBackend) {
       if (!desiredStates.includes(state)) throw invalid(`Invalid filter: 'desired-state=${state}'`)
     }
     const control = swarm.control()
-    const serviceIds = await resolve(filters.get('service'), async (ref) => (await control.getService(ref)).id)
+    const serviceIds = await resolveServices(control, filters.get('service'))
     const nodeIds = await resolve(filters.get('node'), async (ref) => nodeId(control, swarm, ref))
     const [serviceId, nodeIdAlone] = [
       serviceIds?.length === 1 ? serviceIds[0] : undefined,
@@ -67,6 +67,12 @@ async function resolve(refs: readonly string[], idOf: (ref: string) => Promise<s
     ),
   )
   return ids.filter((id) => id !== undefined)
+}
+
+/** A client that waits for a stack names all of its services. One question to the leader finds them. */
+async function resolveServices(control: Control, refs: readonly string[]): Promise<string[] | undefined> {
+  const ids = new Set<string>(refs.length > 1 ? (await control.listServices()).map(({ id }) => id) : [])
+  return resolve(refs, async (ref) => (ids.has(ref) ? ref : (await control.getService(ref)).id))
 }
 
 async function nodeId(control: Control, swarm: SwarmBackend, ref: string): Promise<string> {

@@ -1,37 +1,33 @@
-import { delay } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
 import { autoscaleLabel } from '#model/autoscale.js'
-import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
 import { DependencyWatch } from './dependency-watch.js'
 import { FailedAttempts } from './failed-attempts.js'
 import { failureReport, reportOfMessage, reportOfRollback } from './failure-report.js'
 import { ProgressLines } from './lines.js'
-import { StableTasks } from './stable-tasks.js'
+import { Rounds } from './rounds.js'
 import { isDone, isJob, isWanted } from './task-states.js'
 import { updaterFor, type Updater } from './updater.js'
 import { WaitingReasons } from './waiting-reasons.js'
 
-const pollPeriodMs = 200
 /** How long all tasks must keep running if the service does not set it (`--update-monitor`). */
 const monitorDefaultMs = 5_000
 
 /**
  * Follows a service until its tasks match the spec for the monitoring time. Ctrl-C ends only the following. Throws,
  * with the reason, if the service does not start, a job does not complete, or an update is paused or rolled back. With
- * `wantsRollback`, the user asked for the rollback. Draws nothing with `quiet`. `beganMs` is when the command began to
- * wait, by the monotonic clock. An update that stops at its canary has succeeded, unless figures are to decide
- * and `awaitsCanary` is set: then their decision is followed too. `stable` knows how long tasks ran before this call.
+ * `wantsRollback`, the user asked for the rollback. Draws nothing with `quiet`. An update that stops at its canary has
+ * succeeded, unless figures are to decide and `awaitsCanary` is set: then their decision is followed too. A command
+ * that follows several services gives each the same `rounds`.
  */
 export async function followConvergence(
   context: Context,
   serviceId: string,
   quiet: boolean,
   wantsRollback = false,
-  beganMs = context.clock.monotonicMs(),
+  rounds = new Rounds(context, [serviceId]),
   awaitsCanary = true,
-  stable?: StableTasks,
 ): Promise<void> {
   const lines = new ProgressLines(quiet ? undefined : context.stdout)
   let interrupt = (): void => undefined
@@ -63,10 +59,9 @@ export async function followConvergence(
       reportOfMessage(context, message),
       `Use \`skep service update ${name}\` to continue${what === 'update' ? `, or \`skep service rollback ${name}\` to return to the version before` : ''}.`,
     )
-  const currentTasks = (id: string): Promise<SwarmTask[]> =>
-    context.api.tasks.list({ service: [id], '_up-to-date': ['true'] })
-  const attempts = new FailedAttempts(beganMs)
-  const dependencies = new DependencyWatch(context.api, beganMs)
+  const wait = (): Promise<boolean | undefined> => unlessInterrupted(rounds.wait().then(() => true))
+  const attempts = new FailedAttempts(rounds.beganMs)
+  const dependencies = new DependencyWatch(context.api, rounds)
   const reasons = new WaitingReasons(lines)
   const canary = new CanaryWatch(context, lines, awaitsCanary)
   let name = serviceId
@@ -81,8 +76,9 @@ export async function followConvergence(
   let outlastsUpdate = false
   let atEnd: string | undefined
   for (;;) {
-    const service = await unlessInterrupted(context.api.services.inspect(serviceId))
-    if (!service) return leave()
+    const read = await unlessInterrupted(rounds.service(serviceId))
+    if (!read) return leave()
+    const { service, atMs: now } = read
     if (service.Skep?.Schedule) {
       const { NextRun: next = 'never' } = service.Skep.Schedule
       return lines.show({ text: `${service.Spec?.Name ?? serviceId} runs on its schedule. Next run: ${next}` })
@@ -93,13 +89,13 @@ export async function followConvergence(
     const { State: state, Message: message = '' } = service.UpdateStatus ?? {}
     if (service.Skep?.Canary?.State === 'waiting') {
       if (!canary.shouldWait(service)) return
-      if (!(await unlessInterrupted(delay(context.clock, pollPeriodMs).then(() => true)))) return leave()
+      if (!(await wait())) return leave()
       continue
     }
     if (state === 'updating') rollback = false
     else if (state === 'completed' && convergedAtMs === undefined && !outlastsUpdate) {
       // The managers also complete an update whose tasks wait for a node, if the old ones did.
-      const tasks = await unlessInterrupted(currentTasks(service.ID ?? serviceId))
+      const tasks = await unlessInterrupted(rounds.currentTasks(service.ID ?? serviceId))
       if (!tasks) return leave()
       if (tasks.every((task) => !isWanted(task) || isDone(service, task))) return
       outlastsUpdate = true
@@ -115,7 +111,6 @@ export async function followConvergence(
       rollback = true
     }
 
-    const now = context.clock.monotonicMs()
     if (convergedAtMs !== undefined && now - convergedAtMs >= monitorMs) {
       lines.show({ id: 'verify', text: `Service ${serviceId} converged` })
       if (atEnd) lines.show({ id: 'rollback', text: atEnd })
@@ -127,11 +122,10 @@ export async function followConvergence(
       )
     }
     const found = await unlessInterrupted(
-      Promise.all([currentTasks(service.ID ?? serviceId), context.api.nodes.list(), stable?.refresh()]),
+      Promise.all([rounds.currentTasks(service.ID ?? serviceId), rounds.activeNodes()]),
     )
     if (!found) return leave()
-    const [tasks, nodes] = found
-    const activeNodes = new Set(nodes.filter((node) => node.Status?.State !== 'down').map((node) => node.ID ?? ''))
+    const [tasks, activeNodes] = found
     const snapshot = { service, tasks, activeNodes, rollback }
     const replicas = service.Spec?.Mode?.Replicated?.Replicas
     if (convergedAtMs === undefined) convergedReplicas = replicas
@@ -154,7 +148,7 @@ export async function followConvergence(
     if (converged) {
       if (job) return
       const isNew = convergedAtMs === undefined
-      convergedAtMs ??= stable?.sinceMs(tasks, now) ?? now
+      convergedAtMs ??= rounds.stableSinceMs(tasks, now)
       const waitMs = monitorMs - (now - convergedAtMs)
       // The tasks were stable for long enough while other services were followed.
       if (isNew && waitMs <= 0) continue
@@ -168,8 +162,7 @@ export async function followConvergence(
       if (convergedAtMs !== undefined) lines.show({ id: 'verify', text: 'Detected task failure' })
       convergedAtMs = undefined
     }
-    const waited = await unlessInterrupted(delay(context.clock, pollPeriodMs).then(() => true))
-    if (!waited) return leave()
+    if (!(await wait())) return leave()
   }
 }
 
@@ -186,12 +179,11 @@ export async function warnAndFollow(
 
 /** Follows services one after another, and continues after a failure. Returns the exit code: 1 if one failed. */
 export async function followAll(context: Context, serviceIds: readonly string[], quiet: boolean): Promise<number> {
-  const beganMs = context.clock.monotonicMs()
-  const stable = new StableTasks(context, serviceIds)
+  const rounds = new Rounds(context, serviceIds)
   let failed = 0
   for (const id of serviceIds) {
     try {
-      await followConvergence(context, id, quiet, false, beganMs, true, stable)
+      await followConvergence(context, id, quiet, false, rounds)
     } catch (thrown) {
       // The other services are still worth waiting for.
       failed++

@@ -3,6 +3,7 @@ import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { waitsForStartOrder } from '#model/task.js'
 import { describeCanaryFigures } from '#model/canary-text.js'
 import { FailedAttempts, isWaiting, waitingMaxMs, type Failure } from './failed-attempts.js'
+import type { Rounds } from './rounds.js'
 import type { Snapshot } from './updater.js'
 
 /**
@@ -12,10 +13,9 @@ import type { Snapshot } from './updater.js'
 export class DependencyWatch {
   private readonly attempts = new Map<string, FailedAttempts>()
 
-  /** For `beganMs`, see `FailedAttempts`. */
   constructor(
     private readonly api: EngineApi,
-    private readonly beganMs: number,
+    private readonly rounds: Rounds,
   ) {}
 
   /** Returns the failure of a dependency that will not become ready. */
@@ -27,7 +27,8 @@ export class DependencyWatch {
     for (const name of names) {
       const service = services.get(name)
       if (!service) {
-        if (nowMs - this.beganMs >= waitingMaxMs) return { text: `it waits for ${name}: there is no such service` }
+        if (nowMs - this.rounds.beganMs >= waitingMaxMs)
+          return { text: `it waits for ${name}: there is no such service` }
         continue
       }
       const { State: state = '', Message: message = '' } = service.UpdateStatus ?? {}
@@ -41,11 +42,11 @@ export class DependencyWatch {
       if (state === 'paused') return { text: `it waits for ${name}: ${message}` }
       if (state.startsWith('rollback'))
         return { text: `it waits for ${name}, which was rolled back: deploy or update ${name} again` }
-      const tasks = await this.api.tasks.list({ service: [service.ID ?? name], '_up-to-date': ['true'] })
+      const tasks = await this.rounds.currentTasks(service.ID ?? name)
       const other = { ...snapshot, service, tasks }
       for (const further of awaitedBy(other)) names.add(further)
       if (tasks.some(waitsForTurn)) continue
-      const attempts = this.attempts.get(name) ?? new FailedAttempts(this.beganMs)
+      const attempts = this.attempts.get(name) ?? new FailedAttempts(this.rounds.beganMs)
       this.attempts.set(name, attempts)
       const failure = attempts.check(other, nowMs)
       if (failure) return { ...failure, text: `it waits for ${name}: ${failure.text}` }

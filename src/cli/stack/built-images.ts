@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { askForOwnImage, keepImage } from '#client/service-images.js'
 import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { ImageSummary } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { splitReference, withLatestTag } from '#model/image-reference.js'
 import { isSameImageName } from '#model/pinned-image.js'
@@ -28,18 +29,19 @@ export async function buildImages(context: Context, file: StackFile, stack: stri
 }
 
 /** Makes the spec name the image that was just built, whatever a registry has under its tag. */
-export async function useBuiltImage(
-  context: Context,
+export function useBuiltImage(
   spec: ServiceSpec,
   present: SwarmService | undefined,
-): Promise<void> {
+  images: readonly ImageSummary[],
+): void {
   const container = spec.TaskTemplate?.ContainerSpec
   if (!container?.Image) return
   container.Image = withLatestTag(container.Image)
   if (container.Skep?.PullPolicy === 'always') delete container.Skep.PullPolicy
   const before = present?.Spec?.TaskTemplate?.ContainerSpec
   const { name } = splitReference(container.Image)
-  const { RepoDigests: pushed } = await context.api.images.inspect(container.Image)
+  const { Image: tag } = container
+  const pushed = images.find(({ RepoTags: tags }) => tags?.some((one) => isSameImageName(one, tag)))?.RepoDigests
   const digests = (pushed ?? []).map(splitReference).filter((one) => isSameImageName(one.name, name))
   const [first] = digests
   // The daemon pins only an image that was never pushed, or the image of a service that has a pinned one.

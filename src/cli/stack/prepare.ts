@@ -106,8 +106,11 @@ function byName({ nameOf }: StackData): Map<string, { name: string; id: string }
 
 /** Checks that external networks exist. The networks of the hosts (`host`, `none`, `bridge`) always do. */
 async function refuseMissingNetworks({ api }: Context, { external }: StackNetworks): Promise<void> {
-  for (const name of external) {
-    if (['host', 'none', 'bridge', 'default'].includes(name)) continue
+  const names = [...external].filter((name) => !['host', 'none', 'bridge', 'default'].includes(name))
+  const listed = names.length === 0 ? [] : await api.networks.list({ name: names, scope: ['swarm'] })
+  for (const name of names) {
+    if (listed.some((network) => network.Name === name)) continue
+    // It may be an id.
     let found: Network
     try {
       found = await api.networks.inspect(name, { scope: 'swarm' })
@@ -138,12 +141,13 @@ async function settleImages(
 ): Promise<void> {
   const toPin: Target[] = []
   const newBuilds: ServiceSpec[] = []
+  const images = build ? await context.api.images.list() : []
   for (const target of targets) {
     const { spec, present } = target
     const source = sources.get(spec.Name ?? '') ?? {}
     const isChanged = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
     if (present) keepUnwritten(spec, present)
-    if (source.build && build) await useBuiltImage(context, spec, present)
+    if (source.build && build) useBuiltImage(spec, present, images)
     else if (source.image === undefined) {
       if (!useEarlierBuild(spec, present, resolveImage === 'always')) newBuilds.push(spec)
     } else if (resolveImage === 'always' || (resolveImage === 'changed' && isChanged)) toPin.push(target)

@@ -353,8 +353,8 @@ describe('convergence of a service', () => {
         'GET /nodes': [],
         'GET /tasks': () =>
           daemon.calls.at(-1)?.query['filters']?.includes('svc2')
-            ? [...failures, { ID: 't2', Slot: 1, DesiredState: 'ready', Status: { State: 'ready' } }]
-            : [{ ID: 't1', Slot: 1, DesiredState: 'ready', Status }],
+            ? [...failures, { ID: 't2', ServiceID: 'svc2', Slot: 1, DesiredState: 'ready', Status: { State: 'ready' } }]
+            : [{ ID: 't1', ServiceID: 'svc1', Slot: 1, DesiredState: 'ready', Status }],
       })
       return (await runLine('service update svc1', { host: daemon.host })).stderr
     }

@@ -235,6 +235,20 @@ describe('a deployment that the managers apply', () => {
     assert.deepEqual(await requestsFor(20), await requestsFor(2))
   })
 
+  it('waits for twenty services with as many requests as for two', async () => {
+    const requestsFor = async (count: number): Promise<string[]> => {
+      const services = Object.fromEntries(Array.from({ length: count }, (_, at) => [`s${at}`, { image: 'x:1' }]))
+      await deploy(JSON.stringify({ services }))
+      await settle()
+      requests = []
+      const { code, stdout } = await deploy(JSON.stringify({ services }), '--resolve-image never --detach=false')
+      assert.deepEqual([code, stdout.match(/converged$/gm)?.length], [0, count])
+      return requests.toSorted()
+    }
+    const forTwo = await requestsFor(2)
+    assert.deepEqual(await requestsFor(20), forTwo)
+  })
+
   it('has 500 services, and refuses one more before it asks the daemon', async () => {
     const stack = (count: number): string =>
       JSON.stringify({

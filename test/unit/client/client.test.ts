@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
-import { connect } from 'node:net'
-import { Readable } from 'node:stream'
+import { once } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import { Duplex, Readable } from 'node:stream'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { hostText, parseHost, type SshHost } from '#client/host.js'
@@ -79,6 +80,29 @@ describe('the typed client', () => {
       new Client({ host: 'ssh://far', dialSsh: async () => programConnection('/nowhere/ssh', []) }),
     )
     await assert.rejects(missing.system.version(), refused('unavailable', /cannot run \/nowhere\/ssh/))
+  })
+
+  it('keeps an SSH connection for further reads, until the other side ends it', async () => {
+    const sockets: Socket[] = []
+    const dialSsh = async (): Promise<Duplex> => {
+      const socket = connect(daemon.host.slice('unix://'.length))
+      sockets.push(socket)
+      // Like the streams of a program, it has none of a socket's methods.
+      const stream: Duplex = new Duplex({
+        read() {},
+        write: (chunk: Buffer, _, done) => void socket.write(chunk, done),
+      })
+      socket.on('data', (chunk) => stream.push(chunk)).on('close', () => stream.push(null))
+      return stream
+    }
+    const far = new EngineApi(new Client({ host: 'ssh://far', apiVersion: '1.55', dialSsh, reusesSessions: true }))
+    for (let count = 0; count < 20; count++) assert.deepEqual(await far.containers.list(), [])
+    assert.equal(sockets.length, 1)
+    await once(sockets[0]!.destroy(), 'close')
+    await far.containers.create({ Image: 'busybox', Cmd: ['true'] })
+    assert.equal((await far.containers.list({ all: true })).length, 1)
+    assert.equal(sockets.length, 3)
+    for (const socket of sockets) socket.destroy()
   })
 
   it('explains what to do if there is no daemon', async () => {

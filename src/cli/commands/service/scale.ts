@@ -5,7 +5,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
 import { followConvergence } from '../../progress/converge.js'
-import { StableTasks } from '../../progress/stable-tasks.js'
+import { Rounds } from '../../progress/rounds.js'
 
 export const scale = verb({
   name: 'scale',
@@ -29,11 +29,10 @@ export const scale = verb({
       }
     }
     if (!flags.detach) {
-      const beganMs = context.clock.monotonicMs()
-      const stable = new StableTasks(context, scaled)
+      const rounds = new Rounds(context, scaled)
       for (const ref of scaled) {
         try {
-          await followConvergence(context, ref, false, false, beganMs, false, stable)
+          await followConvergence(context, ref, false, false, rounds, false)
         } catch (thrown) {
           failed++
           context.stderr.write(`${ref}: ${messageOf(thrown)}\n`)

@@ -12,6 +12,7 @@ async function secondsToFollow(
   const clock = new ManualClock(0)
   const taskOf = (service: string): object => ({
     ID: taskIdOf(service, clock.monotonicMs()),
+    ServiceID: service,
     Slot: 1,
     NodeID: 'n1',
     DesiredState: 'running',
@@ -22,7 +23,7 @@ async function secondsToFollow(
     stderr: new PassThrough(),
     clock,
     api: {
-      services: { inspect: async (id: string) => ({ ID: id, Spec: { Mode: { Replicated: { Replicas: 1 } } } }) },
+      services: { list: async () => names.map((id) => ({ ID: id, Spec: { Mode: { Replicated: { Replicas: 1 } } } })) },
       tasks: { list: async ({ service }: { service: string[] }) => service.map(taskOf) },
       nodes: { list: async () => [{ ID: 'n1' }] },
     },
