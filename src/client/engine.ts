@@ -10,6 +10,7 @@ import { PlansClient } from './plans.js'
 import { PluginsClient } from './plugins.js'
 import { RebalanceClient } from './rebalance.js'
 import { ServicesClient } from './services.js'
+import { StacksClient } from './stacks.js'
 import { SwarmBackupsClient } from './swarm-backups.js'
 import { NodesClient, SwarmClient, TasksClient } from './swarm.js'
 import { SystemClient } from './system.js'
@@ -30,6 +31,7 @@ export class EngineApi {
   readonly rebalance: RebalanceClient
   readonly nodes: NodesClient
   readonly services: ServicesClient
+  readonly stacks: StacksClient
   readonly tasks: TasksClient
   readonly secrets: SecretsClient
   readonly configs: ConfigsClient
@@ -50,6 +52,7 @@ export class EngineApi {
     this.rebalance = new RebalanceClient(client)
     this.nodes = new NodesClient(client)
     this.services = new ServicesClient(client)
+    this.stacks = new StacksClient(client)
     this.tasks = new TasksClient(client)
     this.secrets = new SecretsClient(client)
     this.configs = new ConfigsClient(client)

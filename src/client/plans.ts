@@ -22,6 +22,10 @@ export interface Changes {
   Prune?: boolean
   /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
   External?: string[]
+  /** The git commit that the stack is deployed from, for its history. */
+  Commit?: string
+  /** In place of objects: see `StacksClient.prepareRollback`. */
+  RollbackTo?: number
 }
 
 /** Not in Docker's API: what changes would do to the cluster, and doing them. */

@@ -27,6 +27,7 @@ import type {
 } from '#model/engine-api/swarm.js'
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
+import type { RevisionDetailsJson, StackJson } from '#model/stack-history.js'
 
 /** Without `host` and `context`, the daemon that the command line would use: `SKEP_HOST`, `DOCKER_HOST`, the context. */
 export interface ConnectOptions {
@@ -199,6 +200,14 @@ export interface StackOptions {
 
 export type StackPlan = ChangePlanJson
 export type StackChanges = AppliedChangesJson
+/** The names of what a stack owns, and its revisions, oldest first. */
+export type StackHistory = StackJson
+export type StackRevision = RevisionDetailsJson
+
+export interface RollbackOptions {
+  /** The number of a revision. Without it, the last earlier one that has worked. */
+  to?: number
+}
 
 export interface Stacks {
   /** Says what `deploy` would do, and in `Errors` why it would be refused. Changes nothing. */
@@ -206,8 +215,17 @@ export interface Stacks {
   /**
    * Makes all changes or none, and does not wait for the tasks. With `ifPlan`, rejects with `conflict` unless that is still
    * the `Id` of the plan. Rejects with `unsupported` if the daemon or the swarm's leader is too old for it.
+   * `commit` is noted in the history: up to 100 characters, without spaces.
    */
-  deploy(spec: StackSpec, options?: StackOptions & { ifPlan?: string }): Promise<StackChanges>
+  deploy(spec: StackSpec, options?: StackOptions & { ifPlan?: string; commit?: string }): Promise<StackChanges>
+  /** This and the following calls reject with `unsupported` if the daemon or the swarm's leader keeps no history. */
+  history(name: string): Promise<StackHistory>
+  /** One revision with what it has changed. */
+  revision(name: string, number: number): Promise<StackRevision>
+  /** Says what `rollback` would do, and in `Errors` why it would be refused. Changes nothing. */
+  planRollback(name: string, options?: RollbackOptions): Promise<StackPlan>
+  /** Brings back a revision as `deploy` would, with its images, configs and secrets. Runs no job, and touches no volume. */
+  rollback(name: string, options?: RollbackOptions & { ifPlan?: string }): Promise<StackChanges>
 }
 
 export interface Tasks {

@@ -20,6 +20,7 @@ import type {
   Services,
   Skep,
   StackOptions,
+  Stacks,
   StackSpec,
   TransferOptions,
   WithId,
@@ -50,10 +51,7 @@ export function connect(options: ConnectOptions = {}): Skep {
     },
     volumes: api.volumes,
     services: services(api),
-    stacks: {
-      plan: async (spec, given) => api.plans.make(await changesOf(spec, given)),
-      deploy: async (spec, given) => api.plans.apply(await changesOf(spec, given), given?.ifPlan),
-    },
+    stacks: stacks(api),
     tasks: {
       list: (filters) => api.tasks.list(filters),
       inspect: (id) => api.tasks.inspect(id),
@@ -183,6 +181,18 @@ function services(api: EngineApi): Services {
       const { Spec } = await own.inspect(ref)
       return own.logs(ref, Spec?.TaskTemplate?.ContainerSpec?.TTY ?? false, logsQuery(options), options.signal)
     },
+  }
+}
+
+function stacks({ plans, stacks: own }: EngineApi): Stacks {
+  return {
+    plan: async (spec, options) => plans.make(await changesOf(spec, options)),
+    deploy: async (spec, { commit, ifPlan, ...options } = {}) =>
+      plans.apply({ ...(await changesOf(spec, options)), ...(commit !== undefined && { Commit: commit }) }, ifPlan),
+    history: (name) => own.inspect(name),
+    revision: (name, number) => own.revision(name, number),
+    planRollback: async (name, { to } = {}) => plans.make(await own.prepareRollback(name, to)),
+    rollback: async (name, { to, ifPlan } = {}) => plans.apply(await own.prepareRollback(name, to), ifPlan),
   }
 }
 

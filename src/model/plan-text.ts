@@ -6,7 +6,8 @@ type Change = ChangePlanJson['Changes'][number]
  * The plan for a person, one line for each object: `web: image web:1 → web:2: replaces 6 tasks, one at a time, the new one
  * first`. Names lose `prefix`.
  */
-export function planText({ Changes: changes, Errors: errors, Id: id }: ChangePlanJson, prefix = ''): string {
+export function planText(plan: ChangePlanJson, prefix = ''): string {
+  const { Changes: changes, Errors: errors, Id: id, RollbackTo: revision } = plan
   const stripPrefix = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
   // Managers of 0.1.0 give no warnings.
   const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
@@ -15,8 +16,20 @@ export function planText({ Changes: changes, Errors: errors, Id: id }: ChangePla
     ...warnings,
     ...errors.map((error) => stripPrefix(`error: ${error}`)),
   ]
-  if (lines.length === 0) return 'Nothing to do.\n'
-  return `${lines.join('\n')}\n${errors.length > 0 ? '' : `Plan ${id}: --if-plan ${id} deploys it if nothing changes until then.\n`}`
+  const remarks = [
+    ...(lines.length === 0 ? ['Nothing to do.'] : []),
+    ...(plan.Notes ?? []).map((note) => `note: ${note}`),
+  ]
+  const effect = revision === undefined ? 'deploys it' : 'applies it'
+  return [
+    ...(revision === undefined ? [] : [`Rollback to revision ${revision}:`]),
+    ...lines,
+    ...remarks,
+    ...(lines.length === 0 || errors.length > 0
+      ? []
+      : [`Plan ${id}: --if-plan ${id} ${effect} if nothing changes until then.`]),
+    '',
+  ].join('\n')
 }
 
 /** Whether a person should agree first: tasks with volumes are replaced or stopped, or something is removed. */
@@ -27,7 +40,8 @@ export function needsConsent({ Changes: changes }: ChangePlanJson): boolean {
 /** The problem keeps its full names, because it may contain a command to paste. */
 export function changeLine(change: Change, short = (text: string): string => text): string {
   const { Kind: kind, Name: name, Action: action, Differences: differences, Problem: problem } = change
-  if (kind !== 'service') return short(`${kind} ${name}: ${action === 'create' ? 'new' : 'new content'}`)
+  if (kind !== 'service')
+    return short(`${kind} ${name}: ${{ create: 'new', update: 'new content', remove: 'removed' }[action]}`)
   const what =
     action === 'update' ? differencesText(change) : [action === 'create' ? 'new' : 'removed', ...differences].join(', ')
   const effects = effectsOf(change)

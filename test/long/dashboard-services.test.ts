@@ -82,7 +82,7 @@ describe("the dashboard's services on three hosts", function () {
     await page.goto('/services')
     await page.getByRole('link', { name: 'report' }).waitFor()
     await page.getByLabel('Stack').selectOption(html)
-    await page.getByRole('heading', { name: `Stack ${html}` }).waitFor()
+    await page.getByRole('heading', { name: `Services of ${html}` }).waitFor()
     assert.deepEqual(await page.locator('tbody a').allTextContents(), ['worker'])
     assert.deepEqual(await findAccessibilityFaults(page), [])
     await page.goto('/services/absent')

@@ -1,10 +1,10 @@
-import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
-import { nothingChanged, type AppliedChangesJson } from '#model/change-plan.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { needsConsent } from '#model/plan-text.js'
 import type { Context } from '../context.js'
+import { applyChanges, printChanges } from './apply.js'
+import { readGitCommit } from './git-commit.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
 import { deployOneByOne } from './one-by-one/deploy.js'
@@ -29,6 +29,8 @@ export async function deployStack(
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
+  // Git works while the images are looked up. A file from standard input may come from anywhere.
+  const gitCommit = options.plan || file.files[0] === '-' ? undefined : readGitCommit(file.folder, context.environment)
   const prepared = await prepareStack(context, stack, file, options)
   const changes = changesOf(prepared, options)
   // Older managers plan the removal of a service only if it is named.
@@ -36,9 +38,10 @@ export async function deployStack(
   const review = () => reviewChanges(context, planned, options, scopedName(stack, ''))
   const shown = showsPlan(context, options) ? await review() : undefined
   if (typeof shown === 'number') return shown
-  // A user who was asked has agreed to that plan, and to no other.
-  const applied = await apply(context, changes, shown && needsConsent(shown) ? shown.Id : options.ifPlan)
-  if (applied) await printChanges(context, prepared, applied)
+  const commit = await gitCommit
+  const request = { ...changes, ...(commit !== undefined && { Commit: commit }) }
+  const applied = await applyChanges(context, request, shown, options).catch(unlessUnavailable)
+  if (applied) printChanges(context, applied, await findUnpinned(context, prepared))
   else {
     const plan = shown ?? (await review())
     if (typeof plan === 'number') return plan
@@ -65,35 +68,10 @@ function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack
   }
 }
 
-/** Undefined if the daemon or the leader is too old for it, or an authorization plugin denies the route. */
-async function apply(
-  { api }: Context,
-  changes: Changes,
-  planId: string | undefined,
-): Promise<AppliedChangesJson | undefined> {
-  try {
-    return await api.plans.apply(changes, planId)
-  } catch (thrown) {
-    const kind = kindOf(thrown)
-    if (kind === 'unsupported' || kind === 'forbidden') return undefined
-    // A refusal reads the same as after a plan, without a word on who has found it.
-    if (messageOf(thrown).includes(nothingChanged)) throw new StatusError(kind, messageOf(thrown), { cause: thrown })
-    throw thrown
-  }
-}
-
-async function printChanges(context: Context, prepared: PreparedStack, applied: AppliedChangesJson): Promise<void> {
-  const { stdout, stderr } = context
-  const unpinned = await findUnpinned(context, prepared)
-  for (const { Kind: kind, Name: name, Id: id, Action: action, Warnings: warnings } of applied.Changes) {
-    const isService = kind === 'service'
-    if (action === 'remove') stderr.write(`Removing ${kind} ${name}\n`)
-    else if (action === 'create') stdout.write(`Creating ${kind} ${name}\n`)
-    else if (action === 'update') stdout.write(`Updating ${kind} ${name}${isService ? ` (id: ${id})` : ''}\n`)
-    else if (isService) stdout.write(`Service ${name} is unchanged\n`)
-    const ofImage = isService && action !== 'unchanged' ? (unpinned.get(name) ?? []) : []
-    for (const warning of [...warnings, ...ofImage]) stderr.write(`${warning}\n`)
-  }
+/** Undefined if the daemon or the leader is too old to apply changes, or an authorization plugin denies the route. */
+function unlessUnavailable(thrown: unknown): undefined {
+  if (kindOf(thrown) === 'unsupported' || kindOf(thrown) === 'forbidden') return undefined
+  throw thrown
 }
 
 /** The warnings about images without a digest, by service. They are not true of an image that the daemon has pinned. */

@@ -49,7 +49,8 @@ export async function reviewChanges(
   if (ifPlan !== undefined && ifPlan !== plan.Id) throw outdatedPlan(ifPlan, plan.Id)
   if (!showsPlan(context, options) || plan.Changes.length === 0) return plan
   stdout.write(planText(plan, prefix))
-  return !needsConsent(plan) || (await askYesNo(context, 'Deploy this?')) ? plan : 1
+  const question = plan.RollbackTo === undefined ? 'Deploy this?' : 'Roll back?'
+  return !needsConsent(plan) || (await askYesNo(context, question)) ? plan : 1
 }
 
 /** The review for a command that makes a plan only on request. Returns the exit code if the command ends here. */

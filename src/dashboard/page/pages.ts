@@ -6,6 +6,7 @@ import type { Page } from './page.js'
 import { routesPage } from './routes/routes.js'
 import { servicePage } from './services/service.js'
 import { servicesPage } from './services/services.js'
+import { stackPage } from './stacks/stack.js'
 import { containerPage } from './task/container.js'
 import { taskPage } from './task/task.js'
 import { volumesPage } from './volumes/volumes.js'
@@ -15,6 +16,7 @@ export const pages: readonly Page[] = [
   overviewPage,
   servicesPage,
   servicePage,
+  stackPage,
   nodesPage,
   nodePage,
   routesPage,

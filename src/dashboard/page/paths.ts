@@ -5,7 +5,9 @@ export const paths = {
   overview: '/',
   services: '/services',
   service: (name: string): string => `/services/${encode(name)}`,
-  stack: (name: string): string => `/services?stack=${encode(name)}`,
+  servicesOf: (stack: string): string => `/services?stack=${encode(stack)}`,
+  stack: (name: string, revision?: number): string =>
+    `/stacks/${encode(name)}${revision === undefined ? '' : `?revision=${revision}`}`,
   task: (id: string): string => `/tasks/${encode(id)}`,
   container: (id: string): string => `/containers/${encode(id)}`,
   nodes: '/nodes',

@@ -4,6 +4,7 @@ import { nodeOperations } from './operations/nodes.js'
 import { routeOperations } from './operations/routes.js'
 import { serviceActionOperations } from './operations/service-actions.js'
 import { serviceOperations } from './operations/services.js'
+import { stackOperations } from './operations/stacks.js'
 import { stateOperations } from './operations/state.js'
 import { terminalOperations } from './operations/terminal.js'
 import { volumeOperations } from './operations/volumes.js'
@@ -13,6 +14,7 @@ export const operations = {
   ...stateOperations,
   ...serviceOperations,
   ...serviceActionOperations,
+  ...stackOperations,
   ...logOperations,
   ...containerOperations,
   ...terminalOperations,

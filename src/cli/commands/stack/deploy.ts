@@ -6,9 +6,7 @@ import { readTextStream } from '#sys/read-text.js'
 import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { planFlags } from '../../plan-flags.js'
-import { followAll } from '../../progress/converge.js'
-import { routeLines } from '../../route-urls.js'
+import { applyFlags, followStack } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
@@ -30,19 +28,13 @@ export const deploy = verb({
   flags: {
     build: flag.bool('Build the images of services that have "build" before deploying'),
     'compose-file': composeFile,
-    detach: flag.bool('Exit immediately instead of waiting for the stack services to converge', {
-      short: 'd',
-      default: true,
-    }),
-    ...planFlags,
+    ...applyFlags,
     prune: flag.bool('Prune services that are no longer referenced'),
-    quiet: flag.bool('Suppress progress output', { short: 'q' }),
     'resolve-image': flag.string(
       'Query the registry to resolve image digest and supported platforms ("always", "changed", "never")',
       { default: 'always' },
     ),
     'with-registry-auth': flag.bool('Send registry authentication details to Swarm agents'),
-    yes: flag.bool('Do not ask before something is removed or tasks with volumes are replaced', { short: 'y' }),
   },
   async run({ context, args: [given], flags }) {
     if (given !== undefined) checkStackName(given)
@@ -66,11 +58,7 @@ export const deploy = verb({
       ifPlan: flags['if-plan'],
       yes: flags.yes,
     })
-    if (typeof specs === 'number') return specs
-    const names = specs.map(({ Name: name = '' }) => name)
-    const code = flags.detach ? 0 : await followAll(context, names, flags.quiet)
-    if (code === 0) context.stdout.write(await routeLines(context.api, specs))
-    return code
+    return typeof specs === 'number' ? specs : followStack(context, specs, flags)
   },
 })
 

@@ -13,6 +13,8 @@ import { removeStack } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
+import { history } from './history.js'
+import { rollback } from './rollback.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 
 interface Row {
@@ -117,4 +119,14 @@ function withStack(filters: Record<string, string[]>, stack: string): Record<str
   return { ...filters, label: [...(filters['label'] ?? []), ...ofStack(stack).label] }
 }
 
-export const stack = noun('stack', 'Manage Swarm stacks', [config, deploy, logs, ls, ps, rm, services])
+export const stack = noun('stack', 'Manage Swarm stacks', [
+  config,
+  deploy,
+  history,
+  logs,
+  ls,
+  ps,
+  rm,
+  rollback,
+  services,
+])

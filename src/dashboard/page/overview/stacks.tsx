@@ -1,6 +1,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
+import { withoutStack } from '#model/revision-text.js'
 import { Empty, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { compareNames, formatCount } from '../format.js'
@@ -62,9 +63,7 @@ function Stack({ name, rows }: { name: string; rows: readonly ServiceRow[] }): V
           <li key={row.name}>
             <a class="stack-service" data-tone={row.tone} href={paths.service(row.name)}>
               <span class="dot" />
-              <span class="truncate">
-                {row.name.startsWith(`${name}_`) ? row.name.slice(name.length + 1) : row.name}
-              </span>
+              <span class="truncate">{withoutStack(name, row.name)}</span>
               <span class="stack-state">{row.tone !== 'good' && row.label}</span>
               {row.desired > 0 && (
                 <span class="muted">

@@ -1,10 +1,9 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { changeLine } from '#model/plan-text.js'
-import type { ActionPlan, ServiceAction } from '../../server/operations/service-actions.js'
+import type { ServiceAction } from '../../server/operations/service-actions.js'
 import { ActionDialog } from '../components/dialog.js'
-import { ErrorNote } from '../components/layout.js'
+import { Plan } from '../components/plan.js'
 import { formatCount, formatImage } from '../format.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
@@ -107,15 +106,12 @@ export function ServiceActionDialog({ kind, service, tasks, onWarnings, onClose 
       {action.kind === 'image' && (
         <ImageFields action={action} onChange={setAction} onPlan={() => setPlannedImage(action.image)} />
       )}
-      <div class="service-plan" role="status" aria-label="Plan">
-        <h3>Plan</h3>
-        {plan && <PlanLines plan={plan} summary={describeWithoutChanges(kind, { service, tasks })} />}
-        {isTyping || isEmpty ? (
-          <p class="muted">{isTyping ? 'Enter an image, and choose Show plan.' : 'Fill in the field.'}</p>
-        ) : (
-          !plan && (error === undefined ? <p class="muted">Planning…</p> : <ErrorNote error={error} />)
-        )}
-      </div>
+      <Plan
+        plan={plan}
+        error={error}
+        summary={describeWithoutChanges(kind, { service, tasks })}
+        hint={isTyping ? 'Enter an image, and choose Show plan.' : isEmpty && 'Fill in the field.'}
+      />
     </ActionDialog>
   )
 }
@@ -162,27 +158,6 @@ function ImageFields({ action, onChange, onPlan }: ImageFieldsProps): VNode {
         />
         Send my credentials for the registry to the nodes
       </label>
-    </>
-  )
-}
-
-/** `summary` stands in for the changes of a plan that has none. */
-function PlanLines({ plan, summary }: { plan: ActionPlan; summary: string }): VNode {
-  const warnings = [...plan.Warnings, ...plan.Changes.flatMap((change) => change.Warnings ?? [])]
-  return (
-    <>
-      {plan.Changes.map((change) => (
-        <p key={change.Name}>{changeLine(change)}</p>
-      ))}
-      {plan.Changes.length + plan.Errors.length === 0 && <p>{summary}</p>}
-      {warnings.map((warning) => (
-        <p key={warning} class="error-note" data-tone="warning">
-          {warning}
-        </p>
-      ))}
-      {plan.Errors.map((error) => (
-        <ErrorNote key={error} error={error} />
-      ))}
     </>
   )
 }

@@ -3,6 +3,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { Empty, PageHeader } from '../components/layout.js'
+import { ActionWarnings } from '../components/plan.js'
 import { Badge } from '../components/status.js'
 import { formatCount, formatImage } from '../format.js'
 import { serviceName, stackOf } from '../live/objects.js'
@@ -62,14 +63,7 @@ function Service({ service }: { service: SwarmService }): VNode {
         </a>
         <ActionButtons service={service} place="header" onChoose={setActionKind} />
       </PageHeader>
-      {warnings.length > 0 && (
-        <div class="row error-note service-warnings" data-tone="warning" role="status">
-          <p>{warnings.join(' ')}</p>
-          <button type="button" onClick={() => setWarnings([])}>
-            Dismiss
-          </button>
-        </div>
-      )}
+      <ActionWarnings warnings={warnings} onDismiss={() => setWarnings([])} />
       <Troubles service={service} tasks={tasks} />
       {isUpdateOpen(service) && (
         <OpenUpdate service={service} tasks={tasks}>

@@ -1,22 +1,14 @@
 import './services.css'
 import type { VNode } from 'preact'
 import { groupBy } from '#base/group.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { UsageItemJson } from '#model/usage.js'
 import { Empty, PageHeader } from '../components/layout.js'
-import { Badge } from '../components/status.js'
-import { Table, type Column } from '../components/table.js'
-import { Time } from '../components/time.js'
-import { compareNames, formatBytes, formatCount, formatImage, formatPercent } from '../format.js'
-import { useCall } from '../live/hooks.js'
-import { serviceName, stackOf, type ServiceHealth } from '../live/objects.js'
-import { healthByService, services } from '../live/state.js'
+import { compareNames } from '../format.js'
+import { stackOf } from '../live/objects.js'
+import { services } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { navigate } from '../router.js'
-import { describeMode, imageOf } from './service-facts.js'
-
-const usageEveryMs = 5_000
+import { ServiceTable, summarizeServices } from './service-table.js'
 
 export const servicesPage: Page = {
   path: paths.services,
@@ -25,81 +17,23 @@ export const servicesPage: Page = {
   component: Services,
 }
 
-interface Row {
-  service: SwarmService
-  name: string
-  health: ServiceHealth
-  usage: UsageItemJson['Usage'] | undefined
-}
-
-const columns: readonly Column<Row>[] = [
-  {
-    title: 'Name',
-    render: ({ name }) => (
-      <a class="service-name" href={paths.service(name)}>
-        {name}
-      </a>
-    ),
-  },
-  { title: 'State', render: ({ health }) => <Badge {...health} /> },
-  { title: 'Tasks', isNumber: true, render: ({ health }) => `${health.running}/${health.desired}` },
-  { title: 'Mode', isOptional: true, render: ({ service }) => <span class="muted">{describeMode(service)}</span> },
-  { title: 'Image', isOptional: true, render: ({ service }) => <code>{formatImage(imageOf(service))}</code> },
-  {
-    title: 'CPU',
-    isNumber: true,
-    isOptional: true,
-    render: ({ usage }) => (usage?.CPUs == null ? '–' : formatPercent(usage.CPUs)),
-  },
-  {
-    title: 'Memory',
-    isNumber: true,
-    isOptional: true,
-    render: ({ usage }) => (usage?.MemoryBytes == null ? '–' : formatBytes(usage.MemoryBytes)),
-  },
-  {
-    title: 'Changed',
-    isNumber: true,
-    isOptional: true,
-    render: ({ service }) => (
-      <span class="muted">
-        <Time at={service.UpdatedAt} />
-      </span>
-    ),
-  },
-]
-
 function Services({ query }: PageProps): VNode {
   const stack = query.get('stack') ?? ''
-  const usage = useCall(
-    'state.usage',
-    { scope: 'services', services: [], nodes: [], history: false },
-    { everyMs: usageEveryMs },
-  )
-  const usageById = new Map(usage.value?.Items.map(({ ID, Usage }) => [ID, Usage]))
   const byStack = groupBy(services.value.values(), stackOf)
-  const rows = (stack === '' ? [...services.value.values()] : (byStack.get(stack) ?? [])).flatMap((service): Row[] => {
-    const health = healthByService.value.get(service.ID ?? '')
-    return health ? [{ service, name: serviceName(service), health, usage: usageById.get(service.ID ?? '') }] : []
-  })
-  rows.sort((a, b) => Number(isTroubled(b)) - Number(isTroubled(a)) || compareNames(a.name, b.name))
-  const troubled = rows.filter(isTroubled).length
+  const shown = stack === '' ? [...services.value.values()] : (byStack.get(stack) ?? [])
   const stacks = [...new Set([...byStack.keys(), stack])].filter((name) => name !== '').sort(compareNames)
   return (
     <>
-      <PageHeader
-        title={stack === '' ? 'Services' : `Stack ${stack}`}
-        summary={`${formatCount(rows.length, 'service')}${troubled > 0 ? ` · ${troubled} in trouble` : ''}`}
-      >
+      <PageHeader title={stack === '' ? 'Services' : `Services of ${stack}`} summary={summarizeServices(shown)}>
         {stack !== '' && (
-          <a class="button" href={paths.logs({ stack })}>
-            Logs
+          <a class="button" href={paths.stack(stack)}>
+            Open the stack
           </a>
         )}
         {stacks.length > 0 && <StackFilter stacks={stacks} chosen={stack} />}
       </PageHeader>
-      {rows.length > 0 ? (
-        <Table label="Services" columns={columns} rows={rows} keyOf={({ name }) => name} />
+      {shown.length > 0 ? (
+        <ServiceTable services={shown} />
       ) : (
         <Empty
           title={stack === '' ? 'No services yet' : 'No service is in this stack'}
@@ -118,7 +52,7 @@ function StackFilter({ stacks, chosen }: { stacks: readonly string[]; chosen: st
       class="service-stacks"
       aria-label="Stack"
       value={chosen}
-      onChange={({ currentTarget: { value } }) => navigate(value === '' ? paths.services : paths.stack(value))}
+      onChange={({ currentTarget: { value } }) => navigate(value === '' ? paths.services : paths.servicesOf(value))}
     >
       <option value="">All stacks</option>
       {stacks.map((name) => (
@@ -128,8 +62,4 @@ function StackFilter({ stacks, chosen }: { stacks: readonly string[]; chosen: st
       ))}
     </select>
   )
-}
-
-function isTroubled({ health }: Row): boolean {
-  return health.tone === 'bad' || health.tone === 'warning'
 }

@@ -1,0 +1,83 @@
+import { flag } from '#base/flags.js'
+import { parseRevision } from '#client/stacks.js'
+import {
+  authorOf,
+  describeCause,
+  describeChanges,
+  describeOutcome,
+  shortCommit,
+  withoutStack,
+} from '#model/revision-text.js'
+import type { RevisionDetailsJson, RevisionJson } from '#model/stack-history.js'
+import { checkStackName } from '#model/stack.js'
+import { verb } from '../../command.js'
+import { ExitError } from '../../errors.js'
+import { listFormatHelp, printListing, printOne, type Listing } from '../../formatter.js'
+import { ago, ellipsis, goTime } from '../../units.js'
+
+const summaryLengthMax = 60
+
+export const history = verb({
+  name: 'history',
+  summary: 'List the revisions of a stack, or show what one changed',
+  usage: 'STACK [REVISION]',
+  minArgs: 1,
+  maxArgs: 2,
+  flags: {
+    format: flag.string(listFormatHelp),
+    'no-trunc': flag.bool('Do not truncate output'),
+    quiet: flag.bool('Only display the numbers of revisions', { short: 'q' }),
+  },
+  async run({ context, args: [stack = '', number], flags }) {
+    checkStackName(stack)
+    const { api, clock } = context
+    const listing = revisionListing(clock.nowMs(), flags['no-trunc'])
+    if (number === undefined) {
+      const { Revisions: revisions, WhyNoHistory: why } = await api.stacks.inspect(stack)
+      if (revisions.length === 0) throw new ExitError(1, `stack ${stack} has no history${why ? `: ${why}` : ''}`)
+      return printListing(context, revisions, listing, flags)
+    }
+    const revision = await api.stacks.revision(stack, parseRevision(number))
+    if (flags.quiet || /^table\b/.test(flags.format ?? '')) printListing(context, [revision], listing, flags)
+    else printOne(context, revision, flags.format, () => revisionText(stack, revision, clock.nowMs()))
+  },
+})
+
+function revisionListing(nowMs: number, isWhole: boolean): Listing<RevisionJson> {
+  return {
+    columns: {
+      Number: { header: 'REVISION', value: (row) => String(row.Number) },
+      CreatedAt: { header: 'CREATED AT', value: (row) => goTime(Date.parse(row.CreatedAt)) },
+      CreatedSince: { header: 'CREATED', value: (row) => ago(row.CreatedAt, nowMs) },
+      By: { header: 'BY', value: authorOf },
+      Cause: { header: 'CAUSE', value: (row) => row.Cause },
+      Commit: { header: 'COMMIT', value: (row) => row.Commit ?? '', ...(!isWhole && { cell: shortCommit }) },
+      Outcome: { header: 'OUTCOME', value: (row) => row.Outcome, cell: describeOutcome },
+      Message: { header: 'MESSAGE', value: (row) => row.Message },
+      Summary: {
+        header: 'SUMMARY',
+        value: (row) => row.Summary,
+        ...(!isWhole && { cell: (row: RevisionJson) => ellipsis(row.Summary, summaryLengthMax) }),
+      },
+    },
+    table: ['Number', 'CreatedSince', 'By', 'Commit', 'Outcome', 'Summary'],
+    quiet: 'Number',
+  }
+}
+
+function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: number): string {
+  const { CreatedAt: created, Commit: commit, Message: message } = revision
+  const section = (title: string, lines: string[]): string[] =>
+    lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]
+  const images = Object.entries(revision.Images).map(([name, image]) => `${withoutStack(stack, name)}: ${image}`)
+  return [
+    `Revision:  ${revision.Number}, ${describeCause(revision)}`,
+    `Created:   ${goTime(Math.floor(Date.parse(created) / 1000) * 1000)} (${ago(created, nowMs)})`,
+    `By:        ${revision.Actor.Text}`,
+    ...(commit === undefined ? [] : [`Commit:    ${commit}`]),
+    `Outcome:   ${describeOutcome(revision)}${message === '' ? '' : `: ${message}`}`,
+    ...section('Changes', describeChanges(stack, revision)),
+    ...section('Images', images),
+    '',
+  ].join('\n')
+}

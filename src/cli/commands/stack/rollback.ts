@@ -1,0 +1,40 @@
+import { flag } from '#base/flags.js'
+import { parseRevision } from '#client/stacks.js'
+import { checkStackName } from '#model/stack.js'
+import { verb } from '../../command.js'
+import { isJob } from '../../progress/task-states.js'
+import { applyChanges, applyFlags, followStack, printChanges } from '../../stack/apply.js'
+import { ofStack, scopedName } from '../../stack/names.js'
+import { reviewChanges, showsPlan } from '../../stack/review.js'
+import { inStartOrder } from '../../stack/service-order.js'
+
+export const rollback = verb({
+  name: 'rollback',
+  summary: 'Return a stack to an earlier revision, with its images, configs and secrets',
+  usage: 'STACK',
+  minArgs: 1,
+  flags: {
+    ...applyFlags,
+    to: flag.string('Revision to return to (default: the last earlier one that worked)', { valueName: 'revision' }),
+  },
+  async run({ context, args: [stack = ''], flags }) {
+    checkStackName(stack)
+    const { api, stdout } = context
+    const changes = await api.stacks.prepareRollback(
+      stack,
+      flags.to === undefined ? undefined : parseRevision(flags.to),
+    )
+    const options = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
+    const shown = showsPlan(context, options)
+      ? await reviewChanges(context, changes, options, scopedName(stack, ''))
+      : undefined
+    if (typeof shown === 'number') return shown
+    const applied = await applyChanges(context, changes, shown, options)
+    stdout.write(`Rolling back stack ${stack} to revision ${applied.RollbackTo}\n`)
+    printChanges(context, applied)
+    const services = await api.services.list({ filters: ofStack(stack) })
+    // A rollback runs no job, so it does not depend on how the last run has ended.
+    const specs = services.flatMap((service) => (isJob(service) ? [] : (service.Spec ?? [])))
+    return followStack(context, inStartOrder(specs, new Map()), flags)
+  },
+})

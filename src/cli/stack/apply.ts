@@ -1,0 +1,70 @@
+/** The last steps of both a deployment and a rollback. */
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import type { Changes } from '#client/plans.js'
+import { nothingChanged, type AppliedChangesJson, type ChangePlanJson } from '#model/change-plan.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { needsConsent } from '#model/plan-text.js'
+import type { Context } from '../context.js'
+import { planFlags } from '../plan-flags.js'
+import { followAll } from '../progress/converge.js'
+import { routeLines } from '../route-urls.js'
+import type { ReviewOptions } from './review.js'
+
+export const applyFlags = {
+  detach: flag.bool('Exit immediately instead of waiting for the stack services to converge', {
+    short: 'd',
+    default: true,
+  }),
+  ...planFlags,
+  quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  yes: flag.bool('Do not ask before something is removed or tasks with volumes are replaced', { short: 'y' }),
+}
+
+/** Has the managers make all of the changes or none. `shown` is the plan that the user has just seen. */
+export async function applyChanges(
+  { api }: Context,
+  changes: Changes,
+  shown: ChangePlanJson | undefined,
+  { ifPlan }: ReviewOptions,
+): Promise<AppliedChangesJson> {
+  try {
+    // A user who was asked has agreed to that plan, and to no other.
+    return await api.plans.apply(changes, shown && needsConsent(shown) ? shown.Id : ifPlan)
+  } catch (thrown) {
+    // A refusal reads the same as after a plan, without a word on who has found it.
+    if (messageOf(thrown).includes(nothingChanged))
+      throw new StatusError(kindOf(thrown), messageOf(thrown), { cause: thrown })
+    throw thrown
+  }
+}
+
+/** `unpinned` has further warnings about the images of services, by their names. */
+export function printChanges(
+  { stdout, stderr }: Context,
+  applied: AppliedChangesJson,
+  unpinned: ReadonlyMap<string, string[]> = new Map(),
+): void {
+  for (const { Kind: kind, Name: name, Id: id, Action: action, Warnings: warnings } of applied.Changes) {
+    const isService = kind === 'service'
+    if (action === 'remove') stderr.write(`Removing ${kind} ${name}\n`)
+    else if (action === 'create') stdout.write(`Creating ${kind} ${name}\n`)
+    else if (action === 'update') stdout.write(`Updating ${kind} ${name}${isService ? ` (id: ${id})` : ''}\n`)
+    else if (isService) stdout.write(`Service ${name} is unchanged\n`)
+    const ofImage = isService && action !== 'unchanged' ? (unpinned.get(name) ?? []) : []
+    for (const warning of [...warnings, ...ofImage]) stderr.write(`${warning}\n`)
+  }
+  for (const note of applied.Notes ?? []) stderr.write(`${note}\n`)
+}
+
+/** Waits for the services unless `detach`, and then names their routes. Returns the exit code. */
+export async function followStack(
+  context: Context,
+  specs: readonly ServiceSpec[],
+  { detach, quiet }: { detach: boolean; quiet: boolean },
+): Promise<number> {
+  const names = specs.map(({ Name: name = '' }) => name)
+  const code = detach ? 0 : await followAll(context, names, quiet)
+  if (code === 0) context.stdout.write(await routeLines(context.api, specs))
+  return code
+}

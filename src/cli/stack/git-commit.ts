@@ -1,0 +1,22 @@
+import { exec } from '#sys/exec.js'
+
+/** A deployment goes on without its commit if git needs longer, as on a file system that hangs. */
+const gitTimeoutMs = 5_000
+
+/**
+ * The commit that is checked out in a directory, with `-dirty` if the work tree has changes or new files. Undefined
+ * without git, a repository or a commit, and in the repository of another user, which git refuses to read.
+ */
+export async function readGitCommit(folder: string, environment: NodeJS.ProcessEnv): Promise<string | undefined> {
+  // It neither locks the index nor starts the repository's file monitor.
+  const git = ['--no-optional-locks', '-c', 'core.fsmonitor=false', '-C', folder]
+  const result = await exec('git', [...git, 'status', '--porcelain=v2', '--branch', '--no-ahead-behind'], {
+    env: environment,
+    signal: AbortSignal.timeout(gitTimeoutMs),
+    outputBytesMax: 16 * 1024,
+  }).catch(() => undefined)
+  if (result?.code !== 0) return undefined
+  const commit = /^# branch\.oid ([0-9a-f]{40,64})$/m.exec(result.stdout)?.[1]
+  // Each line but the headers names a file (git-status(1)).
+  return commit !== undefined && /^[^#\n]/m.test(result.stdout) ? `${commit}-dirty` : commit
+}

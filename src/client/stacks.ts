@@ -1,0 +1,46 @@
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { RevisionDetailsJson, StackJson } from '#model/stack-history.js'
+import type { Client } from './client.js'
+import type { Changes } from './plans.js'
+
+/** Not in Docker's API: stacks with their history. Each call throws `unsupported` if the daemon or the leader keeps none. */
+export class StacksClient {
+  constructor(private readonly client: Client) {}
+
+  inspect(name: string): Promise<StackJson> {
+    return this.get(name, '')
+  }
+
+  async revision(name: string, number: number): Promise<RevisionDetailsJson> {
+    return this.get(name, `/revisions/${parseRevision(String(number))}`)
+  }
+
+  /** The request to plan or apply a rollback. Without `to`, it leads to the last earlier revision that has worked. */
+  async prepareRollback(name: string, to?: number): Promise<Changes> {
+    const number = to === undefined ? 0 : parseRevision(String(to))
+    // An older daemon would ignore the field, and answer that there is nothing to do.
+    await this.inspect(name)
+    return { Stack: name, RollbackTo: number }
+  }
+
+  private async get<T>(name: string, rest: string): Promise<T> {
+    if (name === '') throw invalid('invalid stack name: value is empty')
+    try {
+      return await this.client.json('GET', `/skep/v1/stacks/${encodeURIComponent(name)}${rest}`)
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'notFound' || !messageOf(thrown).includes('page not found')) throw thrown
+      throw new StatusError(
+        'unsupported',
+        'this daemon keeps no history of stacks: upgrade the managers to skep 0.3.0 or later. Until then, go back by deploying the earlier Compose file',
+        { cause: thrown },
+      )
+    }
+  }
+}
+
+/** Throws `invalid` unless the text is the number of a revision. */
+export function parseRevision(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text))
+    throw invalid(`invalid revision ${JSON.stringify(text)}: a number from "skep stack history" expected`)
+  return Number(text)
+}

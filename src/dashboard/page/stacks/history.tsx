@@ -1,0 +1,87 @@
+import type { ComponentChildren, VNode } from 'preact'
+import {
+  authorOf,
+  describeCause,
+  describeChanges,
+  describeOutcome,
+  shortCommit,
+  withoutStack,
+} from '#model/revision-text.js'
+import type { RevisionJson, RevisionOutcome } from '#model/stack-history.js'
+import { ErrorNote, Facts, Section } from '../components/layout.js'
+import { Badge } from '../components/status.js'
+import { Table, type Column } from '../components/table.js'
+import { Time } from '../components/time.js'
+import { formatImage } from '../format.js'
+import { useCall } from '../live/hooks.js'
+import type { Tone } from '../live/objects.js'
+import { paths } from '../paths.js'
+
+const tones: Readonly<Record<RevisionOutcome, Tone>> = {
+  running: 'busy',
+  completed: 'good',
+  failed: 'bad',
+  rolled_back: 'warning',
+  superseded: 'idle',
+}
+
+/** The revisions, the latest first. Each links to its details. */
+export function History(props: { stack: string; revisions: readonly RevisionJson[]; chosen: number }): VNode {
+  const columns: Column<RevisionJson>[] = [
+    {
+      title: 'Revision',
+      render: ({ Number: number }) => (
+        <a class="stack-revision" href={paths.stack(props.stack, number)} aria-current={number === props.chosen}>
+          #{number}
+        </a>
+      ),
+    },
+    { title: 'Outcome', render: (row) => <Badge tone={tones[row.Outcome]} label={describeOutcome(row)} /> },
+    { title: 'Created', render: (row) => <Time at={row.CreatedAt} /> },
+    { title: 'By', isOptional: true, render: authorOf },
+    { title: 'Commit', isOptional: true, render: (row) => <code title={row.Commit}>{shortCommit(row) || '–'}</code> },
+    { title: 'Summary', isOptional: true, render: (row) => row.Summary },
+  ]
+  const rows = props.revisions.toReversed()
+  return <Table label="Table of revisions" columns={columns} rows={rows} keyOf={(row) => String(row.Number)} />
+}
+
+interface RevisionProps {
+  stack: string
+  revision: RevisionJson
+  /** Its buttons. */
+  children: ComponentChildren
+}
+
+/** What a revision has changed. */
+export function Revision({ stack, revision, children }: RevisionProps): VNode {
+  // The newest revision grows while Docker's client sends its requests.
+  const version = JSON.stringify(revision)
+  const { value: details, error } = useCall('stack.revision', { stack, number: revision.Number }, { version })
+  const images = Object.entries(details?.Images ?? {})
+  const facts = {
+    Cause: describeCause(revision),
+    By: revision.Actor.Text,
+    Commit: revision.Commit && <code>{revision.Commit}</code>,
+    Outcome: `${describeOutcome(revision)}${revision.Message && `: ${revision.Message}`}`,
+    Changes: listLines(details ? describeChanges(stack, details) : []),
+    Images: listLines(images.map(([name, image]) => `${withoutStack(stack, name)}: ${formatImage(image)}`)),
+  }
+  return (
+    <Section title={`Revision ${revision.Number}`} aside={children}>
+      <ErrorNote error={error} />
+      <Facts facts={facts} />
+    </Section>
+  )
+}
+
+function listLines(lines: readonly string[]): VNode | null {
+  if (lines.length === 0) return null
+  return (
+    <ul class="service-wide">
+      {lines.map((line) => (
+        <li key={line}>{line}</li>
+      ))}
+    </ul>
+  )
+}

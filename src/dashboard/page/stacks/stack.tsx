@@ -1,0 +1,87 @@
+import './stacks.css'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import type { StackJson } from '#model/stack-history.js'
+import { Empty, ErrorNote, Facts, PageHeader, Section } from '../components/layout.js'
+import { ActionWarnings } from '../components/plan.js'
+import { useCall } from '../live/hooks.js'
+import { stackOf } from '../live/objects.js'
+import { services } from '../live/state.js'
+import type { Page, PageProps } from '../page.js'
+import { paths } from '../paths.js'
+import { ServiceTable, summarizeServices } from '../services/service-table.js'
+import { isReadOnly } from '../settings.js'
+import { History, Revision } from './history.js'
+import { RollbackDialog } from './rollback.js'
+
+/** The live state has the services, but not the revisions. */
+const historyEveryMs = 2_000
+
+export const stackPage: Page = { path: '/stacks/:ref', needsSwarm: true, component: Stack }
+
+function Stack({ reference: name, query }: PageProps): VNode {
+  const [rollbackTo, setRollbackTo] = useState<number>()
+  const [warnings, setWarnings] = useState<readonly string[]>([])
+  const { value: stack, error } = useCall('stack.inspect', name, { everyMs: historyEveryMs })
+  const own = [...services.value.values()].filter((service) => stackOf(service) === name)
+  const revisions = stack?.Revisions ?? []
+  const newest = revisions.at(-1)
+  const chosen = revisions.find((one) => String(one.Number) === query.get('revision')) ?? newest
+  return (
+    <>
+      <PageHeader
+        title={`Stack ${name}`}
+        summary={`${summarizeServices(own)}${newest ? ` · revision ${newest.Number}` : ''}`}
+      >
+        <a class="button" href={paths.logs({ stack: name })}>
+          Logs
+        </a>
+        {!isReadOnly && stack?.RollbackTo !== undefined && (
+          <button type="button" class="service-action" onClick={() => setRollbackTo(stack.RollbackTo)}>
+            Roll back
+          </button>
+        )}
+      </PageHeader>
+      <ActionWarnings warnings={warnings} onDismiss={() => setWarnings([])} />
+      <Section title="Services">
+        {own.length > 0 ? <ServiceTable services={own} /> : <Empty title="No service is in this stack" />}
+      </Section>
+      <Section title="History">
+        <ErrorNote error={error} />
+        {chosen ? (
+          <History stack={name} revisions={revisions} chosen={chosen.Number} />
+        ) : (
+          stack && <Empty title="No history">{stack.WhyNoHistory}</Empty>
+        )}
+      </Section>
+      {chosen && (
+        <Revision stack={name} revision={chosen}>
+          {!isReadOnly && chosen !== newest && (
+            <button type="button" class="service-action" onClick={() => setRollbackTo(chosen.Number)}>
+              Roll back to this revision
+            </button>
+          )}
+        </Revision>
+      )}
+      {stack && <OtherObjects stack={stack} />}
+      {rollbackTo !== undefined && (
+        <RollbackDialog
+          stack={name}
+          number={rollbackTo}
+          onWarnings={setWarnings}
+          onClose={() => setRollbackTo(undefined)}
+        />
+      )}
+    </>
+  )
+}
+
+function OtherObjects({ stack: { Networks, Volumes, Secrets, Configs } }: { stack: StackJson }): VNode | null {
+  const kinds = Object.entries({ Networks, Volumes, Secrets, Configs }).filter(([, names]) => names.length > 0)
+  if (kinds.length === 0) return null
+  return (
+    <Section title="Other objects">
+      <Facts facts={Object.fromEntries(kinds.map(([kind, names]) => [kind, names.join(', ')]))} />
+    </Section>
+  )
+}

@@ -1,0 +1,22 @@
+import { invalid } from '#base/errors.js'
+import { defineCall } from '../operation.js'
+
+interface RevisionRef {
+  stack: string
+  number: number
+}
+
+export const stackOperations = {
+  'stack.inspect': defineCall('read', ({ api }, stack: string) => api.stacks.inspect(stack)),
+  'stack.revision': defineCall('read', ({ api }, { stack, number }: RevisionRef) => api.stacks.revision(stack, number)),
+  'stack.planRollback': defineCall('read', async ({ api }, { stack, number }: RevisionRef) =>
+    api.plans.make(await api.stacks.prepareRollback(stack, number)),
+  ),
+  /** Goes on only if `planId` is still the rollback's plan, as `--if-plan` does. Returns warnings. */
+  'stack.rollback': defineCall('write', async ({ api, signal }, request: RevisionRef & { planId: string }) => {
+    if (!request.planId) throw invalid('a rollback needs the id of its plan')
+    const changes = await api.stacks.prepareRollback(request.stack, request.number)
+    signal.throwIfAborted()
+    return (await api.plans.apply(changes, request.planId)).Changes.flatMap(({ Warnings: warnings }) => warnings)
+  }),
+}

@@ -1,0 +1,39 @@
+/** The words for a stack's revisions that the command line and the dashboard share. */
+import type { RevisionDetailsJson, RevisionJson } from './stack-history.js'
+
+/** Short enough for a column: the name in a client's certificate, or how the client came. */
+export function authorOf({ Actor: actor }: RevisionJson): string {
+  return actor.Name ?? actor.Kind
+}
+
+/** `3f2a9c1`, or `3f2a9c1-dirty`. */
+export function shortCommit({ Commit: commit = '' }: RevisionJson): string {
+  return commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,57}\b/, '$1')
+}
+
+export function describeOutcome({ Outcome: outcome }: RevisionJson): string {
+  return outcome === 'running' ? 'in progress' : outcome.replace('_', ' ')
+}
+
+export function describeCause({ Cause: cause, RollbackTo: to }: RevisionJson): string {
+  return {
+    deploy: 'a deployment',
+    rollback: `a rollback to revision ${to}`,
+    requests: "changes of single objects, as by Docker's client or service update",
+    found: 'the stack as it was when its history began',
+  }[cause]
+}
+
+/** One line for each object, as in a plan: `web: image web:1 → web:2`. Names lose the stack's prefix. */
+export function describeChanges(stack: string, { Changes: changes }: RevisionDetailsJson): string[] {
+  return changes.map(({ Kind: kind, Name: name, Action: action, Differences: differences }) => {
+    const what = action === 'update' ? differences : [action === 'create' ? 'new' : 'removed', ...differences]
+    const fallback = kind === 'service' ? 'deployed again' : 'new content'
+    return `${kind === 'service' ? '' : `${kind} `}${withoutStack(stack, name)}: ${what.join(', ') || fallback}`
+  })
+}
+
+/** The name of a stack's object as in the Compose file. */
+export function withoutStack(stack: string, name: string): string {
+  return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name
+}
