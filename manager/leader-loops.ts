@@ -1,10 +1,4 @@
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
-import { backupSchedulesQuestion } from '#model/data/backup-record.js'
-import { csiQuestion, type CsiAnswer } from '#model/data/csi.js'
-import { volumeKindsQuestion, type VolumeKind } from '#model/data/volume-location.js'
-import { volumeRestoreQuestion } from '#model/data/volume-restore.js'
-import { keepImageQuestion } from '#model/pinned-image.js'
-import { taskIdleQuestion } from '#model/sleep.js'
+import type { AskNode } from '#model/questions/question.js'
 import type { HttpSigner } from '#pki/http-authority.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { autoscaleLoop } from './activities/autoscale/autoscale-loop.js'
@@ -85,10 +79,9 @@ export function leaderLoops({
   const orchestration = { ...deps, log: deps.log.child({ part: 'orchestration' }) }
   const waitForNodes = (signal: AbortSignal): Promise<void> => dispatcher.waitForTables(signal)
   const acme = { ...deps, waitForNodes, log: deps.log.child({ part: 'acme' }) }
-  const askInJson = async <T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T> => {
-    const answer = await dispatcher.ask(nodeId, kind, encodeJson(question), signal)
-    return decodeJson(answer) as T
-  }
+  const askNode: AskNode = (...question) => dispatcher.ask(...question)
+  const asking = { ...orchestration, askNode }
+  const allowImage = (nodeId: string, id: string): Disposable => dispatcher.images.allow(nodeId, id)
   return [
     signingLoop(
       certificates,
@@ -99,35 +92,15 @@ export function leaderLoops({
     whileLeading(logBroker),
     roleManagerLoop(orchestration, raft),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
-    volumeLoop({
-      ...orchestration,
-      askDriver: (nodeId, request, signal) => askInJson<CsiAnswer>(nodeId, csiQuestion, request, signal),
-    }),
+    volumeLoop(asking),
     locationRecorderLoop(orchestration),
-    locationCheckerLoop({
-      ...orchestration,
-      askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
-    }),
-    moveLoop({ ...orchestration, askNode: askInJson, allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id) }),
-    failoverLoop({ ...orchestration, askNode: askInJson }),
-    standbyLoop({
-      ...orchestration,
-      askNode: askInJson,
-      allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id),
-    }),
-    restoreLoop({
-      ...orchestration,
-      sendOrder: (nodeId, order, signal) => askInJson(nodeId, volumeRestoreQuestion, order, signal),
-    }),
-    backupLoop({
-      ...orchestration,
-      sendOrders: (nodeId, orders, signal) => askInJson(nodeId, backupSchedulesQuestion, orders, signal),
-    }),
-    imageCopiesLoop({
-      ...orchestration,
-      images: dispatcher.images,
-      askToKeep: (nodeId, request, signal) => dispatcher.ask(nodeId, keepImageQuestion, encodeJson(request), signal),
-    }),
+    locationCheckerLoop(asking),
+    moveLoop({ ...asking, allowImage }),
+    failoverLoop(asking),
+    standbyLoop({ ...asking, allowImage }),
+    restoreLoop(asking),
+    backupLoop(asking),
+    imageCopiesLoop({ ...asking, images: dispatcher.images }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),
     ...(acmeNetwork ? [acmeLoop({ ...acme, network: acmeNetwork })] : []),
     schedulerLoop({ ...orchestration, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),
@@ -142,11 +115,7 @@ export function leaderLoops({
     oneOffLoop(orchestration),
     scheduleLoop(orchestration),
     balanceLoop(orchestration),
-    sleepLoop({
-      ...orchestration,
-      waitForNodes,
-      askIdleMs: (nodeId, question, signal) => askInJson(nodeId, taskIdleQuestion, question, signal),
-    }),
+    sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
   ]

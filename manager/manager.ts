@@ -4,12 +4,13 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import type { ClusterEvent, Control } from '#model/control.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { ProbeHost } from '#model/unreachable-host.js'
 import type { HttpSigner } from '#pki/http-authority.js'
 import type { Client } from '#wire/service-table.js'
 import type { CaMethods } from '#wire/services/ca-service.js'
 import { TunnelClient } from '#wire/tunnel/tunnel-client.js'
-import { tunnelQuestion } from '#wire/tunnel/tunnel-session.js'
 import { defaultIngressNetwork, ensurePredefinedNetworks } from './allocator/initial-networks.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import { ReleasedAddresses } from './allocator/released-addresses.js'
@@ -122,8 +123,9 @@ export class Manager implements AsyncDisposable {
     scope.use(services.usage)
     scope.use(services.writes)
     const isRevoked = (nodeId: string): boolean => isBlacklisted(store.view().list('cluster')[0], nodeId)
+    const asking = { askNode: services.control.askNode, clock }
     const askToDial = (nodeId: string, signal: AbortSignal): Promise<unknown> =>
-      services.control.askNode(nodeId, tunnelQuestion, Buffer.from(identity.current().nodeId), signal)
+      ask(asking, nodeId, questions.tunnel, identity.current().nodeId, signal)
     const tunnels = new TunnelClient({ askToDial, clock })
     const onTunnel = (nodeId: string, socket: TLSSocket): void => tunnels.accept(nodeId, socket)
     const { listenAddress: address, onPeer } = options

@@ -1,6 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import type { Control } from '#model/control.js'
+import type { AskNode } from '#model/questions/question.js'
 import type { Store } from '../store/store.js'
 
 /** The Raft group, as the control API sees it. */
@@ -26,7 +27,7 @@ export interface ControlDeps {
   membership: Membership
   secrets: Secrets
   /** Sends a question to a node through its session, by way of the dispatcher. */
-  askNode: Control['askNode']
+  askNode: AskNode
   /** Foretells what changes do, by way of the scheduler. */
   plan: Control['plan']
   apply: Control['apply']

@@ -1,23 +1,20 @@
-import { TimeLimit } from '#base/clock.js'
-import { unavailable } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { withScaledReplicas } from '#model/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import {
-  volumeKindsQuestion,
   volumeLocationId,
   volumeLocationsSince,
-  type VolumeKind,
   type VolumeLocation,
+  type VolumeKind,
 } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
-import { NodeState, nodeName, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
+import { nodeName, type Node } from '#model/node.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import type { ControlDeps } from './deps.js'
 import { isWellFormed } from '../specs/admit.js'
 import { managersBefore, useRelease } from '../store/releases.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
+import type { ReadTx, WriteTx, Store } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
 
 /*
@@ -29,9 +26,8 @@ import { VolumeHomes } from '../store/volume-homes.js'
 const nodesMax = 100
 const slotsMax = 100
 /** A node that is cut off must not hold up a deployment. */
-const answerWaitMs = 2_000
+const quickVolumeKinds = { ...questions.volumeKinds, timeoutMs: 2_000 }
 
-type AskingDeps = Pick<ControlDeps, 'store' | 'askNode' | 'clock'>
 type NewService = Pick<Service, 'id' | 'spec'>
 export type PresentVolume = Omit<VolumeLocation, 'meta'>
 
@@ -42,19 +38,19 @@ export type PresentVolume = Omit<VolumeLocation, 'meta'>
 export async function findPresentVolumes(deps: ControlDeps, services: readonly NewService[]): Promise<PresentVolume[]> {
   const view = deps.store.view()
   const searches = services.flatMap((service) => searchFor(view, service) ?? [])
-  const questions = new Map<Node, Set<string>>()
+  const namesByNode = new Map<Node, Set<string>>()
   for (const { nodes, volumes } of searches) {
     for (const node of nodes) {
-      const names = questions.get(node) ?? new Set()
+      const names = namesByNode.get(node) ?? new Set()
       for (const { volume } of volumes) names.add(volume)
-      questions.set(node, names)
+      namesByNode.set(node, names)
     }
   }
-  const ask = async ([node, names]: [Node, Set<string>]): Promise<[Node, Set<string>]> => {
+  const findOn = async ([node, names]: [Node, Set<string>]): Promise<[Node, Set<string>]> => {
     const kinds = await askVolumeKinds(deps, node, [...names])
     return [node, new Set([...names].filter((_, at) => ['local', 'mounted'].includes(kinds[at] ?? '')))]
   }
-  const found = new Map(await Promise.all([...questions].map(ask)))
+  const found = new Map(await Promise.all([...namesByNode].map(findOn)))
   return searches.flatMap(({ service: { id: serviceId, spec }, nodes, volumes }) =>
     volumes.flatMap(({ volume, slot }) => {
       const [node, second] = nodes.filter((one) => found.get(one)?.has(volume))
@@ -82,13 +78,16 @@ function searchFor(view: ReadTx, { id, spec: given }: NewService) {
   if (volumes.length === 0 || managersBefore(view, volumeLocationsSince).length > 0) return undefined
   const homes = new VolumeHomes(view)
   const task = volumeUserOf(service, 1)
-  const nodes = view.list('node').filter((node) => canAnswer(node) && homes.allows(task, node.id))
+  const nodes = view.list('node').filter((node) => canAnswer(node, quickVolumeKinds) && homes.allows(task, node.id))
   return nodes.length > nodesMax ? undefined : { service, nodes, volumes }
 }
 
 /** The ids of the nodes that say that they have the volume. Empty if there are too many to ask. */
-export async function findNodesWithVolume(deps: AskingDeps, volume: string): Promise<string[]> {
-  const nodes = deps.store.view().list('node').filter(canAnswer)
+export async function findNodesWithVolume(deps: AskDeps & { store: Store }, volume: string): Promise<string[]> {
+  const nodes = deps.store
+    .view()
+    .list('node')
+    .filter((node) => canAnswer(node, quickVolumeKinds))
   if (nodes.length > nodesMax) return []
   const answers = await Promise.all(nodes.map((node) => askVolumeKinds(deps, node, [volume])))
   return nodes.filter((_, at) => ['local', 'mounted'].includes(answers[at]?.[0] ?? '')).map(({ id }) => id)
@@ -118,17 +117,7 @@ function unknownVolumes(tx: ReadTx, service: NewService): { volume: string; slot
   )
 }
 
-function canAnswer(node: Node): boolean {
-  return node.status.state === NodeState.ready && runsAtLeast(node, volumeLocationsSince)
-}
-
 /** Empty if the node does not answer. */
-async function askVolumeKinds({ askNode, clock }: AskingDeps, node: Node, names: string[]): Promise<VolumeKind[]> {
-  using limit = new TimeLimit(clock, answerWaitMs, () => unavailable('the node did not answer'))
-  try {
-    const answer = await askNode(node.id, volumeKindsQuestion, encodeJson(names), limit.signal)
-    return decodeJson(answer) as VolumeKind[]
-  } catch {
-    return []
-  }
+function askVolumeKinds(deps: AskDeps, node: Node, names: string[]): Promise<VolumeKind[]> {
+  return ask(deps, node.id, quickVolumeKinds, names).catch(() => [])
 }

@@ -1,6 +1,5 @@
 import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/data/volume-move.js'
 import type { ControlDeps } from './deps.js'
 import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from '../data/moves/promotions.js'
@@ -9,11 +8,7 @@ import type { ReadTx } from '../store/store.js'
 
 /** What promoting the volume's standby copy would do. Changes nothing. */
 export async function previewPromotion(deps: ControlDeps, request: PromotionRequest): Promise<PlannedPromotion> {
-  const askNode = async <T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T> => {
-    const answer = await deps.askNode(nodeId, kind, encodeJson(question), signal)
-    return decodeJson(answer) as T
-  }
-  return confirmStandbyPromotion({ ...deps, askNode }, findStandbyId(deps.store.view(), request))
+  return confirmStandbyPromotion(deps, findStandbyId(deps.store.view(), request))
 }
 
 export async function promoteVolume(deps: ControlDeps, request: PromotionRequest): Promise<VolumeMove> {

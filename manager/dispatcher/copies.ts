@@ -1,17 +1,15 @@
-import type { Clock } from '#base/clock.js'
 import { conflict, kindOf } from '#base/errors.js'
+import { ask, nothing, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Session, Sessions } from './sessions.js'
 
-/** How long the daemon that has a node's session may take to show that it still runs. */
-const answerWaitMs = 5_000
+/** The daemon that has a node's session shows that it still runs by any answer to this. Every release gives one. */
+const signOfLife = { ...questions.clock, answer: nothing, timeoutMs: 5_000 }
 /** For this long, a daemon that has just started gives way to one that was in the swarm before it. */
 const yieldAfterStartMs = 60_000
 
-interface CopyCheckDeps {
+interface CopyCheckDeps extends AskDeps {
   sessions: Sessions
-  clock: Clock
-  /** Sends a question through the node's session. */
-  ask(nodeId: string, kind: string, signal: AbortSignal): Promise<unknown>
   /** Keeps the node from counting as down while its new session waits. */
   onWait(nodeId: string): void
 }
@@ -60,18 +58,13 @@ export class CopyCheck {
   }
 
   private async answers(nodeId: string, signal: AbortSignal): Promise<boolean> {
-    const late = new AbortController()
-    const timer = this.deps.clock.setTimer(answerWaitMs, () => late.abort())
     this.deps.onWait(nodeId)
     try {
-      // Nodes of every release answer this question.
-      await this.deps.ask(nodeId, 'clock', AbortSignal.any([signal, late.signal]))
+      await ask(this.deps, nodeId, signOfLife, undefined, signal)
       return true
     } catch (thrown) {
       // A daemon that is still starting refuses the question, which shows as much.
       return kindOf(thrown) === 'unsupported'
-    } finally {
-      timer.cancel()
     }
   }
 }

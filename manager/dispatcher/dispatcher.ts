@@ -35,7 +35,7 @@ import { DataPaths } from './data-paths.js'
 import { ImageTracker } from './image-tracker.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { NodeLiveness } from './node-liveness.js'
-import { NodeQuestions } from './node-questions.js'
+import { NodeQuestions, explainFailure } from './node-questions.js'
 import { NodeUpdates } from './node-updates.js'
 import type { ProbeNode } from './restarting-nodes.js'
 import { serviceNeeds } from './service-needs.js'
@@ -87,14 +87,14 @@ export class Dispatcher {
       ...deps,
       sessions: this.sessions,
       updates: this.updates,
-      ask: (...question) => this.ask(...question),
+      askNode: (...question) => this.ask(...question),
       onGone: (id) => this.forgetReports(id),
       ignoreLoss: (work) => this.ignoreLoss(work),
     })
     this.copies = new CopyCheck({
       sessions: this.sessions,
       clock,
-      ask: (id, kind, signal) => this.ask(id, kind, new Uint8Array(), signal),
+      askNode: (...question) => this.ask(...question),
       onWait: (id) => this.liveness.extendDeadline(id),
     })
     this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
@@ -161,7 +161,11 @@ export class Dispatcher {
   async ask(nodeId: string, kind: string, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     const stream = this.sessions.streamOf(nodeId, 'session')
     if (!stream) throw unavailable(`node ${nodeId} cannot be asked: it has no session with the managers`)
-    return this.questions.ask(nodeId, kind, body, () => stream.notify(), signal)
+    try {
+      return await this.questions.ask(nodeId, kind, body, () => stream.notify(), signal)
+    } catch (thrown) {
+      throw explainFailure(thrown, this.deps.store.view().get('node', nodeId), kind)
+    }
   }
 
   /** Resolves when the nodes have applied their tables as of now, except those that are down, silent or too slow. */

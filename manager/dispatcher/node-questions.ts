@@ -1,11 +1,13 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, StatusError, unavailable } from '#base/errors.js'
+import { ErrorKind, StatusError, unavailable, kindOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { nodeName, type Node } from '#model/node.js'
+import { answerWaitMaxMs, lateAnswerError } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { runsAtLeast } from '#model/release.js'
 import type { AnswerQuestionRequest, NodeQuestion } from '#wire/services/dispatcher-service.js'
 
-/** How long a node may take to answer. */
-const answerWaitMs = 60_000
 /** The most open questions to one node. */
 const openMax = 50
 const bodyBytesMax = 1024 * 1024
@@ -43,9 +45,7 @@ export class NodeQuestions {
     if (signal?.aborted) throw new StatusError('cancelled', 'the question was cancelled')
     const id = this.ids.objectId()
     let end: (failure: StatusError) => void = () => undefined
-    const timer = this.clock.setTimer(answerWaitMs, () =>
-      end(new StatusError('deadline', `node ${nodeId} did not answer within ${answerWaitMs / 1000} s`)),
-    )
+    const timer = this.clock.setTimer(answerWaitMaxMs, () => end(lateAnswerError(nodeId, answerWaitMaxMs)))
     using _cancel = onAbort(signal, () => end(new StatusError('cancelled', 'the question was cancelled')))
     try {
       return await new Promise<Uint8Array>((resolve, reject) => {
@@ -75,9 +75,9 @@ export class NodeQuestions {
 
   /** Takes the questions to send to the node. */
   take(nodeId: string): NodeQuestion[] {
-    const questions = this.unsent.get(nodeId) ?? []
+    const taken = this.unsent.get(nodeId) ?? []
     this.unsent.delete(nodeId)
-    return questions
+    return taken
   }
 
   /** Handles an answer. An answer that nobody waits for, or from another node, is dropped. */
@@ -102,4 +102,13 @@ export class NodeQuestions {
     for (const { nodeId } of [...this.open.values()]) this.forget(nodeId)
     this.unsent.clear()
   }
+}
+
+/** The error to report for a question that failed. If the node is too old for it, it says what to upgrade. */
+export function explainFailure(thrown: unknown, node: Node | undefined, kind: string): unknown {
+  const since = Object.values(questions).find((question) => question.kind === kind)?.since
+  if (kindOf(thrown) !== 'unsupported' || !node?.description || since === undefined || runsAtLeast(node, since))
+    return thrown
+  const runs = `node ${nodeName(node)} runs skep ${node.description.engineVersion}`
+  return new StatusError('unsupported', `${runs}, and the question ${kind} needs ${since}: upgrade it`)
 }

@@ -1,28 +1,25 @@
-import type { Clock, Timer } from '#base/clock.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
+import type { Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { probeIntervalMs, probeRepeatedly } from '#base/repeated-probe.js'
 import { defaults } from '#model/defaults.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
-import { probeHostQuestion, probeHostSince, type HostPort, type ProbeHost } from '#model/unreachable-host.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { HostPort, ProbeHost } from '#model/unreachable-host.js'
 import type { Store } from '../store/store.js'
 import { judgeHost, unansweredProbesMin } from './host-verdict.js'
 import { peerOf } from './network-tables.js'
 import type { ProbeNode } from './restarting-nodes.js'
 
-export interface SilentHostsDeps {
+export interface SilentHostsDeps extends AskDeps {
   store: Pick<Store, 'view'>
   /** The id of this manager's node. */
   nodeId: string
   probeNode?: ProbeNode | undefined
   probeHost?: ProbeHost | undefined
-  /** Sends a question through the node's session. */
-  ask: (nodeId: string, kind: string, body: Uint8Array, signal: AbortSignal) => Promise<Uint8Array>
   /** The cluster's current heartbeat period. */
   periodMs: () => number
   onUnreachable: (nodeId: string, message: string) => void
-  clock: Clock
   log: Logger
 }
 
@@ -187,18 +184,18 @@ export class SilentHosts {
     const heardAtMs = ({ id }: Node): number => this.watches.get(id)?.heardAtMs ?? -Infinity
     const isManager = ({ managerStatus }: Node): number => Number(managerStatus !== undefined)
     return nodes
-      .filter(({ id, status }) => id !== suspectId && id !== this.deps.nodeId && status.state === NodeState.ready)
-      .filter((node) => !asked.has(node.id) && runsAtLeast(node, probeHostSince))
+      .filter(({ id }) => id !== suspectId && id !== this.deps.nodeId && !asked.has(id))
+      .filter((node) => canAnswer(node, questions.probeHost))
       .sort((a, b) => isManager(b) - isManager(a) || heardAtMs(b) - heardAtMs(a))
       .slice(0, witnessesMax - asked.size)
   }
 
   /** Whether the host has answered the witness. */
   private async askWitness(witnessId: string, ports: HostPort[], signal: AbortSignal): Promise<boolean> {
-    const answer = await this.deps.ask(witnessId, probeHostQuestion, encodeJson(ports), signal)
+    const hasAnswered = await ask(this.deps, witnessId, questions.probeHost, ports, signal)
     signal.throwIfAborted()
     this.recordContact(witnessId)
-    return decodeJson(answer) !== false
+    return hasAnswered
   }
 
   private logFailure(nodeId: string, probing: Promise<void>): void {

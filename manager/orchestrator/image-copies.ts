@@ -1,7 +1,8 @@
 import { kindOf } from '#base/errors.js'
-import { Availability, NodeRole, NodeState, type Node } from '#model/node.js'
-import { pinnedIdsOf, pinnedImagesSince, type KeepImageRequest } from '#model/pinned-image.js'
-import { runsAtLeast } from '#model/release.js'
+import { Availability, NodeRole, type Node } from '#model/node.js'
+import { pinnedIdsOf, type KeepImageRequest } from '#model/pinned-image.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
 import type { Jobs } from '../store/loop-jobs.js'
@@ -9,7 +10,7 @@ import type { Loop } from '../store/loop-scope.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
-interface ImageCopiesDeps extends LoopDeps {
+interface ImageCopiesDeps extends LoopDeps, AskDeps {
   /** What the nodes have reported. */
   images: {
     /** False until every node has reported. */
@@ -18,8 +19,6 @@ interface ImageCopiesDeps extends LoopDeps {
     /** Lets a node fetch an image for which it has no task. */
     allow(nodeId: string, id: string): Disposable
   }
-  /** Resolves when the node has the image, and keeps it from being removed. */
-  askToKeep(nodeId: string, request: KeepImageRequest, signal: AbortSignal): Promise<unknown>
 }
 
 const copiesMin = 2
@@ -145,7 +144,7 @@ class ImageCopies implements LoopHandler {
   /** False if the node is still fetching: a large image takes longer than a question stays open. */
   private async askOnce(nodeId: string, request: KeepImageRequest, signal: AbortSignal): Promise<boolean> {
     try {
-      await this.deps.askToKeep(nodeId, request, signal)
+      await ask(this.deps, nodeId, questions.keepImage, request, signal)
       return true
     } catch (thrown) {
       if (kindOf(thrown) === 'deadline') return false
@@ -195,7 +194,7 @@ function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Nod
 }
 
 function canKeep(node: Node): boolean {
-  return node.status.state === NodeState.ready && runsAtLeast(node, pinnedImagesSince)
+  return canAnswer(node, questions.keepImage)
 }
 
 function isManager({ spec }: Node): boolean {

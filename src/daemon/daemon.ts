@@ -12,7 +12,6 @@ import { ApiServer, type TlsFiles } from '#api/server.js'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { errnoOf, StatusError, unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { Scope } from '#base/scope.js'
 import { BuildKitServer } from '#buildkit/server.js'
 import { generateName } from '#engine/containers/names.js'
@@ -58,18 +57,14 @@ import { StateDumper } from './state-dump.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
-import { backupSchedulesQuestion } from '#model/data/backup-record.js'
-import { volumeDriverQuestion } from '#model/data/volume-driver.js'
-import { volumeKindsQuestion } from '#model/data/volume-location.js'
-import { volumeRestoreQuestion, type RestoreOrder } from '#model/data/volume-restore.js'
-import { keepImageQuestion } from '#model/pinned-image.js'
+import { questions } from '#model/questions/questions.js'
 import { ImagePinner } from '#node/image-pinner.js'
 import { KeptImages } from '#node/kept-images.js'
 import { LocalAgent } from '#node/local-agent.js'
-import { answerNamedImage, findNamedImage, namedImageQuestion } from '#node/named-image.js'
+import { findNamedImage } from '#node/named-image.js'
 import { SwarmNode } from '#node/swarm-node.js'
-import { answerVolumeDriver } from '#node/volume-drivers.js'
-import { answerVolumeKinds } from '#node/volume-kinds.js'
+import { findVolumeDriver } from '#node/volume-drivers.js'
+import { volumeKindOf } from '#node/volume-kinds.js'
 import { version } from '#sys/version.js'
 
 /** A running daemon. Disposing it stops it, but not its containers, unless the host shuts down. */
@@ -176,7 +171,7 @@ export async function startDaemon(
     const schedules = scope.use(
       new DaemonBackupSchedules({ parts, swarm, backups, clock, log: log.child({ part: 'backups' }) }),
     )
-    agent.questions.set(backupSchedulesQuestion, (body) => schedules.answer(body))
+    agent.answers.set(questions.backupSchedules, (orders) => schedules.follow(orders))
     const restores = scope.use(
       new OrderedRestores({
         backups,
@@ -185,10 +180,7 @@ export async function startDaemon(
         markSuperseded: (...args) => markSuperseded({ volumes: parts.volumes, environment: process.env }, ...args),
       }),
     )
-    agent.questions.set(volumeRestoreQuestion, async (body) => {
-      const report = await restores.answer(decodeJson(body) as RestoreOrder)
-      return encodeJson(report)
-    })
+    agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
 
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
     const swarmBackups = swarmBackupsBackend(swarm, clock)
@@ -217,18 +209,18 @@ export async function startDaemon(
       clock,
       rng,
     })
-    agent.questions.set('trace', (body) => view.answerTrace(body))
-    agent.questions.set(volumeDriverQuestion, (body) => answerVolumeDriver(parts.volumes, body))
-    agent.questions.set(volumeKindsQuestion, (body) => answerVolumeKinds(parts.volumes, body))
-    agent.questions.set(namedImageQuestion, (body) => answerNamedImage(parts.images.store, body))
+    agent.answers.set(questions.trace, (request) => view.trace(request))
+    agent.answers.set(questions.volumeDriver, (name) => findVolumeDriver(parts.volumes, name))
+    agent.answers.set(questions.volumeKinds, (names) => names.map((name) => volumeKindOf(parts.volumes, name)))
+    agent.answers.set(questions.namedImage, (name) => findNamedImage(parts.images.store, name))
     const keptImages = new KeptImages({
       db: parts.db,
       askNeeds: (volumes) => askServiceNeeds({ swarm, db: parts.db, log }, volumes),
     })
     const stopping = new AbortController()
     scope.defer(() => stopping.abort(unavailable('the daemon is stopping')))
-    agent.questions.set(keepImageQuestion, (body) =>
-      keptImages.answerKeep(body, async (imageId, name) => {
+    agent.answers.set(questions.keepImage, (request) =>
+      keptImages.keep(request, async (imageId, name) => {
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
       }),
     )
@@ -243,7 +235,8 @@ export async function startDaemon(
       proxy: agent.proxy,
       clock,
     })
-    for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
+    agent.answers.set(questions.doctor, () => doctor.examine('services'))
+    agent.answers.set(questions.clock, () => clock.nowMs())
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))
     await authorization.use(config['authorization-plugin'])

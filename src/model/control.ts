@@ -8,6 +8,7 @@ import type { LogPosition } from './log-positions.js'
 import type { Network, NetworkSpec } from './network.js'
 import type { Node, NodeSpec } from './node.js'
 import type { OneOff, OneOffRequest } from './one-off.js'
+import type { AskNode } from './questions/question.js'
 import type { RebalancePlan } from './rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
@@ -60,11 +61,8 @@ export interface Control {
   /** Running and desired tasks of each service, for `service ls`. */
   serviceStatuses(ids: string[]): Promise<Record<string, ServiceTaskCounts>>
 
-  /**
-   * Asks a node's agent a question. The format of the answer depends on its kind. Throws `unavailable` for a node
-   * without a session.
-   */
-  askNode(ref: string, kind: string, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array>
+  /** Carries a question to the node with this id or name. Use it through `ask`. */
+  askNode: AskNode
 
   listTasks(select?: TaskSelection): Promise<Task[]>
   getTask(ref: string): Promise<Task>

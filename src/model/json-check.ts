@@ -14,6 +14,7 @@ function refuse(path: string, expected: string, value: unknown): never {
 }
 
 function kindName(value: unknown): string {
+  if (value === undefined) return 'absent'
   if (value === null) return 'null'
   if (Array.isArray(value)) return 'a list'
   if (typeof value === 'object') return 'an object'
@@ -109,6 +110,42 @@ export function shape<T extends object>(fields: Fields<T>): Check<T> {
       if (!isAbsent(raw, check)) out[name] = check(raw, path === '' ? name : `${path}.${name}`)
     }
     return out as T
+  }
+}
+
+/** Marks a field of `complete` or `variants` that may be absent. */
+export const maybe = <T>(check: Check<T>): { ifGiven: Check<T> } => ({ ifGiven: check })
+
+type AllFields<T> = {
+  [K in keyof Required<T>]: undefined extends T[K] ? { ifGiven: Check<Exclude<T[K], undefined>> } : Check<T[K]>
+}
+
+/** As `shape`, for JSON that skep itself writes: each field must be there, unless it is marked with `maybe`. */
+export function complete<T extends object>(fields: AllFields<T>): Check<T> {
+  const checks = Object.entries<Check<unknown> | { ifGiven: Check<unknown> }>(fields)
+  const read = fieldReader(Object.keys(fields))
+  return (value, path) => {
+    const given = read(value, path)
+    const out: Record<string, unknown> = {}
+    for (const [name, field] of checks) {
+      const check = 'ifGiven' in field ? field.ifGiven : field
+      if (check === field || !isAbsent(given[name], check))
+        out[name] = check(given[name], path === '' ? name : `${path}.${name}`)
+    }
+    return out as T
+  }
+}
+
+/** One of several kinds of object, each as `complete` checks it. The field `tag` says which. */
+export function variants<T extends Record<Tag, string>, Tag extends string>(
+  tag: Tag,
+  kinds: { [Word in T[Tag]]: AllFields<Omit<Extract<T, Record<Tag, Word>>, Tag>> },
+): Check<T> {
+  const checks = new Map(Object.entries<object>(kinds).map(([word, fields]) => [word, complete<object>(fields)]))
+  const readWord = oneOf(...checks.keys())
+  return (value, path) => {
+    const word = readWord(anyObject(value, path)[tag], path === '' ? tag : `${path}.${tag}`)
+    return { [tag]: word, ...checks.get(word)?.(value, path) } as T
   }
 }
 

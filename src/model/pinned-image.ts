@@ -25,6 +25,12 @@ export const pinnedImage = message('FixedImage', {
 })
 export interface PinnedImage extends ModelOf<typeof pinnedImage.fields> {}
 
+/** The image that a name means on one node. */
+export interface NamedImage extends PinnedImage {
+  /** It was pulled from the name's repository, or pushed to it. */
+  isInRegistry: boolean
+}
+
 /** The build that a node runs. Without one, the node uses its own image of that name. */
 export function buildFor(pinned: PinnedImage | undefined, node: Platform | undefined): ImageBuild | undefined {
   const architectureOf = (name = ''): string => namedArchitecture(name).architecture
@@ -60,9 +66,6 @@ export function withoutTagTime(task: TaskSpec): TaskSpec {
   const pinned = task.container?.fixedImage
   return withPinnedImage(task, pinned && { ...pinned, taggedAtMs: 0 })
 }
-
-/** The leader asks a node to get an image and to keep it. The body is a `KeepImageRequest` as JSON. */
-export const keepImageQuestion = 'keep-image'
 
 export interface KeepImageRequest {
   id: string

@@ -5,15 +5,6 @@ import type { Service, ServiceSpec } from './service.js'
 import { routeLabelsOf } from './task-routes.js'
 import type { Task } from './task.js'
 
-/** Asks a node how long a task has had no connection. The answer is JSON: the milliseconds, 0 while one is open. */
-export const taskIdleQuestion = 'task-idle'
-
-export interface TaskIdleQuestion {
-  taskId: string
-  /** The ports on which the task listens. */
-  ports: number[]
-}
-
 /** The label of a container for which requests may wait. Its health is also checked early while it starts. */
 export const awaitedLabel = 'skep.task.awaited'
 

@@ -9,10 +9,6 @@ export interface HostPort {
 /** Whether the host answers at one of the ports. False if it has not when the signal is aborted. */
 export type ProbeHost = (ports: readonly HostPort[], signal: AbortSignal) => Promise<boolean>
 
-/** The leader asks a node to probe another host. The body is `HostPort[]`, and the answer whether the host answered. */
-export const probeHostQuestion = 'probe-host'
-export const probeHostSince = '0.2.0'
-
 /** The start of the message of a node that is not down yet, but whose host is almost certainly gone. */
 export const hostUnreachable = 'its host is unreachable'
 

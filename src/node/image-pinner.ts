@@ -1,32 +1,35 @@
 import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
-import { TimeLimit, type Clock } from '#base/clock.js'
-import { unavailable } from '#base/errors.js'
+import type { Clock } from '#base/clock.js'
 import { isDigest } from '#engine/image/descriptor.js'
 import { withNetworkIds } from '#manager/specs/networks.js'
 import { listWithReleases, managersBefore } from '#manager/store/releases.js'
 import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
-import type { Control } from '#model/control.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/equality.js'
 import { splitReference } from '#model/image-reference.js'
-import { nodeName, NodeRole, NodeState, type Node } from '#model/node.js'
-import { buildFor, pinnedImagesSince, isSameImageName, withPinnedImage, type PinnedImage } from '#model/pinned-image.js'
-import { runsAtLeast } from '#model/release.js'
+import { nodeName, NodeRole, type Node } from '#model/node.js'
+import {
+  buildFor,
+  pinnedImagesSince,
+  isSameImageName,
+  withPinnedImage,
+  type PinnedImage,
+  type NamedImage,
+} from '#model/pinned-image.js'
+import { ask, canAnswer, type AskNode } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
-import { namedImageQuestion, readNamedImage, type NamedImage } from './named-image.js'
 
 export interface ImagePinnerDeps {
   /** This manager: its id, its copy of the store, and its way to other nodes. Throws if the host is no manager. */
-  manager(): { nodeId: string; view: ReadTx; askNode: Control['askNode'] }
+  manager(): { nodeId: string; view: ReadTx; askNode: AskNode }
   /** The image that a name or id means on this host. */
   findHere(name: string): NamedImage | undefined
   clock: Clock
 }
 
-/** A node that is cut off must not hold up a deployment. */
-const answerWaitMs = 1_000
 /** The most workers that are asked for an image. */
 const workersMax = 100
 
@@ -214,11 +217,7 @@ export class ImagePinner implements ServiceImagesBackend {
   /** The nodes to ask. `isEveryNode` is false if there are more workers than are asked. */
   private listReachable(): { managers: Node[]; workers: Node[]; isEveryNode: boolean } {
     const { view, nodeId } = this.deps.manager()
-    const nodes = view
-      .list('node')
-      .filter(
-        (node) => node.id === nodeId || (node.status.state === NodeState.ready && runsAtLeast(node, pinnedImagesSince)),
-      )
+    const nodes = view.list('node').filter((node) => node.id === nodeId || canAnswer(node, questions.namedImage))
     const isManager = ({ id, spec }: Node): boolean => id === nodeId || spec.role === NodeRole.manager
     const workers = nodes.filter((node) => !isManager(node))
     return {
@@ -239,10 +238,8 @@ export class ImagePinner implements ServiceImagesBackend {
       const here = this.deps.findHere(name)
       return here && { ...here, node }
     }
-    using limit = new TimeLimit(this.deps.clock, answerWaitMs, () => unavailable('the node did not answer'))
     try {
-      const answer = await askNode(node.id, namedImageQuestion, Buffer.from(name), limit.signal)
-      const found = readNamedImage(answer)
+      const found = await ask({ askNode, clock: this.deps.clock }, node.id, questions.namedImage, name)
       return found && { ...found, node }
     } catch {
       return undefined

@@ -1,4 +1,3 @@
-import { decodeJson } from '#base/json-bytes.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import type { KeepImageRequest } from '#model/pinned-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
@@ -23,13 +22,14 @@ export class KeptImages {
     this.services = deps.db.bucket('kept-images')
   }
 
-  /** Answers `keepImageQuestion`. `fetchImage` resolves when the image is on this node. */
-  async answerKeep(body: Uint8Array, fetchImage: (id: string, name: string) => Promise<void>): Promise<Uint8Array> {
-    const { id, name, service } = decodeJson(body) as KeepImageRequest
+  /** `fetchImage` resolves when the image is on this node. */
+  async keep(
+    { id, name, service }: KeepImageRequest,
+    fetchImage: (id: string, name: string) => Promise<void>,
+  ): Promise<void> {
     for (const ids of this.keptSinceAsked) ids.add(id)
     await this.services.put(id, service)
     await fetchImage(id, name)
-    return new Uint8Array()
   }
 
   /** What a prune has to leave. Releases the images that no service needs any more. */

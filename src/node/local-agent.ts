@@ -21,18 +21,16 @@ import { UsageReporter } from '#agent/usage/usage-reporter.js'
 import { Worker } from '#agent/worker.js'
 import type { Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Semaphore } from '#base/semaphore.js'
 import { Sequencer } from '#base/sequencer.js'
 import { newestContainerField } from '#model/container-spec.js'
-import { csiQuestion, type CsiRequest } from '#model/data/csi.js'
-import { moveImageQuestion, volumeMoveQuestion } from '#model/data/volume-move-steps.js'
-import { volumeStandbyQuestion } from '#model/data/volume-standby-steps.js'
+import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
 import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
-import { taskIdleQuestion, type TaskIdleQuestion } from '#model/sleep.js'
+import { Answers } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
 import { issuerOf } from '#pki/issuer.js'
 import { machineName } from '#sys/machine-name.js'
@@ -82,8 +80,11 @@ export class LocalAgent implements AgentSide, Disposable {
     },
   }
   readonly networks: AgentSide['networks']
-  /** Handlers for questions of users on other nodes, by kind. */
-  readonly questions = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>()
+  /** What this host answers to managers. Parts of the daemon that start later add to it. */
+  readonly answers = new Answers((kind) => {
+    const message = `node ${hostname()} cannot answer questions of kind ${kind}: it may need a newer version`
+    throw new StatusError('unsupported', message)
+  })
   private readonly images: SwarmImages
   readonly puller: TaskPuller
   readonly proxy: NodeProxy
@@ -119,7 +120,7 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.puller = new TaskPuller({ images: this.images, ...imageDeps })
     const wake = async (serviceId: string): Promise<void> => this.swarm?.wakeService(serviceId)
-    this.questions.set(taskIdleQuestion, (body) => this.answerIdleness(body))
+    this.answers.set(questions.taskIdle, ({ taskId, ports }) => this.answerIdleness(taskId, ports))
     this.cluster = new ClusterNetworking({
       wake,
       controller: deps.parts.networks,
@@ -164,20 +165,20 @@ export class LocalAgent implements AgentSide, Disposable {
     const paths = [deps.config['data-root'], deps.config['exec-root']]
     this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
     this.storage = new DriverWatch({ probeDrivers: () => deps.parts.csiDrivers.probeDrivers(), clock: deps.clock })
-    this.questions.set(csiQuestion, (body) => this.answerStorage(body))
+    this.answers.set(questions.csi, (request) => this.answerStorage(request))
     this.moveImages = new MoveImages({
       images,
       puller: this.puller,
       platform: { os: 'linux', architecture: machineName },
     })
-    this.questions.set(moveImageQuestion, (body) => this.moveImages.answer(body))
+    this.answers.set(questions.moveImage, (image) => this.moveImages.fetch(image))
     this.transfers = new VolumeTransfers({
       ...deps,
       peers: this.peers,
       isTask: (taskId) => this.worker?.has(taskId) ?? false,
     })
-    this.questions.set(volumeMoveQuestion, (body) => this.transfers.moves.answer(body))
-    this.questions.set(volumeStandbyQuestion, (body) => this.transfers.standbys.answer(body))
+    this.answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
+    this.answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     this.copiedVolumes = this.transfers.copiedVolumes
     this.networks = {
       // Keep the order also across sessions.
@@ -319,30 +320,22 @@ export class LocalAgent implements AgentSide, Disposable {
     this.images.onSession()
   }
 
-  async answer(kind: string, body: Uint8Array): Promise<Uint8Array> {
-    const answer = this.questions.get(kind)
-    if (!answer)
-      throw new StatusError(
-        'unsupported',
-        `node ${hostname()} cannot answer questions of kind ${kind}: it may need a newer version`,
-      )
-    return answer(body)
+  answer(kind: string, body: Uint8Array): Promise<Uint8Array> {
+    return this.answers.answer(kind, body)
   }
 
   /** Has a storage driver of this host carry out a request of the managers. */
-  private async answerStorage(body: Uint8Array): Promise<Uint8Array> {
+  private async answerStorage(request: CsiRequest): Promise<CsiAnswer> {
     const { csiDrivers, clusterVolumes } = this.deps.parts
-    const request = decodeJson(body) as CsiRequest
-    if (request.call === 'release') await clusterVolumes.release(request.id)
-    const answer = request.call === 'release' ? {} : await callController(csiDrivers, request)
-    return encodeJson(answer)
+    if (request.call !== 'release') return callController(csiDrivers, request)
+    await clusterVolumes.release(request.id)
+    return {}
   }
 
-  private async answerIdleness(body: Uint8Array): Promise<Uint8Array> {
-    const { taskId, ports } = decodeJson(body) as TaskIdleQuestion
+  private async answerIdleness(taskId: string, ports: readonly number[]): Promise<number> {
     const containerId = this.worker?.tasks().find(({ id }) => id === taskId)?.status.container?.containerId
     if (containerId === undefined) throw new StatusError('notFound', `task ${taskId} has no container on this node`)
-    return encodeJson(await readIdleMs(await this.deps.parts.engine.inspect(containerId, { size: false }), ports))
+    return readIdleMs(await this.deps.parts.engine.inspect(containerId, { size: false }), ports)
   }
 
   async publishLogs(connect: (signal: AbortSignal) => Promise<ManagerConnection>, signal: AbortSignal): Promise<void> {

@@ -11,7 +11,7 @@ interface MoveImagesDeps {
   platform: Platform
 }
 
-/** Answers `moveImageQuestion`: gets the image of a task that will move here, so that its pause includes no pull. */
+/** Gets the image of a task that will move here, so that its pause includes no pull. */
 export class MoveImages {
   /** A large image takes longer than a question stays open, so the next question joins the pull. */
   private readonly running = new Map<string, Promise<void>>()
@@ -19,17 +19,15 @@ export class MoveImages {
 
   constructor(private readonly deps: MoveImagesDeps) {}
 
-  async answer(body: Uint8Array): Promise<Uint8Array> {
-    const text = Buffer.from(body).toString('utf8')
-    const work =
-      this.running.get(text) ?? this.ensureImage(JSON.parse(text) as MoveImage).finally(() => this.running.delete(text))
-    this.running.set(text, work)
+  async fetch(image: MoveImage): Promise<void> {
+    const key = JSON.stringify(image)
+    const work = this.running.get(key) ?? this.ensureImage(image).finally(() => this.running.delete(key))
+    this.running.set(key, work)
     try {
       await work
     } catch (thrown) {
       throw new StatusError(thrown instanceof TemporaryError ? 'unavailable' : kindOf(thrown), messageOf(thrown))
     }
-    return Buffer.from('{}')
   }
 
   /** Ends the pulls that are running. */

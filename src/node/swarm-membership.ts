@@ -7,7 +7,6 @@ import { Session } from '#agent/session.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import { decodeJson } from '#base/json-bytes.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Scope } from '#base/scope.js'
@@ -18,15 +17,15 @@ import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
-import { probeHostQuestion } from '#model/unreachable-host.js'
+import { Answers } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { PeerNode } from '#wire/peer/peer-node.js'
-import { peerQuestion, type CallbackRequest, type PeerAddress } from '#wire/peer/peer-protocol.js'
+import type { PeerAddress } from '#wire/peer/peer-protocol.js'
 import { caService } from '#wire/services/ca-service.js'
 import { imagesService } from '#wire/services/images-service.js'
 import { clientOf } from '#wire/transport.js'
 import { TunnelServer, type TunnelServices } from '#wire/tunnel/tunnel-server.js'
-import { tunnelQuestion } from '#wire/tunnel/tunnel-session.js'
 import { hasMoved, listensAsAdvertised } from './address-changes.js'
 import { joinAddress, reachedLocallyAt, splitAddress } from './addresses.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
@@ -114,12 +113,16 @@ export class SwarmMembership {
         clock,
         ids,
         listenAddress: splitAddress(listenAddress, defaults.remoteApiPort),
-        manager: () => this.role.manager && createPeerManager(this.role.manager),
+        manager: () => this.role.manager && createPeerManager(this.role.manager, clock),
         findHandler: (service) => agent.peers.findHandler(service),
         log: log.child({ part: 'peers' }),
       }),
     )
     const advertised = splitAddress(state.advertiseAddress, defaults.remoteApiPort)
+    const answers = new Answers((kind, body) => agent.answer(kind, body))
+      .set(questions.probeHost, (ports) => answerProbeHost(ports, probeHost, clock))
+      .set(questions.tunnel, (managerId) => tunnels.dial(managerId))
+      .set(questions.peer, (request) => this.peers.server.callBack(request))
     this.session = new Session({
       identity,
       managers: this.managers,
@@ -138,13 +141,7 @@ export class SwarmMembership {
       advertiseAddress: advertised.host,
       onNode: (node) => agent.onNode(node),
       onBegun: () => agent.onSession?.(),
-      onQuestion: async (kind, body) => {
-        if (kind === probeHostQuestion) return answerProbeHost(body, probeHost, clock)
-        if (kind === tunnelQuestion) await tunnels.dial(Buffer.from(body).toString())
-        else if (kind === peerQuestion) await this.peers.server.callBack(decodeJson(body) as CallbackRequest)
-        else return agent.answer(kind, body)
-        return new Uint8Array()
-      },
+      onQuestion: (kind, body) => answers.answer(kind, body),
       onCopy: deps.onCopy,
       onManagers: (known) => {
         if (this.scope.signal.aborted) return

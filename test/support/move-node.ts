@@ -13,8 +13,11 @@ import type { RunningUser } from '#engine/volume/volume-record.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import type { MoveStep, StepReport } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
+import type { Question } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { systemClock } from '#sys/system-clock.js'
 import { HostPeers, type PeerRequest } from '#wire/peer/peers.js'
+import { noAnswers } from './asked-nodes.js'
 import { MemoryKeyValue } from './memory-key-value.js'
 
 /** Two ends of a connection. Destroying one before it has ended fails the other with `unavailable`. */
@@ -141,17 +144,24 @@ export class MoveNode {
     return clone.start()
   }
 
+  private async ask<Step, Report>({ kind, body, answer }: Question<Step, Report>, step: Step): Promise<Report> {
+    const answers = noAnswers()
+      .set(questions.volumeMove, (asked) => this.moves.runStep(asked))
+      .set(questions.volumeStandby, (asked) => this.standbys.runStep(asked))
+    return answer.decode(await answers.answer(kind, body.encode(step)))
+  }
+
   /** Asks for a step until it is done, as the leader does. */
   async finish(step: MoveStep): Promise<StepReport> {
     for (;;) {
-      const report = JSON.parse(String(await this.moves.answer(Buffer.from(JSON.stringify(step))))) as StepReport
+      const report = await this.ask(questions.volumeMove, step)
       if (report.isDone) return report
     }
   }
 
   async finishStandbyStep(step: StandbyStep): Promise<StandbyReport> {
     for (;;) {
-      const report = JSON.parse(String(await this.standbys.answer(Buffer.from(JSON.stringify(step))))) as StandbyReport
+      const report = await this.ask(questions.volumeStandby, step)
       if (report.isDone) return report
     }
   }

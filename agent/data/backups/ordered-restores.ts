@@ -37,7 +37,7 @@ export class OrderedRestores implements AsyncDisposable {
 
   constructor(private readonly deps: OrderedRestoresDeps) {}
 
-  /** Answers `volumeRestoreQuestion`. Once it has returned a result or an error, asking again starts a new job. */
+  /** Answers `questions.volumeRestore`. Once it has returned a result or an error, asking again starts a new job. */
   async answer(order: RestoreOrder): Promise<RestoreReport> {
     const { clock } = this.deps
     const key = `${order.sourceId} ${order.volumes.join()}`

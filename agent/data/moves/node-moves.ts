@@ -1,6 +1,5 @@
 import { withTimeout, type Timer } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
@@ -73,11 +72,6 @@ export class NodeMoves {
       else if (record.state === 'adopting') await this.target.adopt(moveId)
       else if (!isOver(record) || record.state === 'discarded') await this.target.discard(moveId, record.volumes)
     }
-  }
-
-  /** Answers `volumeMoveQuestion`. */
-  async answer(body: Uint8Array): Promise<Uint8Array> {
-    return encodeJson(await this.runStep(decodeJson(body) as MoveStep))
   }
 
   /** Starts the step unless it is running, and reports when it is done, or how far it is after a second. */

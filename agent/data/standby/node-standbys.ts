@@ -2,7 +2,6 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { withTimeout } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
@@ -65,12 +64,6 @@ export class NodeStandbys {
       await records.delete(id)
     }
     this.copies.clear()
-  }
-
-  /** Answers `volumeStandbyQuestion`. */
-  async answer(body: Uint8Array): Promise<Uint8Array> {
-    const step = decodeJson(body) as StandbyStep
-    return encodeJson(await this.runStep(step))
   }
 
   /** Starts the step unless it is running, and reports when it is done, or after a second that it is not. */

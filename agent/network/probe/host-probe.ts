@@ -2,11 +2,9 @@ import { connect, isIP } from 'node:net'
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { errnoOf, invalid } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { probeRepeatedly } from '#base/repeated-probe.js'
 import type { HostPort, ProbeHost } from '#model/unreachable-host.js'
 
-const portsMax = 2
 const probesPerQuestion = 10
 /** Errors that say something about the way to the host. Others, such as a lack of descriptors, are this host's own. */
 const noWayErrors = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ETIMEDOUT'])
@@ -35,16 +33,8 @@ export const probeHost: ProbeHost = async (ports, signal) => {
   }
 }
 
-/** Answers `probeHostQuestion`. */
-export async function answerProbeHost(body: Uint8Array, probe: ProbeHost, clock: Clock): Promise<Uint8Array> {
-  const ports = decodeJson(body)
-  if (!Array.isArray(ports) || ports.length === 0 || ports.length > portsMax || !ports.every(isHostPort))
-    throw invalid(`a probe needs 1 to ${portsMax} addresses, each with a port`)
+/** Whether the host answers one of several probes. */
+export function answerProbeHost(ports: readonly HostPort[], probe: ProbeHost, clock: Clock): Promise<boolean> {
   const goesOn = (unanswered: number): boolean => unanswered < probesPerQuestion
-  return encodeJson(await probeRepeatedly((signal) => probe(ports, signal), goesOn, clock))
-}
-
-function isHostPort(value: unknown): value is HostPort {
-  const { host, port = 0 } = (value ?? {}) as Partial<HostPort>
-  return typeof host === 'string' && Number.isInteger(port) && port > 0 && port <= 0xffff
+  return probeRepeatedly((signal) => probe(ports, signal), goesOn, clock)
 }

@@ -1,8 +1,8 @@
-import { TimeLimit } from '#base/clock.js'
-import { unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
-import { maySleep, watchedPortsOf, type TaskIdleQuestion } from '#model/sleep.js'
+import { maySleep, watchedPortsOf } from '#model/sleep.js'
 import type { Task } from '#model/task.js'
 import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
 import { Dependents } from './dependents.js'
@@ -16,8 +16,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
-export interface SleepLoopDeps extends LoopDeps {
-  askIdleMs: (nodeId: string, question: TaskIdleQuestion, signal: AbortSignal) => Promise<number>
+export interface SleepLoopDeps extends LoopDeps, AskDeps {
   /** Resolves when the nodes have applied their network tables as of now. */
   waitForNodes: (signal: AbortSignal) => Promise<void>
 }
@@ -38,7 +37,6 @@ interface Measuring {
 const servicesPerTransaction = 100
 /** A node takes 50 questions of all kinds at a time. */
 const questionsAtOnce = 16
-const answerTimeoutMs = 5_000
 
 /**
  * Puts idle services to sleep, wakes those that others need, and gives up wakes that fail. It asks the tasks' nodes only
@@ -174,14 +172,7 @@ class Sleep implements LoopHandler {
   private async ask(service: Service, task: Task, signal: AbortSignal): Promise<number> {
     const { id, nodeId } = task
     const ports = watchedPortsOf(service, task)
-    using limit = new TimeLimit(
-      this.deps.clock,
-      answerTimeoutMs,
-      () => unavailable(`node ${nodeId} does not answer`),
-      signal,
-    )
-    const idleMs = await this.deps.askIdleMs(nodeId, { taskId: id, ports }, limit.signal)
-    return Number.isFinite(idleMs) ? idleMs : 0
+    return ask(this.deps, nodeId, questions.taskIdle, { taskId: id, ports }, signal)
   }
 }
 

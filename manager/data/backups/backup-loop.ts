@@ -4,7 +4,8 @@ import type { BackupOrder, BackupRecord, LastBackup, ScheduleState } from '#mode
 import { applySettings, newerBackup, overdueAtMs } from '#model/data/backup-schedule.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/equality.js'
-import { NodeState, type Node } from '#model/node.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { runsAtLeast } from '#model/release.js'
 import { readReports, type Report } from './backup-reports.js'
 import { planBackups, type BackupPlan } from '../../store/backup-plans.js'
@@ -16,10 +17,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
-export interface BackupLoopDeps extends LoopDeps {
-  /** Resolves with what the node has answered, unchecked. */
-  sendOrders(nodeId: string, orders: BackupOrder[], signal: AbortSignal): Promise<unknown>
-}
+export interface BackupLoopDeps extends LoopDeps, AskDeps {}
 
 /** Changes of the store are collected for this long, and a node whose backup runs or waits is asked this often. */
 const tickMs = 1_000
@@ -59,7 +57,9 @@ class BackupLoop implements LoopHandler {
     this.questions = loop.jobs({
       atOnce: askedAtOnce,
       run: async (question, signal) => {
-        const { reports, idleMs } = readReports(await deps.sendOrders(question.nodeId, question.orders, signal))
+        const { reports, idleMs } = readReports(
+          await ask(deps, question.nodeId, questions.backupSchedules, question.orders, signal),
+        )
         this.noteAnswer(question, reports, question.plans.length === 0 ? Infinity : idleMs)
       },
       onFailure: (question, err) => {
@@ -91,7 +91,11 @@ class BackupLoop implements LoopHandler {
     } else if (change.table === 'cluster') {
       if (change.old?.scheduleHold?.isHeld !== change.object.scheduleHold?.isHeld)
         for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
-    } else if (change.table === 'node' && canAnswer(change.object) && !canAnswer(change.old)) {
+    } else if (
+      change.table === 'node' &&
+      canAnswer(change.object, questions.backupSchedules) &&
+      !canAnswer(change.old, questions.backupSchedules)
+    ) {
       if (this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
     }
   }
@@ -153,7 +157,7 @@ class BackupLoop implements LoopHandler {
       if (atMs > this.deps.clock.monotonicMs() || this.questions.has(nodeId)) continue
       // An entry that is set again comes last, so the nodes take turns.
       this.askAtMs.delete(nodeId)
-      if (canAnswer(view.get('node', nodeId))) this.askNode(view, nodeId)
+      if (canAnswer(view.get('node', nodeId), questions.backupSchedules)) this.askNode(view, nodeId)
       else this.releaseRepositories(nodeId, [])
     }
   }
@@ -194,10 +198,6 @@ class BackupLoop implements LoopHandler {
     for (const [repository, writer] of this.writers) if (writer === nodeId) this.writers.delete(repository)
     for (const { settings } of running) this.writers.set(settings.repository, nodeId)
   }
-}
-
-function canAnswer(node: Node | undefined): boolean {
-  return node?.status.state === NodeState.ready && runsAtLeast(node, backupSchedulesSince)
 }
 
 /** The record after the node's report, if there is one. The managers themselves notice that a backup is overdue. */

@@ -1,8 +1,8 @@
-import type { BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
+import type { BackupReports, LastBackup, BackupReport } from '#model/data/backup-record.js'
 
 /** What the leader takes from a node's report on a volume. */
 export interface Report {
-  progress: Pick<ScheduleState, 'endedMs' | 'goodMs' | 'tookMs' | 'tries' | 'error'>
+  progress: BackupReport['state']
   last?: Omit<LastBackup, 'secret'>
   isRunning: boolean
 }
@@ -10,13 +10,11 @@ export interface Report {
 /** Far beyond any real time, and still one that a schedule can start from. */
 const timeMaxMs = Date.UTC(2500, 0)
 
-const limitText = (value: unknown, lengthMax: number): string => String(value).slice(0, lengthMax)
-const limitNumber = (value: unknown, max = timeMaxMs): number =>
-  Math.min(Math.max(0, Math.round(Number(value)) || 0), max)
+const limitText = (value: string, lengthMax: number): string => value.slice(0, lengthMax)
+const limitNumber = (value: number, max = timeMaxMs): number => Math.min(Math.max(0, Math.round(value)), max)
 
-/** Reads a node's answer by the names of the volumes, with a limit on all that gets into the store. Throws on nonsense. */
-export function readReports(answer: unknown): { reports: Map<string, Report>; idleMs: number } {
-  const { reports, idleMs } = answer as BackupReports
+/** Reads a node's answer by the names of the volumes, with a limit on all that gets into the store. */
+export function readReports({ reports, idleMs }: BackupReports): { reports: Map<string, Report>; idleMs: number } {
   const entries = reports.map(({ volume, state, last, isRunning }): [string, Report] => {
     const progress = {
       endedMs: limitNumber(state.endedMs),

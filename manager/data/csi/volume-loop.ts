@@ -1,7 +1,8 @@
 import { backoffMs } from '#base/backoff.js'
 import { type ErrorKind, kindOf, messageOf } from '#base/errors.js'
-import type { CsiAnswer, CsiRequest } from '#model/data/csi.js'
 import { deepEqual } from '#model/equality.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { callsOf, type DriverCall } from './driver-calls.js'
 import { settle } from './published.js'
 import { batch } from '../../store/batch.js'
@@ -10,10 +11,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
-export interface VolumeLoopDeps extends LoopDeps {
-  /** Has a node carry out a request with a storage driver. Rejects with the driver's error. */
-  askDriver(nodeId: string, request: CsiRequest, signal: AbortSignal): Promise<CsiAnswer>
-}
+export interface VolumeLoopDeps extends LoopDeps, AskDeps {}
 
 /** Calls of drivers at once. Nodes answer a limited number of questions. */
 const callsMax = 20
@@ -95,7 +93,7 @@ class VolumeReconciler implements LoopHandler {
   private async perform(job: Job, signal: AbortSignal): Promise<void> {
     const { store } = this.deps
     const { nodeId, request } = job.call.prepare(store.view(), this.calls.failuresOf(keyOf(job)))
-    const answer = await this.deps.askDriver(nodeId, request, signal)
+    const answer = await ask(this.deps, nodeId, questions.csi, request, signal)
     await store.update((tx) => job.call.recordSuccess(tx, answer))
   }
 

@@ -1,16 +1,13 @@
-import { volumeLocationsSince, type VolumeKind, type VolumeLocation } from '#model/data/volume-location.js'
-import { NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
+import type { VolumeKind, VolumeLocation } from '#model/data/volume-location.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
-export interface LocationCheckerDeps extends LoopDeps {
-  /** Asks a node about its volumes. The answer has the order of the names. */
-  askVolumeKinds(nodeId: string, names: string[], signal: AbortSignal): Promise<VolumeKind[]>
-}
+export interface LocationCheckerDeps extends LoopDeps, AskDeps {}
 
 /** How often nodes are asked whether they still have the volumes of removed services, or asked again after a failure. */
 const checkPeriodMs = 60_000
@@ -42,7 +39,7 @@ class LocationChecker implements LoopHandler {
     this.questions = loop.jobs({
       run: async ({ nodeId, records }, signal) => {
         const names = records.map(({ volume }) => volume)
-        const kinds = await deps.askVolumeKinds(nodeId, names, signal)
+        const kinds = await ask(deps, nodeId, questions.volumeKinds, names, signal)
         this.answers.push(...records.map((record, at) => ({ record, kind: kinds[at] })))
       },
       onFailure: ({ nodeId }, err) => deps.log.debug('cannot ask a node about its volumes', { node: nodeId, err }),
@@ -99,7 +96,7 @@ class LocationChecker implements LoopHandler {
       this.due.delete(id)
       if (!record) continue
       const node = view.get('node', record.nodeId)
-      if (node?.status.state === NodeState.ready && runsAtLeast(node, volumeLocationsSince)) {
+      if (canAnswer(node, questions.volumeKinds)) {
         others.push(record)
         byNode.set(node.id, others)
       }

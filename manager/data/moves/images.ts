@@ -8,8 +8,8 @@ import type { ReadTx } from '../../store/store.js'
 interface ImageTarget {
   /** Lets the node fetch the image from other nodes. */
   allow(imageId: string): Disposable
-  /** Asks the node `moveImageQuestion`. */
-  ask(image: MoveImage): Promise<unknown>
+  /** Asks the node `questions.moveImage`. */
+  ask(image: MoveImage): Promise<void>
 }
 
 /** Resolves when a node has the images of the slots' tasks, and of those that a wake would start. */

@@ -4,8 +4,10 @@ import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { hasEnded, volumeMovesSince, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import { volumeStandbyQuestion, type StandbyReport, type StandbyStep } from '#model/data/volume-standby-steps.js'
+import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { Availability, NodeState, nodeName } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { groupsOn, groupWith, isNameInUse } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
@@ -100,19 +102,20 @@ export async function confirmStandbyPromotion(
   const question: StandbyStep = { step: 'describe', standbyId }
   let report: StandbyReport = { isDone: false }
   try {
-    while (!report.isDone) report = await askNode(targetId, volumeStandbyQuestion, question, limit.signal)
+    while (!report.isDone)
+      report = await ask({ askNode, clock }, targetId, questions.volumeStandby, question, limit.signal)
   } catch (thrown) {
     if (kindOf(thrown) === 'conflict') throw conflict(refuse(`has the standby copy, but there ${messageOf(thrown)}`))
     if (kindOf(thrown) !== 'notFound')
       throw conflict(refuse(`has the standby copy, but cannot be asked about it: ${messageOf(thrown)}. Try again`))
   }
-  const ageMs = Number(report.copy?.ageMs)
-  if (!Number.isFinite(ageMs) || !volumes.every((name) => report.copy?.volumes.includes(name)))
+  const { copy } = report
+  if (!copy || !volumes.every((name) => copy.volumes.includes(name)))
     throw conflict(refuse('no longer has the standby copy. Bring the first node back, or use "skep volume restore"'))
   const nowMs = clock.nowMs()
   const planned = planPromotion(store.view(), standbyId, nowMs)
   if (planned.targetId !== targetId) throw conflict(refuse('has an outdated copy. Try again'))
-  const lostMs = Math.ceil(Math.min(nowMs, Math.max(planned.lostMs, ageMs)))
+  const lostMs = Math.ceil(Math.min(nowMs, Math.max(planned.lostMs, copy.ageMs)))
   return { ...planned, lostMs, momentMs: nowMs - lostMs }
 }
 

@@ -1,28 +1,20 @@
-import { delay, type Clock } from '#base/clock.js'
+import { delay } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
-import { volumeKindsQuestion, type VolumeKind } from '#model/data/volume-location.js'
 import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
-import {
-  moveImageQuestion,
-  volumeMoveQuestion,
-  type Departure,
-  type MoveStep,
-  type StepReport,
-} from '#model/data/volume-move-steps.js'
-import { volumeStandbyQuestion, type StandbyStep } from '#model/data/volume-standby-steps.js'
+import type { Departure, MoveStep, StepReport } from '#model/data/volume-move-steps.js'
+import type { StandbyStep } from '#model/data/volume-standby-steps.js'
 import { NodeState } from '#model/node.js'
+import { ask, type AskDeps, type Question } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { groupsOn, groupWith } from './groups.js'
 import { sendImages } from './images.js'
 import type { Store } from '../../store/store.js'
 import { ownLocation } from '../../store/volume-homes.js'
 
-export interface StepDeps {
+export interface StepDeps extends AskDeps {
   store: Store
-  clock: Clock
-  /** Asks a node a question whose body and answer are JSON. */
-  askNode<T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T>
   /** Lets a node fetch an image from other nodes, although it has no task with it. */
   allowImage(nodeId: string, imageId: string): Disposable
 }
@@ -81,13 +73,13 @@ export class MoveSteps {
     const report = await this.runStep(sourceId, { step: 'supersede', ageMs, departure: this.describeDeparture() })
     return volumes.flatMap((volume) => {
       const kept = report.keptAside?.find(({ name }) => name === asideName(volume, id))
-      return kept ? { name: kept.name, hasChanged: kept.hasChanged !== false } : []
+      return kept ?? []
     })
   }
 
   private async adoptStandbyCopy(standbyId: string): Promise<void> {
     const question: StandbyStep = { step: 'adopt', standbyId, moveId: this.move.id }
-    while (!(await this.ask(this.move.targetId, volumeStandbyQuestion, question)).isDone)
+    while (!(await this.ask(this.move.targetId, questions.volumeStandby, question)).isDone)
       await delay(this.deps.clock, pollDelayMs, this.signal)
   }
 
@@ -127,7 +119,7 @@ export class MoveSteps {
       ),
     )
     if (names.length === 0) return
-    const kinds = await this.ask<VolumeKind[]>(targetId, volumeKindsQuestion, names)
+    const kinds = await this.ask(targetId, questions.volumeKinds, names)
     const lacking = names.find((_name, at) => kinds[at] !== 'mounted')
     if (lacking !== undefined)
       throw new StatusError(
@@ -143,14 +135,14 @@ export class MoveSteps {
     const { slots } = groupWith(groupsOn(view, sourceId), volumes)
     await sendImages(view, slots, {
       allow: (id) => this.deps.allowImage(targetId, id),
-      ask: (image) => this.ask(targetId, moveImageQuestion, image),
+      ask: (image) => this.ask(targetId, questions.moveImage, image),
     })
   }
 
   private async runStep(nodeId: string, step: Step): Promise<StepReport> {
     const question: MoveStep = { moveId: this.move.id, volumes: this.move.volumes, ...step }
     for (let answers = 1; ; answers++) {
-      const report = await this.ask(nodeId, volumeMoveQuestion, question)
+      const report = await this.ask(nodeId, questions.volumeMove, question)
       if (report.isDone) return report
       if (step.step === 'hold' && answers >= holdAnswersMax)
         throw new StatusError('conflict', `a container on ${this.move.sourceName} still uses it. Stop that container`)
@@ -160,9 +152,9 @@ export class MoveSteps {
   }
 
   /** Errors get the name of the node. */
-  private async ask<T = StepReport>(nodeId: string, kind: string, question: unknown): Promise<T> {
+  private async ask<Body, Answer>(nodeId: string, question: Question<Body, Answer>, body: Body): Promise<Answer> {
     try {
-      return await this.deps.askNode<T>(nodeId, kind, question, this.signal)
+      return await ask(this.deps, nodeId, question, body, this.signal)
     } catch (thrown) {
       const name = nodeId === this.move.sourceId ? this.move.sourceName : this.move.targetName
       throw new StatusError(kindOf(thrown), `${name}: ${messageOf(thrown)}`)
@@ -171,7 +163,7 @@ export class MoveSteps {
 }
 
 /** A node's figure as a number that the store can keep. */
-function byteCount(reported: number | undefined): number {
-  const bytes = Math.round(Number(reported))
+function byteCount(reported = 0): number {
+  const bytes = Math.round(reported)
   return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : 0
 }

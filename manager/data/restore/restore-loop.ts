@@ -7,11 +7,11 @@ import {
   volumeRestoresSince,
   type BackupSource,
   type PendingRestore,
-  type RestoreOrder,
   type RestoreReport,
 } from '#model/data/volume-restore.js'
-import { count, flag, listOf, shape, text } from '#model/json-check.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { runsAtLeast } from '#model/release.js'
 import {
   describeMissingBackup,
@@ -34,10 +34,7 @@ import { GroupPlacer } from '../moves/group-placer.js'
 import { findUncleanTarget } from '../moves/takeovers.js'
 import { endMove } from '../moves/transitions.js'
 
-export interface RestoreLoopDeps extends LoopDeps {
-  /** Resolves with what the node has answered, unchecked. */
-  sendOrder(nodeId: string, order: RestoreOrder, signal: AbortSignal): Promise<unknown>
-}
+export interface RestoreLoopDeps extends LoopDeps, AskDeps {}
 
 /** Changes of the store are collected for this long. */
 const tickMs = 500
@@ -47,7 +44,6 @@ const restoresPerNodeMax = 2
 /** The texts come from nodes. */
 const errorLengthMax = 2_000
 
-const reportShape = shape<Partial<RestoreReport>>({ isDone: flag, lacking: listOf(text), momentMs: count })
 const skipped: Refusal = (nodes) => `${nodeCount(nodes)} busy with other volumes`
 
 interface Job {
@@ -229,7 +225,7 @@ class RestoreLoop implements LoopHandler {
     const { volumes, sourceId, pending } = group
     const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
     for (; ; await delay(this.deps.clock, pollDelayMs, signal)) {
-      const report = reportShape(await this.deps.sendOrder(targetId, order, signal), 'the answer')
+      const report = await ask(this.deps, targetId, questions.volumeRestore, order, signal)
       if (report.isDone) return report
     }
   }

@@ -2,15 +2,11 @@ import { delay } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import {
-  volumeStandbyQuestion,
-  type StandbyReport,
-  type StandbyStep,
-  type VolumeMark,
-} from '#model/data/volume-standby-steps.js'
+import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 import type { NodeId } from '#model/ids.js'
-import { listOf, text } from '#model/json-check.js'
 import { NodeState, nodeName } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { changeStandby } from './records.js'
 import type { WriteTx } from '../../store/store.js'
 import type { StepDeps } from '../moves/steps.js'
@@ -57,7 +53,7 @@ export class StandbyRound {
     try {
       const askedAtMs = clock.monotonicMs()
       const captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
-      const afterMs = Math.max(0, Math.min(Number(captured.afterMs) || 0, clock.monotonicMs() - askedAtMs))
+      const afterMs = Math.max(0, Math.min(captured.afterMs ?? 0, clock.monotonicMs() - askedAtMs))
       // The primary reports a duration instead of a time, so that no two clocks are compared.
       momentMs = Math.floor(momentMs + afterMs)
       ;({ originals = [] } = await this.inspectPrimary())
@@ -126,9 +122,7 @@ export class StandbyRound {
   /** In the background, and also after an abort. If it is lost, the next round or the node's own limit does its work. */
   private release(roundId: string): void {
     const step: StandbyStep = { standbyId: this.record.id, step: 'release', roundId }
-    this.deps
-      .askNode(this.record.primaryId, volumeStandbyQuestion, step, new AbortController().signal)
-      .catch(() => undefined)
+    ask(this.deps, this.record.primaryId, questions.volumeStandby, step).catch(() => undefined)
   }
 
   /** Throws unless the record still asks for this work: the loop may not have seen its change yet. */
@@ -148,7 +142,7 @@ export class StandbyRound {
     try {
       for (;;) {
         this.signal.throwIfAborted()
-        const report = await this.deps.askNode<StandbyReport>(nodeId, volumeStandbyQuestion, question, this.signal)
+        const report = await ask(this.deps, nodeId, questions.volumeStandby, question, this.signal)
         if (report.isDone) return report
         await delay(clock, pollDelayMs, this.signal)
       }
@@ -165,7 +159,7 @@ export function workKeyOf({ primaryId, targetId, volumes, everyMs }: VolumeStand
 }
 
 function describeKept(node: string, { kept = [] }: StandbyReport): string {
-  const names = listOf(text)(kept, 'kept').join(', ').slice(0, textLengthMax)
+  const names = kept.join(', ').slice(0, textLengthMax)
   if (names === '') return ''
   return `${node} keeps an earlier copy as the volume ${names}, because its original was replaced, emptied or removed`
 }

@@ -1,9 +1,10 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import { mountsWithCopies } from '#model/data/copy-labels.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { moveImageQuestion } from '#model/data/volume-move-steps.js'
 import { copyOverdueAtMs, volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
 import { StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
@@ -233,7 +234,7 @@ class StandbyLoop implements LoopHandler {
     const view = deps.store.view()
     await sendImages(view, groupWith(groupsOn(view, primaryId), volumes).slots, {
       allow: (id) => deps.allowImage(targetId, id),
-      ask: (image) => deps.askNode(targetId, moveImageQuestion, image, signal),
+      ask: (image) => ask(deps, targetId, questions.moveImage, image, signal),
     })
     progress.imageError = ''
   }

@@ -1,16 +1,14 @@
-import { withTimeout } from '#base/clock.js'
-import { decodeJson } from '#base/json-bytes.js'
-import { volumeDriverQuestion, type VolumeDriver } from '#model/data/volume-driver.js'
+import type { VolumeDriver } from '#model/data/volume-driver.js'
 import { deepEqual } from '#model/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'clock'>
 
-/** A warning is not worth waiting for a node that is silent. */
-const lookUpTimeoutMs = 2_000
-/** Nor is it worth a question to each of thousands of nodes. */
+/** A warning is not worth a question to each of thousands of nodes. */
 const askedMax = 100
 
 /**
@@ -43,11 +41,10 @@ async function findOtherDrivers(
   const control = swarm.control()
   const nodes = await control.listNodes()
   const asked = nodes.filter(({ status }) => status.state === NodeState.ready).slice(0, askedMax)
+  const asking = { askNode: control.askNode, clock }
   const answers = await Promise.allSettled(
     asked.map(async (node) => {
-      const question = control.askNode(node.id, volumeDriverQuestion, Buffer.from(volume))
-      const answer = await withTimeout(clock, lookUpTimeoutMs, question, () => new Error('no answer'))
-      const found = decodeJson(answer) as VolumeDriver | null
+      const found = await ask(asking, node.id, questions.volumeDriver, volume)
       return found && !deepEqual(driverOf(found), wanted) ? [nodeName(node)] : []
     }),
   )

@@ -1,11 +1,11 @@
 import { messageOf } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { Semaphore } from '#base/semaphore.js'
-import type { Control } from '#model/control.js'
 import type { PlannedMove } from '#model/data/volume-move.js'
 import type { DrainPlanJson, PlannedMoveJson } from '#model/data/volume-move-json.js'
-import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
-import type { SwarmBackend } from '../swarm/backend.js'
+import type { MoveStep } from '#model/data/volume-move-steps.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { ApiDeps } from '../backends.js'
 
 /** The last pass reads the whole volume on both nodes. rsync takes about 5 s of CPU time for a gigabyte of a database. */
 const lastPassBytesPerSecond = 200e6
@@ -14,16 +14,21 @@ const pauseSecondsMin = 2
 const measuredAtOnce = 4
 
 /** Says what a drain of the node would move, with sizes from that node. Changes nothing. */
-export async function planDrain(swarm: SwarmBackend, nodeRef: string, signal: AbortSignal): Promise<DrainPlanJson> {
+export async function planDrain(
+  { swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>,
+  nodeRef: string,
+  signal: AbortSignal,
+): Promise<DrainPlanJson> {
   const control = swarm.control()
   const { id: nodeId } = await control.getNode(nodeRef)
+  const asking = { askNode: control.askNode, clock }
   const turns = new Semaphore(measuredAtOnce)
   const describe = async (move: PlannedMove): Promise<PlannedMoveJson> => {
     const { volumes: Volumes, services: Services, targetId: TargetID, targetName: TargetName, problem } = move
     const planned = { Volumes, Services, TargetID, TargetName, Problem: problem }
     if (problem !== '') return planned
     try {
-      const bytes = await turns.run(() => measureVolumes(control, nodeId, Volumes, signal), signal)
+      const bytes = await turns.run(() => measureVolumes(asking, nodeId, Volumes, signal), signal)
       return {
         ...planned,
         TotalBytes: bytes,
@@ -41,7 +46,7 @@ export async function planDrain(swarm: SwarmBackend, nodeRef: string, signal: Ab
 
 /** The node answers each question within a second, so a large volume takes several. */
 async function measureVolumes(
-  control: Control,
+  asking: AskDeps,
   nodeId: string,
   volumes: string[],
   signal: AbortSignal,
@@ -49,8 +54,7 @@ async function measureVolumes(
   const step: MoveStep = { step: 'measure', moveId: `plan-${volumes[0] ?? ''}`, volumes }
   for (;;) {
     signal.throwIfAborted()
-    const answer = await control.askNode(nodeId, volumeMoveQuestion, encodeJson(step), signal)
-    const report = decodeJson(answer) as StepReport
-    if (report.isDone) return Number(report.totalBytes ?? 0)
+    const report = await ask(asking, nodeId, questions.volumeMove, step, signal)
+    if (report.isDone) return report.totalBytes ?? 0
   }
 }

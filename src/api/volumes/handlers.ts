@@ -25,7 +25,8 @@ export function volumeRoutes({
   swarm,
   backups,
   standbys,
-}: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups' | 'standbys'>): Route[] {
+  clock,
+}: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups' | 'standbys' | 'clock'>): Route[] {
   const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
@@ -34,7 +35,7 @@ export function volumeRoutes({
     { method: 'GET', path: '/volumes/:name', handle: handlers.inspect },
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: handlers.remove },
-    ...volumeMoveRoutes({ swarm }),
+    ...volumeMoveRoutes({ swarm, clock }),
     volumeStatusRoute({ backups, standbys }),
   ]
 }

@@ -19,7 +19,7 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
 /** Not in Docker's API: moves of local volumes between nodes. */
-export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route[] {
   const start: Handler = async (exchange) => {
     const [target, source] = [exchange.query.text('node'), exchange.query.text('from')]
     if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
@@ -52,7 +52,7 @@ export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   }
 
   const plan: Handler = async (exchange) => {
-    exchange.json(200, await planDrain(swarm, exchange.param('id'), exchange.signal))
+    exchange.json(200, await planDrain({ swarm, clock }, exchange.param('id'), exchange.signal))
   }
 
   const routes: Route[] = [

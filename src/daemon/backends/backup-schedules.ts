@@ -3,7 +3,6 @@ import { hostname } from 'node:os'
 import { BackupScheduler, type SchedulerDeps } from '#agent/data/backups/scheduler.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import { invalid, messageOf } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { holdsSchedules, withoutHeldTime } from '#manager/store/schedule-hold.js'
 import type { ReadTx } from '#manager/store/store.js'
 import {
@@ -13,7 +12,7 @@ import {
   withoutBackupLabels,
   type Labels,
 } from '#model/data/backup-labels.js'
-import type { BackupOrder } from '#model/data/backup-record.js'
+import type { BackupOrder, BackupReports } from '#model/data/backup-record.js'
 import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { backupStatusOf, type BackupStatus, type VolumeBackupStatus } from '#model/data/backup-status.js'
@@ -50,10 +49,9 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
     this.followVolumes().catch((err: unknown) => deps.log.error('new volumes may get no backups', { err }))
   }
 
-  /** Answers `backupSchedulesQuestion`. */
-  async answer(body: Uint8Array): Promise<Uint8Array> {
-    const orders = decodeJson(body) as BackupOrder[]
-    return encodeJson(await this.scheduler.follow(orders))
+  /** Takes the leader's orders. */
+  follow(orders: readonly BackupOrder[]): Promise<BackupReports> {
+    return this.scheduler.follow(orders)
   }
 
   statusOf(volume: string): BackupStatus | undefined {

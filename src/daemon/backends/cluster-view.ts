@@ -1,11 +1,12 @@
 import { hostname } from 'node:os'
 import type { Clock } from '#base/clock.js'
 import { must } from '#base/assert.js'
-import { invalid, kindOf } from '#base/errors.js'
-import { decodeJson, encodeJson } from '#base/json-bytes.js'
+import { kindOf } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import type { Control } from '#model/control.js'
 import type { NetworkPeer, NetworkRows } from '#model/network-table.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import type { ServiceTrace, TraceRequest } from '#model/service-trace.js'
 import type { Engine } from '#engine/containers/engine.js'
@@ -34,11 +35,11 @@ export class ClusterView {
   constructor(private readonly deps: ClusterViewDeps) {}
 
   /** Undefined if neither this node nor, if asked, a manager knows. */
-  async rows(networkId: string, ask: boolean): Promise<NetworkRows | undefined> {
+  async rows(networkId: string, asksManager: boolean): Promise<NetworkRows | undefined> {
     const { networks, peers } = this.deps.tables
     const table = networks.get(networkId)
     if (table) return rowsOf(table, peers)
-    const control = ask ? this.deps.control() : undefined
+    const control = asksManager ? this.deps.control() : undefined
     if (!control) return undefined
     const fetched = await fetchTables(control, [networkId])
     return rowsOf(must(fetched.networks.get(networkId), 'a network that was fetched has a table'), fetched.peers)
@@ -66,19 +67,7 @@ export class ClusterView {
   /** Traces from another node, which needs a manager. Throws `unavailable` if that node is not connected. */
   async traceFrom(node: string, request: TraceRequest): Promise<ServiceTrace> {
     const control = this.deps.needControl()
-    const answer = await control.askNode(node, 'trace', encodeJson(request))
-    return decodeJson(answer) as ServiceTrace
-  }
-
-  /** Answers another node's `traceFrom`. Throws `invalid` for a malformed request. */
-  async answerTrace(body: Uint8Array): Promise<Uint8Array> {
-    const { service, network, container } = readRequest(body)
-    const trace = await this.trace({
-      service,
-      ...(network !== undefined && { network }),
-      ...(container !== undefined && { container }),
-    })
-    return encodeJson(trace)
+    return ask({ askNode: control.askNode, clock: this.deps.clock }, node, questions.trace, request)
   }
 
   /** On a manager: the service's networks that this node is not on. */
@@ -128,25 +117,6 @@ export class ClusterView {
       Ports: [],
       Problems: [],
     }
-  }
-}
-
-function readRequest(body: Uint8Array): TraceRequest {
-  let parsed: unknown
-  try {
-    parsed = decodeJson(body)
-  } catch (thrown) {
-    throw invalid('a request to trace a service is not JSON', thrown)
-  }
-  const { service, network, container } = (typeof parsed === 'object' && parsed !== null ? parsed : {}) as Record<
-    string,
-    unknown
-  >
-  if (typeof service !== 'string') throw invalid('a request to trace names no service')
-  return {
-    service,
-    ...(typeof network === 'string' && { network }),
-    ...(typeof container === 'string' && { container }),
   }
 }
 

@@ -37,7 +37,7 @@ export function localManager(swarm: SwarmNode): ReturnType<ImagePinnerDeps['mana
   const control = swarm.control()
   const { manager, identity } = swarm.membership ?? {}
   if (!manager || !identity) throw managerNeeded.worker()
-  return { nodeId: identity.nodeId, view: manager.store.view(), askNode: (...question) => control.askNode(...question) }
+  return { nodeId: identity.nodeId, view: manager.store.view(), askNode: control.askNode }
 }
 
 /** Whether it is the container of a task that has yet to start, or whose end the agent has not seen. */

@@ -1,11 +1,12 @@
 import { unfinishedMoves } from '#api/volumes/moves.js'
 import type { Clock } from '#base/clock.js'
-import { invalid, messageOf } from '#base/errors.js'
+import { messageOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
-import { listOf, oneOf, shape, text, whole } from '#model/json-check.js'
 import type { Node } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
@@ -44,7 +45,6 @@ interface DoctorDeps {
 
 /** The most nodes to ask, or services to look at, at once. */
 const askedAtOnce = 16
-const answerBytesMax = 256 * 1024
 
 /** Looks for faults of this host, between the hosts of the swarm, and of its services. */
 export class Doctor {
@@ -102,26 +102,19 @@ export class Doctor {
     return [{ Check: 'tasks', Level: 'ok', Message: `every service runs as it should${note}` }]
   }
 
-  /** Answers for questions of other nodes, by their kind. */
-  readonly answers: Readonly<Record<string, () => Promise<Uint8Array>>> = {
-    doctor: async () => Buffer.from(JSON.stringify(await this.examine('services'))),
-    clock: () => Promise.resolve(Buffer.from(String(this.deps.clock.nowMs()))),
-  }
-
   private async askNode(nodeId: string, signal: AbortSignal): Promise<NodeAnswer> {
     const { swarm, clock } = this.deps
-    const askNode = (kind: string) => swarm.control().askNode(nodeId, kind, new Uint8Array(), signal)
-    const report = readReport(await askNode('doctor'))
+    const asking = { askNode: swarm.control().askNode, clock }
+    const report = await ask(asking, nodeId, questions.doctor, undefined, signal)
     // A question of its own, because the time that its answer takes is the error.
     const askedMs = clock.monotonicMs()
-    const time = Number(Buffer.from(await askNode('clock')).toString())
+    const time = await ask(asking, nodeId, questions.clock, undefined, signal)
     const errorMs = (clock.monotonicMs() - askedMs) / 2
-    if (!Number.isFinite(time)) throw invalid('its answer has no time')
     return { report, aheadMs: time + errorMs - clock.nowMs(), errorMs }
   }
 
   /** `except` leaves out the backups of services' volumes and the proxy, which a manager reports with the services. */
-  private async examine(except?: 'services'): Promise<HostReport> {
+  async examine(except?: 'services'): Promise<HostReport> {
     const { config, parts, tools, swarm, clock } = this.deps
     const report = await hostReport(config, clock, tools)
     const { firewall, kernel } = parts.networks
@@ -175,20 +168,4 @@ export class Doctor {
       Findings: findings,
     }
   }
-}
-
-const reportShape = shape<HostReport>({
-  Hostname: text,
-  NodeID: text,
-  DataPathMtu: whole,
-  Findings: listOf(
-    shape<Finding>({ Check: text, Level: oneOf('ok', 'warning', 'problem'), Message: text, Remedy: text }),
-  ),
-})
-
-function readReport(body: Uint8Array): HostReport {
-  if (body.length > answerBytesMax) throw invalid('its answer is too long')
-  const value = JSON.parse(Buffer.from(body).toString()) as unknown
-  const report: Partial<HostReport> = reportShape(value, 'the report')
-  return { Hostname: '', NodeID: '', DataPathMtu: 0, Findings: [], ...report }
 }

@@ -52,9 +52,6 @@ export interface ScheduleState {
   isOverdue: boolean
 }
 
-/** The leader's question to a node, in JSON: a list of all its `BackupOrder`s. The answer is `BackupReports`. */
-export const backupSchedulesQuestion = 'backup-schedules'
-
 /** A volume that services want backed up on this node. */
 export interface BackupOrder {
   volume: string
@@ -65,8 +62,16 @@ export interface BackupOrder {
   credentials?: string
 }
 
+/** What the leader takes from a node about a volume. */
+export interface BackupReport {
+  volume: string
+  state: Pick<ScheduleState, 'endedMs' | 'goodMs' | 'tookMs' | 'tries' | 'error'>
+  last?: Omit<LastBackup, 'secret'>
+  isRunning: boolean
+}
+
 export interface BackupReports {
-  reports: { volume: string; state: ScheduleState; last?: LastBackup; isRunning: boolean }[]
+  reports: BackupReport[]
   /** The time until the next backup is due. 0 while one runs or waits. */
   idleMs: number
 }

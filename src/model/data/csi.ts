@@ -1,11 +1,5 @@
 import type { Topology, VolumeAccess, VolumeInfo } from '../volume.js'
 
-/**
- * The kind of the leader's questions to nodes with a storage driver (CSI). The body is a `CsiRequest` as JSON, and so
- * is the answer. Repeating a request is safe, because the driver's own calls are idempotent.
- */
-export const csiQuestion = 'csi'
-
 /** The fields of each request to a driver. */
 interface DriverRequest {
   driver: string

@@ -26,7 +26,7 @@ export interface VolumeLocation {
   restore?: PendingRestore
 }
 
-/** The first release whose managers keep these records, and whose nodes answer `volumeKindsQuestion`. */
+/** The first release whose managers keep these records, and whose nodes answer `questions.volumeKinds`. */
 export const volumeLocationsSince = '0.2.0'
 
 /** Without a service, the start of the ids of all records of that volume. No volume has a slash in its name. */
@@ -34,8 +34,5 @@ export function volumeLocationId(volume: string, serviceName = ''): string {
   return `${volume}/${serviceName}`
 }
 
-/** The kind of the question that asks a node about its volumes. Its body is a list of their names in JSON. */
-export const volumeKindsQuestion = 'volume-kinds'
-
-/** The answer has one of these for each name, in the same order. */
+/** What a node has under the name of a volume. */
 export type VolumeKind = 'local' | 'mounted' | 'missing'

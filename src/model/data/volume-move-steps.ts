@@ -1,9 +1,6 @@
 import type { KeptVolume } from './kept-volume.js'
 import type { ContainerSpec } from '../container-spec.js'
 
-/** The kind of the question that has a node do a step of a move. The body is a `MoveStep`, the answer a `StepReport`, in JSON. */
-export const volumeMoveQuestion = 'volume-move'
-
 /** A node answers when the step is done, or after this time with its progress. The leader then asks again. */
 export const stepAnswerWithinMs = 1_000
 
@@ -66,8 +63,5 @@ export interface StepReport {
   keptAside?: KeptVolume[]
 }
 
-/** The kind of the question that has the target get an image before the pause. The answer comes when it is there. */
-export const moveImageQuestion = 'volume-move-image'
-
-/** The body of that question, in JSON. */
+/** The image that the target gets before the pause. */
 export type MoveImage = Pick<ContainerSpec, 'image' | 'fixedImage' | 'registryAuth' | 'pullPolicy'>

@@ -2,7 +2,7 @@ import type { KeptVolume } from './kept-volume.js'
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
 
-/** The first release whose managers keep moves, and whose nodes answer `volumeMoveQuestion`. */
+/** The first release whose managers keep moves, and whose nodes answer `questions.volumeMove`. */
 export const volumeMovesSince = '0.2.0'
 
 /**

@@ -1,4 +1,4 @@
-/** The first release whose managers restore a swarm's volumes, and whose nodes answer `volumeRestoreQuestion`. */
+/** The first release whose managers restore a swarm's volumes, and whose nodes answer `questions.volumeRestore`. */
 export const volumeRestoresSince = '0.2.0'
 
 /** On the location of a volume in a swarm that was restored, until a node is known to have its data. */
@@ -10,12 +10,6 @@ export interface PendingRestore {
   /** Why the volume's tasks wait, with the remedy if there is a fault. */
   status: string
 }
-
-/**
- * The leader's question to a node, in JSON: a `RestoreOrder`. The answer is a `RestoreReport`, and comes after a second
- * at most. The leader repeats the question until the node is done. The node gives up if it is no longer asked.
- */
-export const volumeRestoreQuestion = 'volume-restore'
 
 /** Has a node provide volumes that tasks use together. */
 export interface RestoreOrder {

@@ -1,6 +1,3 @@
-/** The kind of the question that has a node do a `StandbyStep`. The answer is a `StandbyReport`. Both are JSON. */
-export const volumeStandbyQuestion = 'volume-standby'
-
 /** What tells a volume from a later one of its name. A move and a promotion keep the time of creation. */
 export interface VolumeMark {
   name: string

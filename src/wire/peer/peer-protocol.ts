@@ -8,12 +8,11 @@ import type { PeerRequest } from './peers.js'
 // `PeerMessage` and gets a `PeerReply`, in the frames of `PeerStream`. After an accepted `open`, the bytes follow.
 //
 // If the node cannot be reached, the caller sends its `open` to a manager instead:
-// 1. The manager asks the node the question `peerQuestion` through the leader, with a `CallbackRequest` as JSON.
+// 1. The manager asks the node the question `peer` through the leader, with a `CallbackRequest` as JSON.
 // 2. The node connects to that manager and sends `callback`.
 // 3. The manager sends the `open` on that connection, with the caller in `from`, and then copies the bytes.
 
 export const peerServerName = 'swarm-peer'
-export const peerQuestion = 'peer'
 
 export interface OpenMessage extends PeerRequest {
   type: 'open'

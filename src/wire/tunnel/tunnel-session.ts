@@ -8,7 +8,6 @@ import type { Clock, Timer } from '#base/clock.js'
 // 3. They speak HTTP/2 on it with the roles reversed: the manager is the client. Each request is one stream, whose path
 //    names a service of the node. The status 200 accepts it, and any other comes with `errorHeader`.
 
-export const tunnelQuestion = 'tunnel'
 export const tunnelServerName = 'swarm-tunnel'
 /** The `ApiUser` for whom the manager acts, as percent-encoded JSON. */
 export const userHeader = 'skep-user'

@@ -17,13 +17,12 @@ import { Semaphore } from '#base/semaphore.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { newestContainerField } from '#model/container-spec.js'
-import { moveImageQuestion, volumeMoveQuestion, type MoveStep } from '#model/data/volume-move-steps.js'
-import { volumeStandbyQuestion, type StandbyStep } from '#model/data/volume-standby-steps.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
-import { taskIdleQuestion, type TaskIdleQuestion } from '#model/sleep.js'
-import { probeHostQuestion, type HostPort } from '#model/unreachable-host.js'
+import { questions } from '#model/questions/questions.js'
+import type { HostPort } from '#model/unreachable-host.js'
 import type { ManagerDisk } from '#node/manager-disk.js'
 import { ManagerRole } from '#node/manager-role.js'
+import { noAnswers } from '#test/support/asked-nodes.js'
 import { FakeMoveNode } from '#test/support/fake-move-node.js'
 import { FakeStandbyNode } from '#test/support/fake-standby-node.js'
 import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
@@ -297,24 +296,26 @@ export class SimHost {
   }
 
   /** Only probes and the steps of moves and standby copies are simulated. Steps last long enough for troubles to hit them. */
-  private async answer(process: Process, kind: string, body: Uint8Array): Promise<Uint8Array> {
-    if (kind === probeHostQuestion) {
-      const clock = processClock(this.world.clock, process, () => this.skewMs)
-      return answerProbeHost(body, (ports) => this.probeHost(process, ports), clock)
+  private answer(process: Process, kind: string, body: Uint8Array): Promise<Uint8Array> {
+    const clock = processClock(this.world.clock, process, () => this.skewMs)
+    const takeTime = async (timeMaxMs: number): Promise<void> => {
+      await this.wait(1 + this.world.rng.below(timeMaxMs))
+      if (process.dead) await new Promise(() => undefined)
     }
-    if (kind === taskIdleQuestion)
-      return Buffer.from(
-        String(this.world.idleMsOf((JSON.parse(Buffer.from(body).toString()) as TaskIdleQuestion).taskId)),
-      )
-    if (kind === moveImageQuestion) return Buffer.from('{}')
-    if (kind !== volumeMoveQuestion && kind !== volumeStandbyQuestion)
-      throw new StatusError('unsupported', `there are no questions of kind ${kind}`)
-    const step = JSON.parse(Buffer.from(body).toString()) as MoveStep | StandbyStep
-    await this.wait(1 + this.world.rng.below(step.step === 'copy' ? 1_000 : 200))
-    if (process.dead) return new Promise(() => undefined)
-    if (!('standbyId' in step)) return Buffer.from(JSON.stringify(this.volumes.answer(step)))
-    this.world.write(this.name)
-    return Buffer.from(JSON.stringify(this.standby.answer(step)))
+    return noAnswers()
+      .set(questions.probeHost, (asked) => answerProbeHost(asked, (ports) => this.probeHost(process, ports), clock))
+      .set(questions.taskIdle, ({ taskId }) => this.world.idleMsOf(taskId))
+      .set(questions.moveImage, () => undefined)
+      .set(questions.volumeMove, async (step) => {
+        await takeTime(step.step === 'copy' ? 1_000 : 200)
+        return this.volumes.answer(step)
+      })
+      .set(questions.volumeStandby, async (step) => {
+        await takeTime(200)
+        this.world.write(this.name)
+        return this.standby.answer(step)
+      })
+      .answer(kind, body)
   }
 
   /** The manager runs while the certificate says so, as on a real host. */

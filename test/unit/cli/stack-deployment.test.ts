@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
+import { questions } from '#model/questions/questions.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { volumeDriverQuestion } from '#model/data/volume-driver.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { answerVolumeDriver } from '#node/volume-drivers.js'
+import { findVolumeDriver } from '#node/volume-drivers.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -172,11 +173,10 @@ volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
 
     it('names the nodes that have the volume with others, also after the stack was removed', async () => {
       const Options = { type: 'none', o: 'bind', device: '/old' }
-      daemon.control.askNode = async (nodeId, kind, body) => {
-        assert.equal(kind, volumeDriverQuestion)
+      daemon.control.askNode = nodesAnswering(questions.volumeDriver, (nodeId, volume) => {
         const has = (name: string): boolean => nodeId === 'n2' && name === 'shop_data'
-        return answerVolumeDriver({ has, inspect: async () => ({ Driver: 'local', Options }) }, body)
-      }
+        return findVolumeDriver({ has, inspect: async () => ({ Driver: 'local', Options }) }, volume)
+      })
       assert.match((await plan(file('/new'))).join('\n'), /has it already \(n2\), so/)
       assert.match((await deploy(file('/new'))).stderr, warning)
       assert.equal((await deploy(file('/old'))).stderr, '')

@@ -4,10 +4,12 @@ import { wakeService } from '#manager/specs/sleep-phase.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service, ServiceSpec, UpdateConfig } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import type { Behaviour } from '#test/support/fake-agent.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -121,7 +123,11 @@ class Swarm implements AsyncDisposable {
   }
 
   private startLoop(): StoreLoop {
-    const loop = sleepLoop({ ...this.manager.deps, waitForNodes: async () => undefined, askIdleMs: async () => 1e9 })
+    const loop = sleepLoop({
+      ...this.manager.deps,
+      waitForNodes: async () => undefined,
+      askNode: nodesAnswering(questions.taskIdle, () => 1e9),
+    })
     loop.start()
     return loop
   }

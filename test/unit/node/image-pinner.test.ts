@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert'
 import type { ImageIntent } from '#api/services/image-backend.js'
-import { unlessAborted } from '#base/abort.js'
 import type { ContentStore } from '#engine/image/content-store.js'
 import { MediaType } from '#engine/image/descriptor.js'
 import { ImageStore } from '#engine/image/image-store.js'
@@ -11,9 +10,11 @@ import type { ContainerSpec } from '#model/container-spec.js'
 import { parseReference } from '#model/image-reference.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import { pinnedIdsOf } from '#model/pinned-image.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import { ImagePinner } from '#node/image-pinner.js'
-import { answerNamedImage, findNamedImage } from '#node/named-image.js'
+import { findNamedImage } from '#node/named-image.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { MemoryKeyValue } from '#test/support/memory-key-value.js'
 import { containerSpec, network, networkSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -67,10 +68,9 @@ describe('pinning the image of a service', () => {
       manager: () => ({
         nodeId,
         view: manager.store.view(),
-        askNode: (asked, _kind, body, signal) =>
-          silent.has(asked)
-            ? unlessAborted(new Promise(() => undefined), signal as AbortSignal)
-            : answerNamedImage(storeOf(asked), body),
+        askNode: nodesAnswering(questions.namedImage, (asked, name) =>
+          silent.has(asked) ? new Promise<never>(() => undefined) : findNamedImage(storeOf(asked), name),
+        ),
       }),
     })
     const stored = manager.store.view().get('service', 'web')

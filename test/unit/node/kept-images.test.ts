@@ -4,7 +4,7 @@ import { KeptImages } from '#node/kept-images.js'
 import { MemoryKeyValue } from '#test/support/memory-key-value.js'
 
 describe('the images that a node keeps for the swarm', () => {
-  const request = (id: string): Uint8Array => Buffer.from(JSON.stringify({ id, name: 'web:1', service: 'web' }))
+  const request = (id: string) => ({ id, name: 'web:1', service: 'web' })
   const fetchImage = async (): Promise<void> => undefined
   const open = (db: MemoryKeyValue, askNeeds: () => Promise<PruneLimits>): KeptImages =>
     new KeptImages({ db, askNeeds })
@@ -12,7 +12,7 @@ describe('the images that a node keeps for the swarm', () => {
   it('stay after a restart while no manager answers, and are released when no service needs them', async () => {
     const db = new MemoryKeyValue()
     let needs: PruneLimits = { volumes: [], images: [], unanswered: true }
-    for (const id of ['a', 'b']) await open(db, async () => needs).answerKeep(request(id), fetchImage)
+    for (const id of ['a', 'b']) await open(db, async () => needs).keep(request(id), fetchImage)
     const kept = open(db, async () => needs)
     assert.deepEqual((await kept.listNeeds([])).images, ['a', 'b'])
     needs = { volumes: [], images: ['b'] }
@@ -21,7 +21,7 @@ describe('the images that a node keeps for the swarm', () => {
 
   it('are not released by an answer that is older than the request to keep them', async () => {
     const kept: KeptImages = open(new MemoryKeyValue(), async () => {
-      await kept.answerKeep(request('a'), fetchImage)
+      await kept.keep(request('a'), fetchImage)
       return { volumes: [], images: [] }
     })
     assert.deepEqual((await kept.listNeeds([])).images, ['a'])

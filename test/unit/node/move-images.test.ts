@@ -18,7 +18,7 @@ describe('the image for a task that a move brings', () => {
       },
       platform: { os: 'linux', architecture: 'x86_64' },
     })
-    return { calls, images, ask: (image: Partial<MoveImage>) => images.answer(Buffer.from(JSON.stringify(image))) }
+    return { calls, images, ask: (image: MoveImage) => images.fetch(image) }
   }
 
   it('is pulled once with the credentials of the service, unless it is there', async () => {

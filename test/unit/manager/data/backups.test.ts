@@ -6,8 +6,10 @@ import { backupLoop } from '#manager/data/backups/backup-loop.js'
 import { setScheduleHold } from '#manager/store/schedule-hold.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Labels } from '#model/data/backup-labels.js'
-import type { BackupOrder, BackupRecord } from '#model/data/backup-record.js'
+import type { BackupRecord } from '#model/data/backup-record.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { containerSpec } from '#test/support/objects.js'
 import { ScheduledHost } from '#test/support/scheduled-backups.js'
 import { MoveFixture, type Settings } from './moves/fixture.js'
@@ -48,12 +50,12 @@ describe("the scheduled backups of a service's volume", () => {
     }))
 
   function startLoop(): void {
-    const sendOrders = async (nodeId: string, orders: BackupOrder[]): Promise<unknown> => {
+    const askNode = nodesAnswering(questions.backupSchedules, (nodeId, orders) => {
       if (swarm.away.has(nodeId)) throw unavailable('it has no session')
       if (orders.some(({ credentials }) => credentials !== undefined)) trusted.add(nodeId)
-      return host(nodeId).scheduler.follow(structuredClone(orders))
-    }
-    loop = backupLoop({ ...swarm.manager.deps, sendOrders })
+      return host(nodeId).scheduler.follow(orders)
+    })
+    loop = backupLoop({ ...swarm.manager.deps, askNode })
     loop.start()
   }
 

@@ -8,8 +8,10 @@ import type { MountSpec } from '#model/container-spec.js'
 import type { Control } from '#model/control.js'
 import type { VolumeKind } from '#model/data/volume-location.js'
 import type { Node } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import { controlFixture, refused } from '../control/fixture.js'
@@ -448,7 +450,10 @@ describe('a service with a local volume', () => {
     let checker: AsyncDisposable
     beforeEach(() => {
       kind = 'local'
-      const loop = locationCheckerLoop({ ...manager.deps, askVolumeKinds: async (_, names) => names.map(() => kind) })
+      const loop = locationCheckerLoop({
+        ...manager.deps,
+        askNode: nodesAnswering(questions.volumeKinds, (_, names) => names.map(() => kind)),
+      })
       loop.start()
       checker = loop
     })

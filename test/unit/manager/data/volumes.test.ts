@@ -5,8 +5,10 @@ import { VolumeControl } from '#manager/control/volumes.js'
 import { volumeLoop } from '#manager/data/csi/volume-loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { CsiAnswer, CsiRequest } from '#model/data/csi.js'
+import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
 import { PublishState, type Volume, type VolumeAccess, type VolumeSpec } from '#model/volume.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { secret, taskSpec } from '#test/support/objects.js'
 
@@ -40,13 +42,13 @@ describe('cluster volumes', () => {
     loop = volumeLoop({
       ...manager.deps,
       log: nullLogger,
-      askDriver: async (nodeId, request) => {
+      askNode: nodesAnswering(questions.csi, async (nodeId, request) => {
         const subject = 'name' in request ? request.name : 'volumeId' in request ? request.volumeId : '(volume)'
         const place = 'csiNodeId' in request ? ` for ${request.csiNodeId}` : ''
         calls.push(`${request.call} ${subject}${place}${'readOnly' in request ? ' read-only' : ''} on ${nodeId}`)
         const info = { capacityBytes: 1, volumeContext: {}, volumeId: subject, accessibleTopology: [] }
         return (await driver(request)) ?? (request.call === 'create' ? { info } : { publishContext: { lun: '7' } })
-      },
+      }),
     })
     loop.start()
   }

@@ -5,7 +5,9 @@ import { nullLogger } from '#base/log.js'
 import { seededRng, type Rng } from '#base/rng.js'
 import { Dispatcher } from '#manager/dispatcher/dispatcher.js'
 import type { Node } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
 import { isUnreachable, type ProbeHost } from '#model/unreachable-host.js'
+import { noAnswers } from '#test/support/asked-nodes.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { cluster, node, task } from '#test/support/objects.js'
 import { description, FakeAgent } from './fixture.js'
@@ -123,11 +125,13 @@ class Swarm implements AsyncDisposable {
     const messages = leader.handlers.session({ description: own, sessionId: '', advertiseAddress: id }, call)
     let isFirst = true
     try {
-      for await (const { sessionId, questions } of messages) {
+      for await (const { sessionId, questions: asked } of messages) {
         if (isFirst) await beat(sessionId)
         isFirst = false
-        for (const question of isAway() ? [] : questions)
-          answerProbeHost(question.body, this.probeFrom(id), this.clock)
+        for (const question of isAway() ? [] : asked)
+          noAnswers()
+            .set(questions.probeHost, (ports) => answerProbeHost(ports, this.probeFrom(id), this.clock))
+            .answer(question.kind, question.body)
             .then((body) =>
               leader.handlers.answerQuestion({ sessionId, id: question.id, body, errorKind: '', error: '' }, call),
             )

@@ -1,9 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { StatusError } from '#base/errors.js'
 import type { NodeDescription } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
 import type { TaskSpec } from '#model/service.js'
 import { imageCopiesLoop } from '#manager/orchestrator/image-copies.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, taskSpec } from '#test/support/objects.js'
 
@@ -32,13 +34,13 @@ describe('the copies of an image that no registry has', () => {
     loop = imageCopiesLoop({
       ...manager.deps,
       images,
-      async askToKeep(nodeId, { id }) {
+      askNode: nodesAnswering(questions.keepImage, (nodeId, { id }) => {
         const failure = failures.get(nodeId)?.shift()
         if (failure) throw failure
         assert.ok(allowed.has(`${nodeId} ${id}`))
         held.add(`${nodeId} ${id}`)
         kept.push(`${nodeId} ${id}`)
-      },
+      }),
     })
     loop.start()
   })

@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
 import { answerProbeHost, probeHost } from '#agent/network/probe/host-probe.js'
-import { encodeJson } from '#base/json-bytes.js'
 import { ManualClock } from '#test/support/manual-clock.js'
 
 describe('a probe of a host', () => {
@@ -17,15 +16,10 @@ describe('a probe of a host', () => {
     assert.equal(await probeHost(ports, signal), true)
   })
 
-  it('is refused with a wrong port', async () => {
-    const body = encodeJson([{ host: '127.0.0.1', port: 70_000 }])
-    await assert.rejects(answerProbeHost(body, probeHost, new ManualClock()), /each with a port/)
-  })
-
   it('shows no silence if it cannot be sent', async () => {
     const clock = new ManualClock()
-    const body = encodeJson([{ host: '127.0.0.1', port: 1 }])
-    const answer = answerProbeHost(body, () => Promise.reject(new Error('too many open files')), clock)
+    const ports = [{ host: '127.0.0.1', port: 1 }]
+    const answer = answerProbeHost(ports, () => Promise.reject(new Error('too many open files')), clock)
     await Promise.all([assert.rejects(answer, /too many open files/), clock.advance(5_000)])
   })
 })

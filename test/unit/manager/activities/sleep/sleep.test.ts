@@ -5,9 +5,11 @@ import { sleepLoop } from '#manager/activities/sleep/sleep-loop.js'
 import { wakeService } from '#manager/specs/sleep-phase.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import { decisionsSince } from '#model/decision.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { sleepStateOf } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, taskSpec } from '#test/support/objects.js'
 
@@ -70,11 +72,11 @@ class Swarm implements AsyncDisposable {
     this.loop = sleepLoop({
       ...deps,
       waitForNodes: () => this.onDoze(),
-      askIdleMs: async () => {
+      askNode: nodesAnswering(questions.taskIdle, async () => {
         this.questions++
         if (this.areNodesSilent) throw unavailable('no session')
         return this.open > 0 ? 0 : Math.min(1e9, clock.monotonicMs() - this.activeAtMs)
-      },
+      }),
     })
     this.loop.start()
   }

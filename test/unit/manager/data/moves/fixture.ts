@@ -8,14 +8,15 @@ import type { StoreEvent } from '#manager/store/store.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
-import { volumeKindsQuestion } from '#model/data/volume-location.js'
 import { awaitsSource, type MovePhase, type VolumeMove } from '#model/data/volume-move.js'
-import { moveImageQuestion, type MoveStep } from '#model/data/volume-move-steps.js'
-import { volumeStandbyQuestion, type StandbyReport, type StandbyStep } from '#model/data/volume-standby-steps.js'
+import type { MoveStep } from '#model/data/volume-move-steps.js'
+import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import type { NodeSpec, NodeState } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { inJson, nodesAnswering } from '#test/support/asked-nodes.js'
 import { FakeMoveNode } from '#test/support/fake-move-node.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -59,15 +60,11 @@ export class MoveFixture implements AsyncDisposable {
       this.nodes.set(id, new FakeMoveNode({ peer, isInUse: (name) => this.writersOf(name).includes(id) }))
     }
     this.control = controlFixture(Object.assign({}, manager, { cluster: manager.raft }), {
-      askNode: async (nodeId, kind, body) => {
-        if (kind === volumeStandbyQuestion)
-          return Buffer.from(JSON.stringify(await this.askNode(nodeId, kind, JSON.parse(Buffer.from(body).toString()))))
-        assert.equal(kind, volumeKindsQuestion)
-        const names = JSON.parse(Buffer.from(body).toString()) as string[]
-        return Buffer.from(
-          JSON.stringify(names.map((name) => (this.node(nodeId).volumes.has(name) ? 'local' : 'missing'))),
-        )
-      },
+      askNode: nodesAnswering(
+        questions.volumeKinds,
+        (nodeId, names) => names.map((name) => (this.node(nodeId).volumes.has(name) ? 'local' : 'missing')),
+        inJson(this.askNode.bind(this)),
+      ),
     }).control
     manager.store.watch((event) => this.observe(event) ?? false)
     this.startLoops()
@@ -165,23 +162,22 @@ export class MoveFixture implements AsyncDisposable {
   }
 
   private startLoops(): void {
-    const deps = { ...this.manager.deps, askNode: this.askNode.bind(this) }
+    const deps = { ...this.manager.deps, askNode: inJson(this.askNode.bind(this)) }
     this.loops = [moveLoop({ ...deps, allowImage: () => ({ [Symbol.dispose]: () => undefined }) }), failoverLoop(deps)]
     for (const loop of this.loops) loop.start()
   }
 
-  private async askNode<T>(nodeId: string, kind: string, question: unknown): Promise<T> {
-    if (kind === volumeKindsQuestion)
-      return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing')) as T
+  private async askNode(nodeId: string, kind: string, question: unknown): Promise<unknown> {
+    if (kind === questions.volumeKinds.kind)
+      return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing'))
     const step = question as MoveStep | StandbyStep
     if (step.step === 'setAside') this.departures.push(step.departure)
-    const name = kind === moveImageQuestion ? 'image' : step.step === 'copy' ? `copy ${step.pass}` : step.step
+    const name = kind === questions.moveImage.kind ? 'image' : step.step === 'copy' ? `copy ${step.pass}` : step.step
     if (!this.stalled.has(name)) this.asked.push(`${nodeId} ${name}`)
     await this.onStep(name, 'before')
     if (this.away.has(nodeId)) throw unavailable('it has no session')
     for (const volume of this.written.keys()) for (const id of this.writersOf(volume)) this.write(id, volume)
-    if (this.stalled.has(name))
-      return delay(this.manager.clock, 1_000).then(() => ({ isDone: false, copiedBytes: 7 }) as T)
+    if (this.stalled.has(name)) return delay(this.manager.clock, 1_000).then(() => ({ isDone: false, copiedBytes: 7 }))
     if (JSON.stringify(question).includes('missing:1')) throw notFound('No such image: missing:1')
     const report =
       name === 'image'
@@ -191,7 +187,7 @@ export class MoveFixture implements AsyncDisposable {
           : this.node(nodeId).answer(step)
     await this.onStep(name, 'after')
     if (this.away.has(nodeId)) throw unavailable('its session has ended')
-    return report as T
+    return report
   }
 
   private writersOf(volume: string): string[] {

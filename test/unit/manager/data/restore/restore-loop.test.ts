@@ -7,11 +7,13 @@ import { restoreLoop } from '#manager/data/restore/restore-loop.js'
 import { prepareRestoredSwarm } from '#manager/data/restore/restore-step.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
-import type { RestoreOrder } from '#model/data/volume-restore.js'
+import type { RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
 import type { NodeId } from '#model/ids.js'
 import type { Node, NodeState } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { inJson, nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import { controlFixture } from '../../control/fixture.js'
@@ -21,9 +23,9 @@ describe('the volumes of a swarm that was restored', () => {
   let control: Control
   let loops: StoreLoop[]
   let orders: RestoreOrder[]
-  let answer: (order: RestoreOrder) => object
-  const done = (): object => ({ isDone: true, lacking: [], momentMs: 7 })
-  const notYet = (): object => ({ isDone: false })
+  let answer: (order: RestoreOrder) => RestoreReport
+  const done = (): RestoreReport => ({ isDone: true, lacking: [], momentMs: 7 })
+  const notYet = (): RestoreReport => ({ isDone: false })
   const settle = (ms = 3_000): Promise<void> => manager.pass(ms, 500)
   const targets = (): string[] => [...new Set(orders.map(({ targetId }) => targetId))]
   const changeNode = (id: string, spec: Partial<Node['spec']>): Promise<void> =>
@@ -60,13 +62,16 @@ describe('the volumes of a swarm that was restored', () => {
 
   async function startLoops(): Promise<void> {
     for (const loop of loops) await loop[Symbol.asyncDispose]()
-    const sendOrder = async (_nodeId: string, order: RestoreOrder): Promise<object> => {
-      orders.push(order)
-      return answer(order)
-    }
-    const askNode = async <T>(): Promise<T> => ({ isDone: true }) as T
+    const askNode = nodesAnswering(
+      questions.volumeRestore,
+      (_nodeId, order) => {
+        orders.push(order)
+        return answer(order)
+      },
+      inJson(async () => ({ isDone: true })),
+    )
     loops = [
-      restoreLoop({ ...manager.deps, sendOrder }),
+      restoreLoop({ ...manager.deps, askNode }),
       moveLoop({ ...manager.deps, askNode, allowImage: () => ({ [Symbol.dispose]: () => undefined }) }),
     ]
     for (const loop of loops) loop.start()

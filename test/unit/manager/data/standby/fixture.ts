@@ -5,10 +5,11 @@ import { notFound, unavailable } from '#base/errors.js'
 import { standbyLoop } from '#manager/data/standby/standby-loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import { standbyEventsOf } from '#model/data/standby-status.js'
-import { moveImageQuestion } from '#model/data/volume-move-steps.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyStep } from '#model/data/volume-standby-steps.js'
 import type { NodeState } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
+import { inJson } from '#test/support/asked-nodes.js'
 import { FakeStandbyNode } from '#test/support/fake-standby-node.js'
 import { containerSpec } from '#test/support/objects.js'
 import { MoveFixture, type Settings } from '../moves/fixture.js'
@@ -122,20 +123,20 @@ export class StandbyFixture implements AsyncDisposable {
 
   private startLoop(): void {
     const { manager, away } = this.swarm
-    const askNode = async <T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T> => {
-      const name = kind === moveImageQuestion ? 'image' : (question as StandbyStep).step
+    const askNode = inJson(async (nodeId, kind, question, signal) => {
+      const name = kind === questions.moveImage.kind ? 'image' : (question as StandbyStep).step
       this.onStep()
-      signal.throwIfAborted()
+      signal?.throwIfAborted()
       if (away.has(nodeId)) throw unavailable('it has no session')
-      if (this.stalled.has(name)) return delay(manager.clock, 1_000).then(() => ({ isDone: false }) as T)
+      if (this.stalled.has(name)) return delay(manager.clock, 1_000).then(() => ({ isDone: false }))
       this.asked.push(`${nodeId} ${name}`)
       if (JSON.stringify(question).includes('missing:1')) throw notFound('No such image: missing:1')
       this.checkRecords()
       const report = name === 'image' ? {} : this.node(nodeId).answer(question as StandbyStep)
       this.checkRecords()
       this.onStep()
-      return report as T
-    }
+      return report
+    })
     this.loop = standbyLoop({ ...manager.deps, askNode, allowImage: () => ({ [Symbol.dispose]: () => undefined }) })
     this.loop.start()
   }

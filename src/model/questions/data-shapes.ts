@@ -1,0 +1,165 @@
+import type { BackupOrder, BackupReport, BackupReports, LastBackup, ScheduleState } from '../data/backup-record.js'
+import type { BackupSettings } from '../data/backup-settings.js'
+import type { CsiAnswer, CsiRequest } from '../data/csi.js'
+import type { KeptVolume } from '../data/kept-volume.js'
+import type { VolumeDriver } from '../data/volume-driver.js'
+import type { Departure, MoveImage, MoveStep, StepReport } from '../data/volume-move-steps.js'
+import type { BackupSource, RestoreOrder, RestoreReport } from '../data/volume-restore.js'
+import type { StandbyReport, StandbyStep, VolumeMark } from '../data/volume-standby-steps.js'
+import { complete, count, flag, fraction, listOf, mapOf, maybe, oneOf, orNull, text, variants } from '../json-check.js'
+import { pinnedImage } from '../pinned-image.js'
+import type { Topology, VolumeAccess, VolumeInfo } from '../volume.js'
+
+/* The checks of the questions about volumes. The types explain the fields. */
+
+const texts = listOf(text)
+const options = mapOf(text)
+/** What the leader passes from one node to another. The node that gets it checks it. */
+const unread = maybe((value) => value)
+
+export const volumeDriver = complete<VolumeDriver>({ name: text, options })
+
+const topologies = listOf(complete<Topology>({ segments: options }))
+const accessMode = complete<VolumeAccess>({
+  scope: oneOf('single', 'multi'),
+  sharing: oneOf('none', 'readonly', 'onewriter', 'all'),
+  mount: flag,
+  fsType: text,
+  mountFlags: texts,
+})
+const toDriver = { driver: text, secrets: options }
+
+export const csiRequest = variants<CsiRequest, 'call'>('call', {
+  create: {
+    ...toDriver,
+    name: text,
+    parameters: options,
+    accessMode,
+    requiredBytes: fraction,
+    limitBytes: fraction,
+    requisite: topologies,
+    preferred: topologies,
+  },
+  delete: { ...toDriver, volumeId: text },
+  publish: { ...toDriver, volumeId: text, csiNodeId: text, accessMode, volumeContext: options, readOnly: maybe(flag) },
+  unpublish: { ...toDriver, volumeId: text, csiNodeId: text },
+  release: { id: text },
+})
+
+export const csiAnswer = complete<CsiAnswer>({
+  info: maybe(
+    complete<VolumeInfo>({
+      capacityBytes: fraction,
+      volumeContext: options,
+      volumeId: text,
+      accessibleTopology: topologies,
+    }),
+  ),
+  publishContext: maybe(options),
+})
+
+const ofMove = { moveId: text, volumes: texts }
+const departure = maybe(
+  complete<Departure>({
+    targetName: text,
+    slots: listOf(complete<Departure['slots'][number]>({ serviceId: text, slot: count })),
+  }),
+)
+
+export const moveStep = variants<MoveStep, 'step'>('step', {
+  measure: ofMove,
+  prepare: { ...ofMove, sourceId: text, totalBytes: count, details: unread },
+  offer: { ...ofMove, targetId: text },
+  copy: { ...ofMove, sourceId: text, pass: oneOf('first', 'last') },
+  hold: ofMove,
+  adopt: ofMove,
+  setAside: { ...ofMove, departure },
+  supersede: { ...ofMove, ageMs: fraction, departure },
+  release: ofMove,
+  discard: ofMove,
+})
+
+export const stepReport = complete<StepReport>({
+  isDone: flag,
+  totalBytes: maybe(fraction),
+  details: unread,
+  copiedBytes: maybe(fraction),
+  keptAside: maybe(listOf(complete<KeptVolume>({ name: text, hasChanged: flag }))),
+})
+
+export const moveImage = complete<MoveImage>({
+  image: text,
+  fixedImage: maybe(pinnedImage.fromJson),
+  registryAuth: maybe(text),
+  pullPolicy: maybe(text),
+})
+
+const originals = listOf(complete<VolumeMark>({ name: text, createdMs: fraction, isEmpty: flag }))
+const ofRound = { standbyId: text, roundId: text }
+
+export const standbyStep = variants<StandbyStep, 'step'>('step', {
+  prepare: ofRound,
+  capture: { ...ofRound, volumes: texts, targetId: text },
+  receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals },
+  release: ofRound,
+  inspect: { standbyId: text, volumes: texts },
+  discard: { standbyId: text, originals },
+  describe: { standbyId: text },
+  adopt: { standbyId: text, moveId: text },
+})
+
+export const standbyReport = complete<StandbyReport>({
+  isDone: flag,
+  afterMs: maybe(fraction),
+  details: unread,
+  originals: maybe(originals),
+  isLabelled: maybe(flag),
+  kept: maybe(texts),
+  copy: maybe(complete<NonNullable<StandbyReport['copy']>>({ volumes: texts, ageMs: fraction })),
+})
+
+export const restoreOrder = complete<RestoreOrder>({
+  volumes: texts,
+  sourceId: text,
+  backupTimeMs: fraction,
+  targetId: text,
+  sources: listOf(
+    complete<BackupSource>({
+      volume: text,
+      repository: text,
+      credentials: text,
+      series: maybe(text),
+      lastMs: maybe(fraction),
+    }),
+  ),
+})
+
+export const restoreReport = complete<RestoreReport>({ isDone: flag, lacking: maybe(texts), momentMs: maybe(count) })
+
+const progress = { endedMs: fraction, goodMs: fraction, tookMs: fraction, tries: fraction, error: text }
+const madeBackup = { repository: text, series: text, id: text, timeMs: fraction }
+
+export const backupOrder = complete<BackupOrder>({
+  volume: text,
+  state: complete<ScheduleState>({
+    ...progress,
+    settings: complete<BackupSettings>({ schedule: text, repository: text, keep: count, credentialsFrom: text }),
+    secretId: text,
+    isOverdue: flag,
+  }),
+  last: maybe(complete<LastBackup>({ ...madeBackup, secret: text })),
+  credentials: maybe(text),
+})
+
+export const backupReports = complete<BackupReports>({
+  reports: listOf(
+    complete<BackupReport>({
+      volume: text,
+      state: complete<BackupReport['state']>(progress),
+      last: maybe(complete<NonNullable<BackupReport['last']>>(madeBackup)),
+      isRunning: flag,
+    }),
+  ),
+  // JSON has null for an infinite time.
+  idleMs: orNull(fraction, 0),
+})

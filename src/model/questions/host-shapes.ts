@@ -1,0 +1,134 @@
+import { invalid } from '#base/errors.js'
+import { encodeJson } from '#base/json-bytes.js'
+import type { Finding, HostReport } from '../doctor-report.js'
+import {
+  complete,
+  count,
+  flag,
+  fraction,
+  listOf,
+  maybe,
+  oneOf,
+  orNull,
+  shape,
+  text,
+  whole,
+  type Check,
+} from '../json-check.js'
+import { pinnedImage, type ImageBuild, type NamedImage } from '../pinned-image.js'
+import type {
+  ServiceTrace,
+  TracedBackend,
+  TracedCheck,
+  TracedNetwork,
+  TracedPort,
+  TraceRequest,
+} from '../service-trace.js'
+import type { HostPort } from '../unreachable-host.js'
+import { json, type Form } from './question.js'
+
+/* The checks of the questions about a host, its networks and its images. */
+
+const texts = listOf(text)
+/** A word that is only shown to users, so a later release may send others. */
+const anyWord = <Word extends string>(): Check<Word> => text as Check<Word>
+
+const reportFields = shape<Partial<HostReport>>({
+  Hostname: text,
+  NodeID: text,
+  DataPathMtu: whole,
+  Findings: listOf(
+    complete<Finding>({ Check: text, Level: oneOf('ok', 'warning', 'problem'), Message: text, Remedy: maybe(text) }),
+  ),
+})
+
+export const hostReport: Check<HostReport> = (value, path) => ({
+  Hostname: '',
+  NodeID: '',
+  DataPathMtu: 0,
+  Findings: [],
+  ...reportFields(value, path),
+})
+
+export const traceRequest = complete<TraceRequest>({ service: text, network: maybe(text), container: maybe(text) })
+
+const tracedCheck = complete<TracedCheck>({
+  Address: text,
+  Port: count,
+  Protocol: text,
+  Result: anyWord(),
+  Reason: maybe(text),
+  Milliseconds: maybe(fraction),
+})
+
+const tracedBackend = complete<TracedBackend>({
+  TaskID: text,
+  Name: text,
+  Addresses: texts,
+  NodeID: text,
+  Hostname: text,
+  Local: flag,
+  Serving: flag,
+  Share: fraction,
+  Path: complete<TracedBackend['Path']>({ Kind: anyWord(), DataPathAddress: text, Port: count, VNI: count }),
+  Checks: listOf(tracedCheck),
+})
+
+const tracedNetwork = complete<TracedNetwork>({
+  ID: text,
+  Name: text,
+  Encrypted: flag,
+  VirtualIPs: texts,
+  Names: listOf(
+    complete<TracedNetwork['Names'][number]>({ Name: text, Type: anyWord(), Addresses: texts, Error: maybe(text) }),
+  ),
+  VirtualIPChecks: listOf(tracedCheck),
+  Backends: listOf(tracedBackend),
+})
+
+export const serviceTrace = complete<ServiceTrace>({
+  Service: complete<ServiceTrace['Service']>({ ID: text, Name: text, EndpointMode: text }),
+  From: complete<ServiceTrace['From']>({
+    NodeID: text,
+    Hostname: text,
+    DataPathAddress: text,
+    ContainerID: maybe(text),
+    ContainerName: maybe(text),
+  }),
+  Networks: listOf(tracedNetwork),
+  Ports: listOf(
+    complete<TracedPort>({
+      Protocol: text,
+      PublishedPort: count,
+      TargetPort: count,
+      PublishMode: text,
+      Check: tracedCheck,
+    }),
+  ),
+  Problems: texts,
+})
+
+const probedPortsMax = 2
+
+export const hostPorts: Check<readonly HostPort[]> = (value, path) => {
+  const ports = listOf(complete<HostPort>({ host: text, port: count }))(value, path)
+  if (ports.length === 0 || ports.length > probedPortsMax || ports.some(({ port }) => port === 0 || port > 0xffff))
+    throw invalid(`a probe needs 1 to ${probedPortsMax} addresses, each with a port`)
+  return ports
+}
+
+const origin = shape<{ isInRegistry?: boolean }>({ isInRegistry: flag })
+
+function readNamedImage(value: unknown, path: string): NamedImage {
+  const image = pinnedImage.fromJson(value, path)
+  const isValid = ({ id, platform }: ImageBuild): boolean =>
+    /^sha256:[0-9a-f]{64}$/.test(id) && /^[\w./-]{1,64}$/.test(platform)
+  if (image.builds.length === 0 || !image.builds.every(isValid)) throw invalid('it names no valid image')
+  return { ...image, isInRegistry: origin(value, path).isInRegistry ?? false }
+}
+
+/** The fields of the pinned image have their names of the API. */
+export const namedImage: Form<NamedImage | undefined> = {
+  ...json(orNull(readNamedImage, undefined)),
+  encode: (found) => encodeJson(found ? { ...pinnedImage.toJson(found), isInRegistry: found.isInRegistry } : null),
+}

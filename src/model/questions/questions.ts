@@ -1,0 +1,116 @@
+import { backupSchedulesSince } from '../data/backup-labels.js'
+import { volumeLocationsSince } from '../data/volume-location.js'
+import { volumeMovesSince } from '../data/volume-move.js'
+import { volumeRestoresSince } from '../data/volume-restore.js'
+import { volumeStandbysSince } from '../data/volume-standby.js'
+import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../json-check.js'
+import { pinnedImagesSince, type KeepImageRequest } from '../pinned-image.js'
+import { firstRelease } from '../release.js'
+import * as data from './data-shapes.js'
+import * as host from './host-shapes.js'
+import { json, nothing, plainText, type Question } from './question.js'
+
+const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<Body, Answer> => declaration
+
+/**
+ * Everything that managers ask nodes: `ask` sends one, and a node's `Answers` have its handler. Nodes of other releases
+ * use the same kinds and forms. So a field that is added must be optional, and the other side may ignore it.
+ */
+export const questions = {
+  /** The node's time. */
+  clock: question({ kind: 'clock', since: firstRelease, body: nothing, answer: json(fraction) }),
+  doctor: question({ kind: 'doctor', since: firstRelease, body: nothing, answer: json(host.hostReport, 256 * 1024) }),
+  trace: question({
+    kind: 'trace',
+    since: firstRelease,
+    body: json(host.traceRequest),
+    answer: json(host.serviceTrace),
+  }),
+  /** Whether another host answers the node at one of these ports. */
+  probeHost: question({ kind: 'probe-host', since: '0.2.0', body: json(host.hostPorts), answer: json(flag) }),
+  /** Has the node open a tunnel to the manager with this id. */
+  tunnel: question({ kind: 'tunnel', since: '0.2.0', body: plainText, answer: nothing }),
+  /** Has the node connect to a manager, which relays a stream from another node. */
+  peer: question({
+    kind: 'peer',
+    since: '0.2.0',
+    body: json(complete<{ managerId: string; ticket: string }>({ managerId: text, ticket: text })),
+    answer: nothing,
+  }),
+  /** For how many milliseconds a task has had no connection on these ports: 0 while one is open. */
+  taskIdle: question({
+    kind: 'task-idle',
+    since: '0.2.0',
+    timeoutMs: 5_000,
+    body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
+    answer: json(orNull(fraction, 0)),
+  }),
+
+  /** The image that a name or id means on the node. A node that is cut off must not hold up a deployment. */
+  namedImage: question({
+    kind: 'named-image',
+    since: pinnedImagesSince,
+    timeoutMs: 1_000,
+    body: plainText,
+    answer: host.namedImage,
+  }),
+  /** Has the node get an image, and keep it from being removed. The answer comes when it is there. */
+  keepImage: question({
+    kind: 'keep-image',
+    since: pinnedImagesSince,
+    body: json(complete<KeepImageRequest>({ id: text, name: text, service: text })),
+    answer: nothing,
+  }),
+  /** Has the node get the image of a task that may come to it with its volume. The answer comes when it is there. */
+  moveImage: question({
+    kind: 'volume-move-image',
+    since: volumeMovesSince,
+    body: json(data.moveImage),
+    // Leaders of 0.2.0 parse it as JSON.
+    answer: { ...nothing, encode: () => Buffer.from('{}') },
+  }),
+
+  /** Has a storage driver of the node carry out a request. Repeating one is safe, because its calls are idempotent. */
+  csi: question({ kind: 'csi', since: firstRelease, body: json(data.csiRequest), answer: json(data.csiAnswer) }),
+  /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
+  volumeDriver: question({
+    kind: 'volume-driver',
+    since: '0.2.0',
+    timeoutMs: 2_000,
+    body: plainText,
+    answer: json(orNull(data.volumeDriver, null)),
+  }),
+  /** What the volumes with these names are on the node, in the same order. */
+  volumeKinds: question({
+    kind: 'volume-kinds',
+    since: volumeLocationsSince,
+    body: json(listOf(text)),
+    answer: json(listOf(oneOf('local', 'mounted', 'missing'))),
+  }),
+  volumeMove: question({
+    kind: 'volume-move',
+    since: volumeMovesSince,
+    body: json(data.moveStep),
+    answer: json(data.stepReport),
+  }),
+  volumeStandby: question({
+    kind: 'volume-standby',
+    since: volumeStandbysSince,
+    body: json(data.standbyStep),
+    answer: json(data.standbyReport),
+  }),
+  /** The answer comes within a second. The leader asks until the node is done, which gives up if it is no longer asked. */
+  volumeRestore: question({
+    kind: 'volume-restore',
+    since: volumeRestoresSince,
+    body: json(data.restoreOrder),
+    answer: json(data.restoreReport),
+  }),
+  /** Gives the node all the volumes that it is to back up. */
+  backupSchedules: question({
+    kind: 'backup-schedules',
+    since: backupSchedulesSince,
+    body: json(listOf(data.backupOrder)),
+    answer: json(data.backupReports),
+  }),
+}

@@ -1,0 +1,150 @@
+import { strict as assert } from 'node:assert'
+import { explainFailure } from '#manager/dispatcher/node-questions.js'
+import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
+import type { Node } from '#model/node.js'
+import { ask, type AskNode, type Question } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { noAnswers } from '#test/support/asked-nodes.js'
+import { ManualClock } from '#test/support/manual-clock.js'
+import { node } from '#test/support/objects.js'
+
+const id = `sha256:${'a'.repeat(64)}`
+const settings = '"settings":{"schedule":"@daily","repository":"/r","keep":0,"credentialsFrom":"s"}'
+const progress = '"endedMs":1.5,"goodMs":1,"tookMs":0,"tries":0,"error":""'
+const check = '{"Address":"10.0.0.3","Port":80,"Protocol":"tcp","Result":"answers","Milliseconds":0.4}'
+
+/** A kind, a body and an answer for each question, as release 0.2.0 has them on the wire. */
+const released: Record<keyof typeof questions, [kind: string, body: string, answer: string]> = {
+  clock: ['clock', '', '1700000000000.5'],
+  doctor: [
+    'doctor',
+    '',
+    '{"Hostname":"h","NodeID":"n","DataPathMtu":1500,"Findings":[{"Check":"disk","Level":"ok","Message":"m"}]}',
+  ],
+  trace: [
+    'trace',
+    '{"service":"web","container":"c"}',
+    `{"Service":{"ID":"s","Name":"web","EndpointMode":"vip"},"From":{"NodeID":"n","Hostname":"h","DataPathAddress":""},"Networks":[],"Ports":[{"Protocol":"tcp","PublishedPort":8,"TargetPort":80,"PublishMode":"ingress","Check":${check}}],"Problems":[]}`,
+  ],
+  probeHost: ['probe-host', '[{"host":"192.0.2.1","port":2377}]', 'false'],
+  tunnel: ['tunnel', 'manager1', ''],
+  peer: ['peer', '{"managerId":"m","ticket":"t"}', ''],
+  taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],
+  namedImage: [
+    'named-image',
+    'web:1',
+    `{"Builds":[{"Platform":"linux/amd64","ID":"${id}"}],"TaggedAtMs":5,"isInRegistry":true}`,
+  ],
+  keepImage: ['keep-image', `{"id":"${id}","name":"web:1","service":"web"}`, ''],
+  moveImage: [
+    'volume-move-image',
+    `{"image":"db:1","fixedImage":{"builds":[{"platform":"linux/amd64","id":"${id}"}],"taggedAtMs":5},"pullPolicy":""}`,
+    '{}',
+  ],
+  csi: [
+    'csi',
+    '{"call":"delete","driver":"d","secrets":{"Key":"v"},"volumeId":"v"}',
+    '{"info":{"capacityBytes":0,"volumeContext":{},"volumeId":"v","accessibleTopology":[{"segments":{"zone":"a"}}]}}',
+  ],
+  volumeDriver: ['volume-driver', 'data', 'null'],
+  volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],
+  volumeMove: [
+    'volume-move',
+    '{"step":"prepare","moveId":"m","volumes":["a"],"sourceId":"n","totalBytes":7,"details":[{"any":1}]}',
+    '{"isDone":true,"keptAside":[{"name":"a.old-m","hasChanged":false}]}',
+  ],
+  volumeStandby: [
+    'volume-standby',
+    '{"step":"discard","standbyId":"s","originals":[{"name":"a","createdMs":1.5,"isEmpty":false}]}',
+    '{"isDone":true,"kept":[],"copy":{"volumes":["a"],"ageMs":0.5}}',
+  ],
+  volumeRestore: [
+    'volume-restore',
+    '{"volumes":["a"],"sourceId":"n","backupTimeMs":1,"targetId":"t","sources":[{"volume":"a","repository":"/r","credentials":""}]}',
+    '{"isDone":true,"lacking":[],"momentMs":1}',
+  ],
+  backupSchedules: [
+    'backup-schedules',
+    `[{"volume":"a","state":{${settings},"secretId":"i",${progress},"isOverdue":false},"credentials":""}]`,
+    `{"reports":[{"volume":"a","state":{${progress}},"isRunning":false}],"idleMs":5}`,
+  ],
+}
+
+describe('a question to a node', () => {
+  const answering = (answer: string) => ({ askNode: async () => Buffer.from(answer), clock: new ManualClock() })
+  const measure = { step: 'measure' as const, moveId: 'm', volumes: ['a'] }
+  /** The order of fields does not matter. */
+  const contentOf = (text: string): unknown => (/^[[{]/.test(text) ? JSON.parse(text) : text)
+
+  for (const [name, [kind, body, answer]] of Object.entries(released))
+    it(`reads and writes ${kind} as release 0.2.0 does`, () => {
+      const question = questions[name as keyof typeof questions] as Question<unknown, unknown>
+      assert.equal(question.kind, kind)
+      for (const [form, sent] of [
+        [question.body, body],
+        [question.answer, answer],
+      ] as const)
+        assert.deepEqual(
+          contentOf(Buffer.from(form.encode(form.decode(Buffer.from(sent)))).toString()),
+          contentOf(sent),
+        )
+    })
+
+  it('ignores the fields of a later release', async () => {
+    const report = await ask(answering('{"isDone":true,"later":1}'), 'n1', questions.volumeMove, measure)
+    assert.deepEqual(report, { isDone: true })
+  })
+
+  it('refuses a malformed answer, and names the node and the field', async () => {
+    for (const [answer, reason] of [
+      ['{}', /isDone must be true or false, not absent/],
+      ['{"isDone":true,"totalBytes":"7"}', /totalBytes must be a number/],
+      ['{', /JSON/],
+    ] as const)
+      await assert.rejects(ask(answering(answer), 'n1', questions.volumeMove, measure), (thrown) => {
+        assert.match(messageOf(thrown), /^the answer of node n1 to the question volume-move is malformed: /)
+        assert.match(messageOf(thrown), reason)
+        return kindOf(thrown) === 'invalid'
+      })
+  })
+
+  it('reaches no handler if its body is malformed', async () => {
+    const answers = noAnswers()
+      .set(questions.volumeMove, () => assert.fail('the step is run'))
+      .set(questions.probeHost, () => assert.fail('the host is probed'))
+    const send = (kind: string, body: object) => answers.answer(kind, Buffer.from(JSON.stringify(body)))
+    await assert.rejects(send('volume-move', { ...measure, step: 'later' }), /step must be one of "measure"/)
+    await assert.rejects(send('volume-move', { ...measure, step: 'offer' }), /targetId must be a string/)
+    await assert.rejects(send('probe-host', [{ host: '127.0.0.1', port: 70_000 }]), /each with a port/)
+  })
+
+  it('is withdrawn after its timeout', async () => {
+    const clock = new ManualClock()
+    let given: AbortSignal | undefined
+    const askNode: AskNode = (_nodeId, _kind, _body, signal) => {
+      given = signal
+      return new Promise(() => undefined)
+    }
+    const refused = assert.rejects(
+      ask({ askNode, clock }, 'n1', questions.namedImage, 'web'),
+      /n1 did not answer within 1 s/,
+    )
+    await clock.advance(999)
+    assert.equal(given?.aborted, false)
+    await clock.advance(1)
+    await refused
+    assert.equal(given?.aborted, true)
+  })
+
+  it('says what to upgrade if the node is too old for it', () => {
+    const old = { ...node('n1'), description: { hostname: 'n1', engineVersion: '0.1.0' } } as Node
+    const explain = (thrown: Error, kind: string): string => messageOf(explainFailure(thrown, old, kind))
+    const refusal = new StatusError('unsupported', 'refused')
+    assert.equal(
+      explain(refusal, 'volume-move'),
+      'node n1 runs skep 0.1.0, and the question volume-move needs 0.2.0: upgrade it',
+    )
+    assert.equal(explain(refusal, 'csi'), 'refused')
+    assert.equal(explain(notFound('gone'), 'volume-move'), 'gone')
+  })
+})
