@@ -88,8 +88,8 @@ export function leaderLoops({
       externalSigner(() => identity.current(), deps.clock),
     ),
     rotationLoop(certificates),
-    whileLeading(dispatcher),
-    whileLeading(logBroker),
+    whileLeading('dispatcher', dispatcher),
+    whileLeading('log broker', logBroker),
     roleManagerLoop(orchestration, raft),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
     volumeLoop(asking),
@@ -122,7 +122,8 @@ export function leaderLoops({
 }
 
 /** A service as a loop. It keeps its object over the terms, while loops are created for each. */
-const whileLeading = (service: { start(): void | Promise<void>; stop(): Promise<void> }): LeaderLoop => ({
+const whileLeading = (name: string, service: { start(): void | Promise<void>; stop(): Promise<void> }): LeaderLoop => ({
+  name,
   start: () => service.start(),
   [Symbol.asyncDispose]: () => service.stop(),
 })

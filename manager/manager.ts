@@ -18,7 +18,7 @@ import { watchCluster } from './control/watch.js'
 import type { ProbeNode } from './dispatcher/restarting-nodes.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
 import { leaderLoops } from './leader-loops.js'
-import { Leader } from './leadership/leader.js'
+import { Leader, type LoopReport } from './leadership/leader.js'
 import { LeaderTracker } from './leadership/leader-tracker.js'
 import { followTerms } from './leadership/terms.js'
 import { grpcNetwork, type ManagerNetwork } from './membership/manager-network.js'
@@ -76,6 +76,7 @@ export class Manager implements AsyncDisposable {
     /** The port of the services. */
     readonly port: number,
     private readonly leadership: LeaderTracker,
+    private readonly leader: Leader,
     private readonly clock: Clock,
   ) {
     this.control = services.control
@@ -143,7 +144,7 @@ export class Manager implements AsyncDisposable {
 
     const { dispatcher, logBroker, usage } = services
     const leader = scope.use(
-      new Leader(() =>
+      new Leader(deps, () =>
         leaderLoops({ ...deps, dispatcher, logBroker, usage, released, networkPlugins, acmeNetwork, httpSigner }),
       ),
     )
@@ -169,7 +170,7 @@ export class Manager implements AsyncDisposable {
         ...deps,
         log: log.child({ part: 'keys' }),
       })
-    return new Manager(scope, store, node, services, tunnels, server.port, leadership, clock)
+    return new Manager(scope, store, node, services, tunnels, server.port, leadership, leader, clock)
   }
 
   /** Whether this manager leads and is ready to serve as the leader. */
@@ -180,6 +181,11 @@ export class Manager implements AsyncDisposable {
   /** Whether there is a leader, here or elsewhere. */
   get hasLeader(): boolean {
     return this.leadership.current() !== undefined
+  }
+
+  /** What its loops have done, for metrics. */
+  loopReports(): LoopReport[] {
+    return this.leader.reports()
   }
 
   /** Resolves once there is a leader, here or elsewhere. Rejects with the signal's reason. */

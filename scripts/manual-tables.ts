@@ -2,6 +2,7 @@ import { apiRoutes } from '#api/routes.js'
 import { helps as backupHelps } from '#daemon/metrics/backup-metrics.js'
 import { helps as certificateHelps } from '#daemon/metrics/certificate-metrics.js'
 import { DaemonMetrics, type MetricsDeps } from '#daemon/metrics/daemon-metrics.js'
+import { helps as loopHelps } from '#daemon/metrics/loop-metrics.js'
 import { help as containerHelps } from '#daemon/metrics/metrics-writer.js'
 import { helps as requestHelps } from '#daemon/metrics/request-metrics.js'
 import { helps as standbyHelps } from '#daemon/metrics/standby-metrics.js'
@@ -80,6 +81,7 @@ function metricsTable(previous: string): string {
     ...backupHelps,
     ...standbyHelps,
     ...swarmBackupHelps,
+    ...loopHelps,
     ...usageHelps,
     ...Object.fromEntries(registered.map(({ name, help }) => [name, help])),
     ...containerHelps,

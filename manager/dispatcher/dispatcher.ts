@@ -65,6 +65,8 @@ export class Dispatcher {
   /** Which nodes have which images. */
   readonly images: ImageTracker
   private running: { stop: AbortController; events: Subscription<StoreEvent>; ended: Promise<void> } | undefined
+  /** The changes that wait for a start to read the store. */
+  private starting: Subscription<StoreEvent> | undefined
   private readonly sessions: Sessions
   private readonly copies: CopyCheck
   private readonly liveness: NodeLiveness
@@ -147,10 +149,16 @@ export class Dispatcher {
 
   /** Accepts nodes. Called when this manager becomes the leader. */
   async start(): Promise<void> {
-    if (this.running) return
+    if (this.running || this.starting) return
     const { tx, events } = this.deps.store.viewAndWatch(concernsDispatcher)
+    this.starting = events
     const reading = this.networkTables.read(tx)
-    while (!stepForAWhile(reading, this.deps.clock, tx.count('task'))) await this.deps.store.nextTurn()
+    while (!stepForAWhile(reading, this.deps.clock, tx.count('task'))) {
+      await this.deps.store.nextTurn()
+      // It was stopped meanwhile, and the tables may belong to a later term by now.
+      if (this.starting !== events) return
+    }
+    this.starting = undefined
     const stop = new AbortController()
     this.running = { stop, events, ended: this.pump(events, stop.signal) }
     this.liveness.start(tx)
@@ -178,6 +186,8 @@ export class Dispatcher {
   /** Ends all sessions, so that agents look for the new leader. Called when this manager stops leading. */
   async stop(): Promise<void> {
     const { running } = this
+    this.starting?.close()
+    this.starting = undefined
     if (!running) return
     this.running = undefined
     running.stop.abort()

@@ -1,34 +1,83 @@
-import { Sequencer } from '#base/sequencer.js'
+import { unlessAborted } from '#base/abort.js'
+import { TimeLimit, withTimeout, type Clock } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import type { LoopFigures } from '../store/store-loop.js'
 
-/** Something that runs only while this manager leads. Each term gets new ones. */
-export interface LeaderLoop extends AsyncDisposable {
-  /** Starts. Returns at once, or resolves when it can serve. */
-  start(): void | Promise<void>
-}
+/** Far more than the largest swarm needs, because a start that is given up begins again from nothing. */
+const startMaxMs = 60_000
+/** A loop can do nothing more once it is told to stop, so this only lets it clean up. */
+const stopMaxMs = 5_000
 
 /**
- * Starts loops when this manager becomes the leader, and stops them when it no longer is. Calls run one after another,
- * and only the latest counts.
+ * Something that runs only while this manager leads. Each term gets new ones. Disposing must end its effects at once,
+ * also before or during its start: the next term does not wait for it beyond a deadline.
  */
+export interface LeaderLoop extends AsyncDisposable {
+  readonly name: string
+  /** Starts. Returns at once, or resolves when it can serve. */
+  start(): void | Promise<void>
+  figures?(): LoopFigures
+}
+
+/** What a manager knows about its loops of one name. */
+export interface LoopReport {
+  name: string
+  /** How often one has not stopped in time, in all terms. */
+  abandoned: number
+  /** Of the current term. */
+  figures: LoopFigures | undefined
+}
+
+interface Term {
+  readonly ended: AbortController
+  loops: LeaderLoop[]
+  /** The loop whose start was begun last. */
+  starting?: { loop: LeaderLoop; done: Promise<void> }
+  started?: Promise<void>
+}
+
+/** Starts loops when this manager becomes the leader, and stops them when it no longer is. */
 export class Leader implements AsyncDisposable {
-  private running: LeaderLoop[] = []
-  private leading = false
+  private term: Term | undefined
+  /** Resolves when the loops of all ended terms have stopped, or were abandoned. */
+  private stopped: Promise<unknown> = Promise.resolve()
   private closed = false
-  private readonly work = new Sequencer()
+  private readonly abandoned = new Map<string, number>()
 
   /** `makeLoops` creates the loops of a term. */
-  constructor(private readonly makeLoops: () => LeaderLoop[]) {}
+  constructor(
+    private readonly deps: { clock: Clock; log: Logger },
+    private readonly makeLoops: () => LeaderLoop[],
+  ) {}
 
-  /** This manager became the leader. Resolves once its loops run, or once it has stopped leading again. */
-  lead(): Promise<void> {
-    this.leading = !this.closed
-    return this.settle()
+  /**
+   * This manager became the leader. Resolves once its loops run, or once it has stopped leading again. If one fails to
+   * start, or hangs, all are stopped and it rejects: the next call begins with new ones.
+   */
+  async lead(): Promise<void> {
+    if (this.closed) return
+    const term = (this.term ??= { ended: new AbortController(), loops: [] })
+    await (term.started ??= this.startLoops(term))
   }
 
-  /** This manager is no longer the leader. Resolves once its loops have stopped. */
-  resign(): Promise<void> {
-    this.leading = false
-    return this.settle()
+  /** This manager is no longer the leader. Resolves once each loop has stopped, or was abandoned. */
+  async resign(): Promise<void> {
+    const { term } = this
+    this.term = undefined
+    term?.ended.abort()
+    // All are told at once, so that one that hangs keeps no other running.
+    const stops = term?.loops.toReversed().map((loop) => this.stopLoop(loop, term)) ?? []
+    this.stopped = Promise.all([this.stopped, ...stops]).then(() => undefined)
+    await this.stopped
+  }
+
+  reports(): LoopReport[] {
+    const current = new Map(this.term?.loops.map((loop) => [loop.name, loop]))
+    return [...new Set([...current.keys(), ...this.abandoned.keys()])].map((name) => ({
+      name,
+      abandoned: this.abandoned.get(name) ?? 0,
+      figures: current.get(name)?.figures?.(),
+    }))
   }
 
   /** Stops for good. */
@@ -37,25 +86,39 @@ export class Leader implements AsyncDisposable {
     return this.resign()
   }
 
-  private settle(): Promise<void> {
-    // A failure in one term must not prevent the next.
-    return this.work.run(async () => {
-      if (this.leading && this.running.length === 0) {
-        this.running = this.makeLoops()
-        for (const loop of this.running) {
-          await loop.start()
-          // Each reads the whole store. The other managers must hear from their leader in between.
-          await new Promise<void>((resolve) => setImmediate(resolve))
-        }
-      } else if (!this.leading) {
-        const stopping = this.running.reverse()
-        this.running = []
-        const failures: unknown[] = []
-        // A loop that fails to stop must not keep the others running.
-        for (const loop of stopping)
-          await Promise.resolve(loop[Symbol.asyncDispose]()).catch((thrown: unknown) => failures.push(thrown))
-        if (failures.length > 0) throw failures[0]
+  private async startLoops(term: Term): Promise<void> {
+    const { signal } = term.ended
+    await this.stopped
+    try {
+      if (!signal.aborted) term.loops = this.makeLoops()
+      for (const loop of term.loops) {
+        signal.throwIfAborted()
+        const hangs = (): Error => new Error(`${loop.name}: has not started within ${startMaxMs / 1000}s`)
+        using limit = new TimeLimit(this.deps.clock, startMaxMs, hangs, signal)
+        term.starting = { loop, done: Promise.resolve(loop.start()) }
+        await unlessAborted(term.starting.done, limit.signal)
+        // Each reads the whole store. The other managers must hear from their leader in between.
+        await new Promise<void>((resolve) => setImmediate(resolve))
       }
-    })
+    } catch (thrown) {
+      if (signal.aborted) return
+      await this.resign()
+      throw thrown
+    }
+  }
+
+  private async stopLoop(loop: LeaderLoop, { starting }: Term): Promise<void> {
+    const { clock, log } = this.deps
+    const { name } = loop
+    const abandon = (): Error => {
+      this.abandoned.set(name, (this.abandoned.get(name) ?? 0) + 1)
+      return new Error(`it hangs, and is abandoned after ${stopMaxMs / 1000}s`)
+    }
+    try {
+      const start = starting?.loop === loop ? starting.done.catch(() => undefined) : undefined
+      await withTimeout(clock, stopMaxMs, Promise.all([loop[Symbol.asyncDispose](), start]), abandon)
+    } catch (err) {
+      log.error(`${name}: has not stopped properly`, { err })
+    }
   }
 }

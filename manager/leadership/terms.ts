@@ -19,7 +19,7 @@ export interface TermDeps {
   prepare(): Promise<unknown>
   /** Starts the loops. Resolves once they run, or once they are no longer needed. */
   lead(): Promise<void>
-  /** Resolves once the loops have stopped. */
+  /** Stops the loops. Resolves once each has stopped or was abandoned, and never rejects. */
   resign(): Promise<void>
   /** This manager now serves as the leader. */
   ready(): void
@@ -35,10 +35,9 @@ export interface TermDeps {
  * that stops it.
  */
 export function followTerms(deps: TermDeps): () => void {
-  const { node, log } = deps
-  return node.onLeadership(({ isLeader, term }) => {
+  return deps.node.onLeadership(({ isLeader, term }) => {
     if (isLeader) void beginTerm(deps, term)
-    else deps.resign().catch((thrown: unknown) => log.error('cannot stop the loops of the leader', { err: thrown }))
+    else void deps.resign()
   })
 }
 

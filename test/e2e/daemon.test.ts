@@ -289,6 +289,7 @@ describe('the daemon: settings, signals, figures and TLS', function () {
       return (
         /^swarm_manager_leader 1$/m.test(text) &&
         /^swarm_raft_members 1$/m.test(text) &&
+        /^skep_manager_loop_runs_total\{loop="scheduler"\} [1-9]/m.test(text) &&
         /^swarm_manager_nodes\{state=".+"\} 1$/m.test(text)
       )
     })

@@ -318,7 +318,7 @@ export class LogBroker {
     let events = first
     for (;;) {
       const batch = await events.takeAll().catch(() => 'lost' as const)
-      if (!this.running || batch === undefined) return
+      if (this.running?.events !== events || batch === undefined) return
       if (batch === 'lost') {
         events.close()
         events = this.deps.store.watch(concernsLogs)

@@ -10,6 +10,7 @@ import { certificateStatuses } from '#manager/http/status.js'
 import { certificateMetrics } from './certificate-metrics.js'
 import { containerMetrics } from './container-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
+import { loopMetrics } from './loop-metrics.js'
 import { standbyMetrics } from './standby-metrics.js'
 import { requestMetrics } from './request-metrics.js'
 import { usageMetrics } from './usage-metrics.js'
@@ -71,6 +72,7 @@ export class DaemonMetrics {
         own +
         containers +
         usage +
+        loopMetrics(manager?.loopReports() ?? []) +
         certificateMetrics(
           manager ? certificateStatuses(manager.store.view(), parts.engine.context.clock.nowMs()) : [],
         ) +

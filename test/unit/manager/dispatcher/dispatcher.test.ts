@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { kindOf } from '#base/errors.js'
 import { TaskState } from '#model/task-state.js'
-import { settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/manual-clock.js'
 import { config, containerSpec, node, secret, taskSpec } from '#test/support/objects.js'
 import { Dispatcher } from '#manager/dispatcher/dispatcher.js'
 import { nullLogger } from '#base/log.js'
@@ -396,5 +396,19 @@ describe('Dispatcher', () => {
       await agent.report('t1', { state: TaskState.running })
       assert.equal(fixture.store.view().get('task', 't1')?.status.state, TaskState.running)
     })
+  })
+
+  it('does not serve if it is stopped while its start reads the store, and starts again afterwards', async () => {
+    await fixture.dispatcher.stop()
+    // Time passes at each look, so that the start has to pause.
+    let nowMs = 0
+    const slow = Object.assign(new ManualClock(), { monotonicMs: () => (nowMs += 100) })
+    const dispatcher = new Dispatcher({ ...fixture, clock: slow, rng: seededRng(1), log: nullLogger, nodeId: 'm1' })
+    await Promise.all([dispatcher.start(), dispatcher.stop()])
+    const agent = new FakeAgent(dispatcher, 'n1')
+    assert.deepEqual([await agent.register(), slow.pendingTimers], [undefined, 0])
+    await dispatcher.start()
+    assert.ok(await agent.register())
+    await dispatcher.stop()
   })
 })
