@@ -47,16 +47,18 @@ export const checkStartOrder: Check = forEach(
   ({ before }) => before?.dependsOn,
   (dependency, spec, { tx }) => {
     const seen = new Set<string>()
-    const visit = (name: string, path: readonly string[]): void => {
+    const path = [spec.name]
+    const visit = (name: string): void => {
       if (name === spec.name)
         throw invalid(`dependency cycle detected: ${[...path, name].join(' -> ')}: none of them would start`)
       if (seen.has(name)) return
       seen.add(name)
-      for (const { service } of tx.byName('service', name)?.spec.before?.dependsOn ?? [])
-        visit(service, [...path, name])
+      path.push(name)
+      for (const { service } of tx.byName('service', name)?.spec.before?.dependsOn ?? []) visit(service)
+      path.pop()
     }
     if (dependency.service === '') throw invalid(`service ${spec.name} depends on a service without a name`)
-    visit(dependency.service, [spec.name])
+    visit(dependency.service)
   },
 )
 
@@ -68,8 +70,12 @@ export const checkPorts: Check = listing(function* ({ endpoint }, context) {
   const { tx, id } = context
   const wanted = (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0)
   if (wanted.length === 0) return
+  const numbers = new Set(wanted.map(({ publishedPort }) => publishedPort))
+  const isWanted = ({ publishedPort }: PortConfig): boolean => numbers.has(publishedPort)
   for (const service of tx.list('service')) {
-    if (service.id === id) continue
+    // A service that gets the port later in this transaction is checked then.
+    const hasOne = service.spec.endpoint?.ports.some(isWanted) || service.endpoint?.ports.some(isWanted)
+    if (!hasOne || service.id === id) continue
     for (const taken of portsOf(service, context))
       for (const port of wanted) {
         if (port.publishedPort !== taken.publishedPort || port.protocol !== taken.protocol) continue
