@@ -86,6 +86,8 @@ export class ServiceLoop implements LoopHandler {
   private readonly filling = new Map<ServiceId, Filling>()
   private readonly factory: TaskFactory
   private budget = stepsMax
+  /** Whether the last round waits behind a deployment. One more would be decided before this one's failure is known. */
+  private isRoundWaiting = false
   private readonly kind: ServiceKind
 
   constructor(
@@ -148,7 +150,8 @@ export class ServiceLoop implements LoopHandler {
     // After a failure, this loop remembers decisions that the store does not have. No round may build on them.
     while (failures.length === 0 && this.hasWork()) {
       commits.push(this.commitRound().catch((thrown: unknown) => void failures.push(thrown)))
-      while (commits.length >= (this.updates.hasReady ? updateCommitsMax : 1)) await commits.shift()
+      const mayGoOn = (): boolean => this.updates.hasReady && !this.isRoundWaiting
+      while (commits.length >= (mayGoOn() ? updateCommitsMax : 1)) await commits.shift()
       if (this.hasWork()) await this.deps.store.nextTurn()
     }
     await Promise.all(commits)
@@ -158,7 +161,11 @@ export class ServiceLoop implements LoopHandler {
   private async commitRound(): Promise<void> {
     const { budget } = this
     try {
-      await this.deps.store.update((tx) => this.round(tx))
+      this.isRoundWaiting = true
+      await this.deps.store.update((tx) => {
+        this.isRoundWaiting = false
+        this.round(tx)
+      })
       // A later round may have lowered it meanwhile.
       if (this.budget === budget) this.budget = Math.min(stepsMax, budget * 2)
     } catch (thrown) {
