@@ -25,6 +25,7 @@ import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
 import { VolumeSet } from './volume-set.js'
 import { nodesToWakeOn, type ImageHolders } from './waking-tasks.js'
+import { batch } from '../store/batch.js'
 import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
 import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
 import type { Steps } from '../store/steps.js'
@@ -138,20 +139,20 @@ export class Scheduler implements LoopHandler {
   async run(): Promise<void> {
     for (let queued = this.takeQueued(); queued.length > 0; queued = this.takeQueued()) {
       const early = new Set(queued.filter((task) => this.startsLater(task) !== undefined))
-      for (const batch of chunks([...early]))
-        await this.decide(batch, (tasks) => tasks.map((task) => this.postpone(task)))
+      for (const part of chunks([...early]))
+        await this.decide(part, (tasks) => tasks.map((task) => this.postpone(task)))
       const waiting = queued.filter((task) => !early.has(task))
       const bound = waiting.filter((task) => task.nodeId !== '')
-      for (const batch of chunks(bound)) {
-        await this.decide(batch, (tasks) =>
+      for (const part of chunks(bound)) {
+        await this.decide(part, (tasks) =>
           this.succession().place(tasks, (filters) =>
             tasks.map((task) => confirm(task, this.nodes.get(task.nodeId), filters, this.volumes)),
           ),
         )
       }
       const free = waiting.filter((task) => task.nodeId === '')
-      for (const batch of chunks(inTurns(free, (serviceId) => this.nodes.loads.serviceCount(serviceId)))) {
-        await this.decide(batch, (tasks) =>
+      for (const part of chunks(inTurns(free, (serviceId) => this.nodes.loads.serviceCount(serviceId)))) {
+        await this.decide(part, (tasks) =>
           this.succession().place(tasks, (filters) =>
             place(
               tasks,
@@ -248,8 +249,8 @@ export class Scheduler implements LoopHandler {
   }
 
   /** `choose` may decide about the first few tasks only. */
-  private async decide(batch: readonly Task[], choose: (tasks: readonly Task[]) => Decision[]): Promise<void> {
-    let rest = batch
+  private async decide(part: readonly Task[], choose: (tasks: readonly Task[]) => Decision[]): Promise<void> {
+    let rest = part
     while (rest.length > 0) {
       const seen = this.changes
       const tasks = rest.filter((task) => !this.isStale(task))
@@ -270,7 +271,9 @@ export class Scheduler implements LoopHandler {
   /** `seen` is the value of `changes` at the time of the decisions. */
   private async apply(decisions: Decision[], seen: number): Promise<void> {
     for (const { task, nodeId } of decisions) if (nodeId !== undefined) this.decided.add(task.id)
-    const refused = await this.deps.store.update((tx) => decisions.filter((decision) => !this.write(tx, decision)))
+    const isWritten = new Map<Decision, boolean>()
+    await batch(this.deps.store, decisions, (tx, decision) => isWritten.set(decision, this.write(tx, decision)))
+    const refused = decisions.filter((decision) => !isWritten.get(decision))
     const hasNode = ({ nodeId }: Decision): boolean => nodeId !== undefined
     this.returning.notePlaced(decisions.filter(hasNode).length - refused.filter(hasNode).length)
     for (const { task, nodeId } of refused) {

@@ -11,6 +11,7 @@ import type { RequestsView } from '../../monitoring/usage/request-figures.js'
 import { isWanted, statusTimeMs } from '../../orchestrator/slots.js'
 import { scaleService } from '../../specs/scale-service.js'
 import { findFallback } from '../../specs/worked.js'
+import { batch } from '../../store/batch.js'
 import { recordDecision } from '../../store/decisions.js'
 import { stepForAWhile, type Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -34,7 +35,6 @@ interface Change {
   step: ScalingStep
 }
 
-const changesPerTransaction = 20
 /** How long a report may take to reach the leader through another manager. */
 const reportDelayMs = 1_000
 /** After this many periods without a pass, the leader was stalled and may have missed a peak. */
@@ -81,10 +81,7 @@ class Autoscaler implements LoopHandler {
     const changes: Change[] = []
     const steps = this.decideAll(changes)
     while (!stepForAWhile(steps, clock)) await store.nextTurn()
-    while (changes.length > 0) {
-      const batch = changes.splice(0, changesPerTransaction)
-      await store.update((tx) => batch.forEach((change) => this.apply(tx, change)))
-    }
+    await batch(store, changes, (tx, change) => this.apply(tx, change))
   }
 
   private observeService(service: Service): void {

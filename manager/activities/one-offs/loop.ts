@@ -4,6 +4,7 @@ import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mustLeave } from '../must-leave.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
+import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -35,10 +36,7 @@ class OneOffLoop implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    if (this.expiries.size === 0) return
-    await this.deps.store.update((tx) => {
-      for (const [id, isOver] of this.expiries) check(tx, id, isOver)
-    })
+    await batch(this.deps.store, [...this.expiries.keys()], (tx, id) => check(tx, id, this.expiries.get(id) === true))
   }
 
   private renew(id: ServiceId): void {

@@ -10,6 +10,7 @@ import { failTrial } from './fail-trial.js'
 import { scaleService } from '../../specs/scale-service.js'
 import { setSleepPhase, wakeService } from '../../specs/sleep-phase.js'
 import { findFallback, recordWorked } from '../../specs/worked.js'
+import { batch } from '../../store/batch.js'
 import { recordDecision } from '../../store/decisions.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -34,7 +35,6 @@ interface Measuring {
   watch: Watch
 }
 
-const servicesPerTransaction = 100
 /** A node takes 50 questions of all kinds at a time. */
 const questionsAtOnce = 16
 
@@ -90,14 +90,9 @@ class Sleep implements LoopHandler {
 
   async run(): Promise<void> {
     while (this.dirty.size > 0) {
-      await this.deps.store.update((tx) => {
-        let count = 0
-        for (const id of this.dirty) {
-          this.dirty.delete(id)
-          this.advance(tx, id)
-          if (++count >= servicesPerTransaction) return
-        }
-      })
+      const ids = [...this.dirty]
+      this.dirty.clear()
+      await batch(this.deps.store, ids, (tx, id) => this.advance(tx, id))
       await this.deps.store.nextTurn()
     }
   }

@@ -11,7 +11,7 @@ import { LoopScope } from '#manager/store/loop-scope.js'
 import { settle } from '#test/support/manual-clock.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { containerSpec, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
 
 const reserving = (nanoCpus: number) =>
   taskSpec({ resources: { reservations: { nanoCpus, memoryBytes: 0, generic: [] } } })
@@ -55,6 +55,16 @@ describe('the scheduler', () => {
     await planned.update((tx) => tx.create('service', service('web', { spec, specVersion: 1 })))
     const [change] = finishSteps(new Forecast(before, planned.view(), manager.deps).changes())
     assert.equal(change?.problem, 'no suitable node (missing device vendor.com/nic=a on 2 nodes)')
+  })
+
+  it('places tasks that are too large for one transaction together', async () => {
+    await using manager = await TestManager.lead(0)
+    const large = () => taskSpec({ container: containerSpec({ env: [`TEXT=${'x'.repeat(200_000)}`] }) })
+    for (let at = 0; at < 10; at++) await manager.create(`web${at}`, { task: large() })
+    await manager.pass(5_000, 1_000)
+    await manager.store.update((tx) => tx.create('node', testNode('n1')))
+    await manager.pass(5_000, 1_000)
+    assert.equal(manager.store.view().tasksByNode('n1').length, 10)
   })
 
   it('reuses the resources of completed tasks', async () => {

@@ -111,6 +111,22 @@ describe('a service that may sleep', () => {
     assert.equal(swarm.manager.tasks('web').length, 1)
   })
 
+  it('sleeps beside services that are too large for one transaction together', async () => {
+    await using swarm = await Swarm.start(1)
+    const large = () => taskSpec({ container: containerSpec({ env: [`TEXT=${'x'.repeat(200_000)}`] }) })
+    for (let at = 0; at < 10; at++)
+      await swarm.manager.create(`large${at}`, {
+        task: large(),
+        labels: { ...swarm.web.spec.labels, 'skep.http': `s${at}.test=80` },
+      })
+    // They all become idle while the loop waits for a commit.
+    swarm.manager.raft.hold()
+    await swarm.pass(11)
+    swarm.manager.raft.release()
+    await swarm.pass(2)
+    assert.deepEqual(swarm.manager.store.view().list('service').map(sleepStateOf), Array(11).fill('asleep'))
+  })
+
   it('stays awake while a connection is open, or its node gives no answer', async () => {
     await using swarm = await Swarm.start(1)
     swarm.open = 1
