@@ -65,7 +65,7 @@ export class LeaseKeeper implements Disposable {
   private needsReplay = true
   private hasWork = false
   private isDisposed = false
-  private hasFailed = false
+  private hasLastRoundFailed = false
 
   constructor(
     private readonly deps: LeaseKeeperDeps,
@@ -113,8 +113,8 @@ export class LeaseKeeper implements Disposable {
   /** Does what is due, and sets the timer for the next release or retry. */
   async work(signal: AbortSignal): Promise<void> {
     // It may have been restarted.
-    if (this.hasFailed) this.needsReplay ||= await this.plugin.has('RequiresRequestReplay').catch(() => true)
-    this.hasWork = this.hasFailed = false
+    if (this.hasLastRoundFailed) this.needsReplay ||= await this.plugin.has('RequiresRequestReplay').catch(() => true)
+    this.hasWork = this.hasLastRoundFailed = false
     await this.reconcile(new LeaseBook(this.deps, this.network, this.plugin, signal))
     signal.throwIfAborted()
     this.report(undefined)
@@ -125,7 +125,7 @@ export class LeaseKeeper implements Disposable {
   }
 
   noteFailure(thrown: unknown): void {
-    this.hasWork = this.hasFailed = true
+    this.hasWork = this.hasLastRoundFailed = true
     this.needsReplay ||= thrown instanceof GivenTwiceError
     this.report(this.explain(thrown))
   }

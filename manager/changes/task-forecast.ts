@@ -34,6 +34,9 @@ export function isIdle({ started, stopped, replaced }: TaskChanges): boolean {
   return started.length + stopped.length + replaced.length === 0
 }
 
+/** By the name of a service, the services that restart after its update. */
+type Followers = Map<string, Service[]>
+
 const reconcilers = {
   replicated: reconcileReplicated,
   global: reconcileGlobal,
@@ -50,45 +53,57 @@ export function* forecastTasks(
   after: ReadTx,
   deps: { ids: IdSource; clock: Clock },
 ): Steps<Map<string, TaskChanges>> {
-  const found = new Map<string, TaskChanges>()
-  const followers = new Map<string, Service[]>()
+  const changesByName = new Map<string, TaskChanges>()
+  const followers: Followers = new Map()
   for (const service of after.list('service')) {
     yield
     const old = before.get('service', service.id)
-    if (old?.meta.version !== service.meta.version) found.set(service.spec.name, reconcile(after, service, deps))
-    if (!old || isJob(service) || service.updateStatus?.state.endsWith(UpdateState.paused)) continue
-    const followed = new Set(followedBy(old))
-    for (const name of followedBy(service))
-      if (followed.has(name)) followers.set(name, (followers.get(name) ?? []).concat(service))
+    if (old?.meta.version !== service.meta.version)
+      changesByName.set(service.spec.name, forecastService(after, service, deps))
+    for (const name of old ? stillFollowedBy(old, service) : [])
+      followers.set(name, (followers.get(name) ?? []).concat(service))
   }
-  // A rollback ends like an update, also if it replaces no task. Jobs have no rollout that could end.
-  const isNewRollback = ({ id, spec, specVersion, updateStatus }: Service): boolean =>
-    updateStatus?.state === UpdateState.rollbackStarted &&
-    (followers.get(spec.name) ?? []).some(({ startOrder }) => startOrder?.followed[id] !== specVersion)
-  const updated = [...found.values()]
-    .filter(({ service, replaced }) => replaced.length > 0 || (!isJob(service) && isNewRollback(service)))
+  const rolledOut = [...changesByName.values()]
+    .filter(({ service, replaced }) => replaced.length > 0 || isUnfollowedRollback(service, followers))
     .map(({ service }) => service)
-  // The loop also visits the services that it adds.
-  for (const { spec: dependency } of updated) {
-    for (const service of followers.get(dependency.name) ?? []) {
-      const { spec } = service
-      if (found.get(spec.name)?.replaced.length) continue
+  // A follower that restarts joins the list, so that its own followers are visited too.
+  for (const { spec: dependency } of rolledOut) {
+    for (const follower of followers.get(dependency.name) ?? []) {
+      if (changesByName.get(follower.spec.name)?.replaced.length) continue
       yield
-      const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
-      const changes = reconcile(after, { ...service, spec: { ...spec, task }, specVersion: after.index + 1 }, deps)
+      const changes = forecastService(after, withForcedUpdate(follower, after.index + 1), deps)
       if (changes.replaced.length === 0) continue
-      found.set(spec.name, { ...changes, service, follows: dependency.name })
-      updated.push(service)
+      changesByName.set(follower.spec.name, { ...changes, service: follower, follows: dependency.name })
+      rolledOut.push(follower)
     }
   }
-  return found
+  return changesByName
+}
+
+/** The services whose updates restart this one, both before and after its change. */
+function stillFollowedBy(old: Service, service: Service): string[] {
+  if (isJob(service) || service.updateStatus?.state.endsWith(UpdateState.paused)) return []
+  const earlier = new Set(followedBy(old))
+  return followedBy(service).filter((name) => earlier.has(name))
+}
+
+/** A rollback ends like an update, also if it replaces no task. Jobs have no rollout that could end. */
+function isUnfollowedRollback(service: Service, followers: Followers): boolean {
+  const { id, spec, specVersion, updateStatus } = service
+  if (isJob(service) || updateStatus?.state !== UpdateState.rollbackStarted) return false
+  return (followers.get(spec.name) ?? []).some(({ startOrder }) => startOrder?.followed[id] !== specVersion)
+}
+
+function withForcedUpdate(service: Service, specVersion: number): Service {
+  const { spec } = service
+  return { ...service, spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }, specVersion }
 }
 
 function followedBy({ spec }: Service): string[] {
   return (spec.before?.dependsOn ?? []).flatMap(({ service, restart }) => (restart ? service : []))
 }
 
-function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource; clock: Clock }): TaskChanges {
+function forecastService(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource; clock: Clock }): TaskChanges {
   if (service.runs) return { service, started: [], stopped: [], replaced: [] }
   const tasks = tx.tasksByService(service.id)
   // Slots that have used up their restarts are found as a new leader finds them.
@@ -108,23 +123,24 @@ function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource
     slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
   })
   const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
-  // In a slot with two tasks, the first one is what the slot has now, and the second one is on its way.
-  const servingTasks = (slot: Slot): Slot => {
-    const first = slot.reduce((found, task) => Math.max(found, task.desiredState), 0)
-    return slot.filter(({ desiredState }) => desiredState === first)
-  }
-  const outdated = (slots: typeof update): Slot[] =>
+  const outdatedAmong = (slots: typeof update): Slot[] =>
     slots.flatMap(({ tasks: slot }) => (servingTasks(slot).every(isDirty) ? [slot] : []))
   const canary = service.canary && chooseCanarySlots(service, tasks, update, isDirty)
-  const replaced = outdated(canary ? [...canary.kept, ...canary.added] : update)
+  const replaced = outdatedAmong(canary ? [...canary.kept, ...canary.added] : update)
   const started = steps.flatMap((step) => (step.kind === 'create' ? step.place : []))
   return {
     service,
     started,
     stopped: steps.flatMap((step) => (step.kind !== 'create' && isLive(step.task) ? step.task : [])),
     replaced,
-    ...(canary && { afterCanary: outdated(update).length - replaced.length + started.length }),
+    ...(canary && { afterCanary: outdatedAmong(update).length - replaced.length + started.length }),
   }
+}
+
+/** What a slot has now. Of two tasks, the one with the lower desired state is still on its way. */
+function servingTasks(slot: Slot): Slot {
+  const furthest = slot.reduce((found, task) => Math.max(found, task.desiredState), 0)
+  return slot.filter(({ desiredState }) => desiredState === furthest)
 }
 
 /** Whether the task runs or is about to. */

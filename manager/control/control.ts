@@ -11,7 +11,7 @@ import { recordRestoredVolumes } from './restored-volumes.js'
 import { ServiceControl } from './services.js'
 import { VolumeMoveControl } from './volume-moves.js'
 import { previewPromotion, promoteVolume } from './volume-promotions.js'
-import { volumeRisksOf, volumeWaitsFor, volumeWaitsOf } from './volume-warnings.js'
+import { volumeRisksOf, waitsForVolumesOn, volumeWaitsOf } from './volume-warnings.js'
 import { VolumeControl } from './volumes.js'
 import { watchCluster } from './watch.js'
 import { planRebalance, requestRebalance } from '../activities/balance/requests.js'
@@ -89,7 +89,7 @@ export function createControl(deps: ControlDeps): Control {
 
     volumeWarnings: async ({ serviceId = '', nodeId, onlyWaits }) => {
       const view = deps.store.view()
-      if (nodeId !== undefined) return volumeWaitsFor(view, nodeId)
+      if (nodeId !== undefined) return waitsForVolumesOn(view, nodeId)
       const service = resolve(view, 'service', serviceId)
       return [...(onlyWaits ? [] : volumeRisksOf(view, service)), ...volumeWaitsOf(view, service)]
     },

@@ -29,50 +29,75 @@ const slotsMax = 20
 
 /** Says where the service's spec puts the data of its local volumes at risk. */
 export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
+  if (volumePolicyOf(service.spec) === 'fresh') return warnOfNewFreshPolicy(tx, service)
+  return [
+    ...warnOfSharedUse(tx, service),
+    ...warnOfPlacement(tx, service),
+    ...warnOfStrayJobs(tx, service),
+    ...warnOfOldManagers(tx, service),
+  ]
+}
+
+function warnOfNewFreshPolicy(tx: ReadTx, service: Service): string[] {
   const { spec, previousSpec } = service
-  const first = volumeUserOf(service, 1)
-  const volumes = localVolumesOf(first)
-  if (volumePolicyOf(spec) === 'fresh') {
-    if (!previousSpec || volumePolicyOf(previousSpec) === 'fresh') return []
-    return volumes.flatMap(({ name }) => {
-      const record = ownLocation(tx, service, name)
-      if (!record || record.kind === 'mounted') return []
-      return `with the volume policy fresh, new tasks of ${spec.name} may start without the data of the volume ${name}, which is on ${record.nodeName}. Set --volume-policy stay once they run where they should`
-    })
-  }
-  const warnings: string[] = []
+  if (!previousSpec || volumePolicyOf(previousSpec) === 'fresh') return []
+  return localVolumesOf(volumeUserOf(service, 1)).flatMap(({ name }) => {
+    const record = ownLocation(tx, service, name)
+    if (!record || record.kind === 'mounted') return []
+    return `with the volume policy fresh, new tasks of ${spec.name} may start without the data of the volume ${name}, which is on ${record.nodeName}. Set --volume-policy stay once they run where they should`
+  })
+}
+
+/** Of volumes that two tasks of the service may have open at once. */
+function warnOfSharedUse(tx: ReadTx, service: Service): string[] {
+  const { spec } = service
   const replicas = slotCountOf(atLargestScale(spec)) ?? 0
-  for (const { name, isPerSlot, readOnly } of volumes) {
+  const order = (['update', 'rollback'] as const).find((kind) => spec[kind]?.order === UpdateOrder.startFirst)
+  const warnings: string[] = []
+  for (const { name, isPerSlot, readOnly } of localVolumesOf(volumeUserOf(service, 1))) {
     if (ownLocation(tx, service, name)?.kind === 'mounted') continue
     if (replicas > 1 && !isPerSlot)
       warnings.push(
         `the ${replicas} replicas of ${spec.name} share the name of the local volume ${name}: each node has its own data under that name, and replicas on one node have it open together. Put {{.Task.Slot}} into the name, or set --volume-policy fresh if it is a cache`,
       )
-    const order = (['update', 'rollback'] as const).find((kind) => spec[kind]?.order === UpdateOrder.startFirst)
     if (order && !readOnly)
       warnings.push(
         `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time, which damages most databases. Use --${order}-order stop-first`,
       )
   }
-  const homes = new VolumeHomes(tx)
-  warnings.push(...firstTasks(tx, service).flatMap((task) => describeStay(task, homes.of(task))))
-  for (const { volume, nodeName } of uniqueVolumes(firstTasks(tx, service).flatMap((task) => homes.leftBehindBy(task))))
-    warnings.push(
-      `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
-    )
-  for (const { name } of boundVolumes(tx, service, first)) {
-    const job = ownLocation(tx, service, name) ? undefined : findStrayJob(tx, name, spec)
-    if (job)
-      warnings.push(
-        `the job ${job.spec.name} may fill the volume ${name} on another node than that of ${spec.name}: give it the same constraints`,
-      )
-  }
-  const older = boundVolumes(tx, service, first).length > 0 ? managersBefore(tx, volumeLocationsSince) : []
-  if (older.length > 0)
-    warnings.push(
-      `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade ${listWithReleases(older)}`,
-    )
   return warnings
+}
+
+/** Of tasks that stay on a drained node with their volume, and of those that start without it. */
+function warnOfPlacement(tx: ReadTx, service: Service): string[] {
+  const { spec } = service
+  const homes = new VolumeHomes(tx)
+  const tasks = firstTasks(tx, service)
+  const stays = tasks.flatMap((task) => describeStay(task, homes.of(task)))
+  const leftBehind = uniqueVolumes(tasks.flatMap((task) => homes.leftBehindBy(task))).map(
+    ({ volume, nodeName }) =>
+      `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
+  )
+  return [...stays, ...leftBehind]
+}
+
+function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {
+  const { spec } = service
+  return boundVolumes(tx, service, volumeUserOf(service, 1)).flatMap(({ name }) => {
+    const job = ownLocation(tx, service, name) ? undefined : findStrayJob(tx, name, spec)
+    if (!job) return []
+    return `the job ${job.spec.name} may fill the volume ${name} on another node than that of ${spec.name}: give it the same constraints`
+  })
+}
+
+function warnOfOldManagers(tx: ReadTx, service: Service): string[] {
+  const { spec } = service
+  if (boundVolumes(tx, service, volumeUserOf(service, 1)).length === 0) return []
+  const older = managersBefore(tx, volumeLocationsSince)
+  if (older.length === 0) return []
+  return [
+    `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade ${listWithReleases(older)}`,
+  ]
 }
 
 /** A job with this volume that lacks a constraint of the service, and has no node yet. It may be placed first. */
@@ -96,7 +121,7 @@ export function volumeWaitsOf(tx: ReadTx, service: Service): string[] {
 }
 
 /** Says which tasks wait for this node or stay on it because it holds their volumes. The node may have been removed. */
-export function volumeWaitsFor(tx: ReadTx, nodeId: string): string[] {
+export function waitsForVolumesOn(tx: ReadTx, nodeId: string): string[] {
   const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
   const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
   const slots = new Map(

@@ -103,11 +103,11 @@ class ImageCopies implements LoopHandler {
   private reconcile(view: ReadTx, image: Needed): void {
     const { images, clock } = this.deps
     const nowMs = clock.monotonicMs()
-    const hasFailed = ({ id }: Node): boolean => nowMs - (image.failedAtMs.get(id) ?? -Infinity) < retryAfterMs
+    const hasFailedLately = ({ id }: Node): boolean => nowMs - (image.failedAtMs.get(id) ?? -Infinity) < retryAfterMs
     const holders = images
       .holdersOf(image.request.id)
       .flatMap((id) => view.get('node', id) ?? [])
-      .filter((node) => canKeep(node) && !hasFailed(node))
+      .filter((node) => canKeep(node) && !hasFailedLately(node))
     image.keepers = new Set(holders.map(({ id }) => id).filter((id) => image.keepers.has(id)))
     const isChosen = (node: Node): boolean => isManager(node) || image.keepers.has(node.id) || image.asked.has(node.id)
     const chosen = holders.filter(isChosen)
@@ -121,7 +121,9 @@ class ImageCopies implements LoopHandler {
     image.shortSinceMs ??= nowMs
     // The service's new tasks may bring the image to another node anyway.
     if (nowMs - image.shortSinceMs < checkPeriodMs || image.asked.size > 0) return
-    const others = view.list('node').filter((node) => canKeep(node) && !hasFailed(node) && node.id !== holders[0]?.id)
+    const others = view
+      .list('node')
+      .filter((node) => canKeep(node) && !hasFailedLately(node) && node.id !== holders[0]?.id)
     const spare = chooseSpare(view, others, image.serviceId)
     if (spare) this.ask(spare.id, image)
   }

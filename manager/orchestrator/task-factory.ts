@@ -9,7 +9,7 @@ import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
 import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { routeLabelsOf } from '#model/task-routes.js'
-import { TaskState } from '#model/task-state.js'
+import { TaskState, isFailure } from '#model/task-state.js'
 import { clusterMounts, pendingScheduling, writtenSources, type Task } from '#model/task.js'
 import { findFallback } from '../specs/worked.js'
 import type { ReadTx } from '../store/store.js'
@@ -103,10 +103,10 @@ function needsAllocation({ spec, endpoint }: Service): boolean {
  */
 export function serviceForReplacement(tx: ReadTx, service: Service, task: Task): Service {
   if (!obstacleTo('update', service)) return service
-  const hasFailed = task.status.state === TaskState.failed || task.status.state === TaskState.rejected
   // The older program may not understand what the newer one has written. Whether to risk that is for a rollback to say.
   const hasData = writtenSources(task).length > 0 || clusterMounts(task).length > 0
-  const fallback = hasFailed && !hasData && !service.canary ? inFallback(tx, service, task.nodeId) : undefined
+  const fallback =
+    isFailure(task.status.state) && !hasData && !service.canary ? inFallback(tx, service, task.nodeId) : undefined
   return fallback ?? serviceInVersionOf(service, task)
 }
 

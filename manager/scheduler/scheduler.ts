@@ -10,7 +10,7 @@ import {
   type Task,
   type TaskStatus,
 } from '#model/task.js'
-import { TaskState } from '#model/task-state.js'
+import { TaskState, isFailure } from '#model/task-state.js'
 import type { Volume } from '#model/volume.js'
 import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
@@ -214,7 +214,7 @@ export class Scheduler implements LoopHandler {
   /** The scheduler can only fail for nodes that it chose itself. */
   private noteFailure(old: Task, task: Task): void {
     const { state } = task.status
-    const failed = state !== old.status.state && (state === TaskState.failed || state === TaskState.rejected)
+    const failed = state !== old.status.state && isFailure(state)
     if (failed && task.slot > 0) this.nodes.get(task.nodeId)?.noteFailure(task, this.deps.clock.monotonicMs())
   }
 

@@ -12,10 +12,10 @@ export type ImageHolders = (digest: string) => readonly string[]
  */
 export function nodesToWakeOn(tx: ReadTx, task: Task, holdersOf: ImageHolders): string[] {
   if (task.slot !== 1 || tx.get('service', task.serviceId)?.sleep?.kind !== 'waking') return []
-  if (tx.tasksByService(task.serviceId).some(hasFailed)) return []
+  if (tx.tasksByService(task.serviceId).some(hasEndedWithoutRemoval)) return []
   const digests = [...pinnedIdsOf(task.spec), ...(task.spec.container?.image.split('@').slice(1) ?? [])]
   return [...new Set(digests.flatMap((digest) => holdersOf(digest)))]
 }
 
-const hasFailed = ({ desiredState, status }: Task): boolean =>
+const hasEndedWithoutRemoval = ({ desiredState, status }: Task): boolean =>
   desiredState < TaskState.remove && status.state > TaskState.running

@@ -104,11 +104,11 @@ function changed(
     case 'scale':
       return { ...service, spec }
     case 'rollback': {
-      const hasFailed = service.canary !== undefined || service.updateStatus?.state === UpdateState.paused
+      const isUnproven = service.canary !== undefined || service.updateStatus?.state === UpdateState.paused
       return {
         ...rolledBack(service, spec),
         // A second rollback must not lead to a spec whose tasks failed, or that was never promoted.
-        ...(!hasFailed && { previousSpec: service.spec }),
+        ...(!isUnproven && { previousSpec: service.spec }),
         updateStatus: {
           state: UpdateState.rollbackStarted,
           startedAtMs: nowMs,

@@ -49,7 +49,7 @@ function omits<T>(shape: Shape<T>, value: T): boolean {
 }
 
 /** Merges values that may be marked. Undefined if nothing is left. */
-export function mergeMarked<T>(shape: Shape<T>, base: T | undefined, over: T): T | undefined {
+function mergeMarked<T>(shape: Shape<T>, base: T | undefined, over: T): T | undefined {
   if (!(over instanceof Replacement)) return shape.merge(base, over)
   return over.value === undefined ? undefined : shape.merge(undefined, over.value as T)
 }

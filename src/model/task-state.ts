@@ -31,3 +31,8 @@ export function taskStateName(state: number): TaskStateName | 'unknown' {
 export function isTerminal(state: TaskState): boolean {
   return state > TaskState.running
 }
+
+/** Whether the task ended in an error: its container failed, or its node rejected it. */
+export function isFailure(state: TaskState): boolean {
+  return state === TaskState.failed || state === TaskState.rejected
+}

@@ -7,7 +7,7 @@ import { TemplateError } from '#base/template/parse.js'
  * The names that `{{ }}` may use in a service's spec, a config and a secret: the values that Swarm mode documents.
  * Managers check templates by it, and nodes fill them in.
  */
-export const taskTemplateFields = {
+const taskTemplateFields = {
   Service: { ID: 'text', Name: 'text', Labels: 'map' },
   Node: { ID: 'text', Hostname: 'text', Platform: { OS: 'text', Architecture: 'text' } },
   Task: { ID: 'text', Name: 'text', Slot: 'text' },

@@ -3,7 +3,7 @@ import { autoscaleOf, awakeReplicasMin, type Autoscale } from '#model/autoscale.
 import { replicasBesideCanary } from '#model/canary.js'
 import type { Service } from '#model/service.js'
 import { findImageVolume, waitsForStartOrder, type Task } from '#model/task.js'
-import { TaskState } from '#model/task-state.js'
+import { TaskState, isFailure } from '#model/task-state.js'
 import { decideScaling, type Peaks, type ScalingInput, type ScalingStep } from './decide.js'
 import type { RunningTask } from './recommend.js'
 import type { ClusterUsage } from '../../monitoring/usage/cluster-usage.js'
@@ -57,7 +57,7 @@ class Autoscaler implements LoopHandler {
 
   *read(tx: ReadTx): Steps {
     for (const [id, watched] of this.watched) {
-      for (const task of tx.tasksByService(id).filter(hasFailed))
+      for (const task of tx.tasksByService(id).filter(({ status }) => isFailure(status.state)))
         watched.failedAtMs = Math.max(watched.failedAtMs, this.deps.clock.monotonicMs() - this.ageOf(task))
       yield
     }
@@ -67,9 +67,9 @@ class Autoscaler implements LoopHandler {
     if (change.table === 'service') {
       if (change.action === 'remove') this.watched.delete(change.object.id)
       else this.observeService(change.object)
-    } else if (change.table === 'task' && change.action === 'update' && hasFailed(change.object)) {
+    } else if (change.table === 'task' && change.action === 'update' && isFailure(change.object.status.state)) {
       const watched = this.watched.get(change.object.serviceId)
-      if (watched && !hasFailed(change.old)) watched.failedAtMs = this.deps.clock.monotonicMs()
+      if (watched && !isFailure(change.old.status.state)) watched.failedAtMs = this.deps.clock.monotonicMs()
     }
   }
 
@@ -161,9 +161,6 @@ class Autoscaler implements LoopHandler {
     return Math.abs(this.deps.clock.nowMs() - statusTimeMs(task))
   }
 }
-
-const hasFailed = ({ status }: Task): boolean =>
-  status.state === TaskState.failed || status.state === TaskState.rejected
 
 /** The settings of a service that has room to scale and may do so now. Beside a canary, a stable task remains. */
 function activeSettingsOf(service: Service): Autoscale | undefined {

@@ -17,7 +17,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 
 /** Timers do not notice that the clock was set, so the loop checks it this often. */
 const clockCheckPeriodMs = 10_000
-const clockJumpMsMin = 1_000
+const clockJumpMinMs = 1_000
 /** Task writes per transaction. A service counts as several, because reading its schedule takes time. */
 const writesMax = 200
 const writesPerService = 10
@@ -106,7 +106,7 @@ class Schedules implements LoopHandler {
     const { clock } = this.deps
     const nowMs = clock.nowMs()
     const offsetMs = nowMs - clock.monotonicMs()
-    if (Math.abs(offsetMs - this.clockOffsetMs) >= clockJumpMsMin) {
+    if (Math.abs(offsetMs - this.clockOffsetMs) >= clockJumpMinMs) {
       this.clockOffsetMs = offsetMs
       this.markDirty(this.known)
       this.loop.cancelTimer('next')

@@ -219,7 +219,11 @@ function nextRecord(
   const node = tx.get('node', nodeId)
   const isTooOld = node?.description !== undefined && !runsAtLeast(node, backupSchedulesSince)
   return {
-    ...{ id, volume, nodeId, nodeName, ...(last && { last }) },
+    id,
+    volume,
+    nodeId,
+    nodeName,
+    ...(last && { last }),
     schedule: { ...state, isOverdue: !holdsSchedules(tx) && nowMs >= overdueAtMs(state) },
     problem: isTooOld ? `${nodeName} makes no backups: upgrade it to skep ${backupSchedulesSince}` : plan.problem,
   }

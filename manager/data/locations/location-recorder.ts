@@ -130,7 +130,11 @@ function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: Lo
   if (isLeftByMove && !isRunningOrAboutTo(task)) return
   if (!old && volumePolicyOf(service.spec) === 'fresh') return
   const location = {
-    ...{ id, volume, serviceId: service.id, serviceName: service.spec.name, slot: task.slot },
+    id,
+    volume,
+    serviceId: service.id,
+    serviceName: service.spec.name,
+    slot: task.slot,
     nodeId: task.nodeId as NodeId,
     nodeName: node ? nodeName(node) : task.nodeId,
     kind: own?.nodeId === task.nodeId ? own.kind : 'unchecked',

@@ -37,7 +37,7 @@ const namesAtOnce = 8
 /** While names are queued, all names are read again no more often than this. */
 const scanIntervalMs = 1_000
 /** The times in the store are of the wall clock, which may be set while a timer waits. */
-const sleepMsMax = 10 * 60_000
+const sleepMaxMs = 10 * 60_000
 
 /** Orders and renews the certificates whose source is ACME. Without such a name it does nothing. */
 class AcmeLoop implements LoopHandler {
@@ -160,7 +160,7 @@ class AcmeLoop implements LoopHandler {
     const { store, clock } = this.deps
     const [view, nowMs] = [store.view(), clock.nowMs()]
     const due: { name: string; rank: number }[] = []
-    let sleepMs = sleepMsMax
+    let sleepMs = sleepMaxMs
     for (const name of this.names) {
       if (this.jobs.has(name)) continue
       const { work, atMs } = this.nextWork(view, name, authority)

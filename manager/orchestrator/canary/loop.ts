@@ -26,9 +26,9 @@ export interface CanaryLoopDeps extends LoopDeps {
 
 const periodMs = 1_000
 /** The figures are stored after each twentieth of the canary's time, but not more often than this. */
-const savePeriodMsMin = 5_000
+const savePeriodMinMs = 5_000
 /** An obstacle that passes sooner, as after a change of leader, is not worth a write. */
-const obstacleMsMin = 5_000
+const obstacleMinMs = 5_000
 
 /** The leader's count for one canary. Times are monotonic. */
 interface Watch {
@@ -119,9 +119,9 @@ class Canaries implements LoopHandler {
     const { figures } = watch
     const nowMs = this.deps.clock.monotonicMs()
     if (reason !== watch.obstacle.reason) watch.obstacle = { reason, sinceMs: nowMs }
-    const obstacle = nowMs - watch.obstacle.sinceMs >= obstacleMsMin ? reason : canary.obstacle
+    const obstacle = nowMs - watch.obstacle.sinceMs >= obstacleMinMs ? reason : canary.obstacle
     const hasChanged = figures.requests !== canary.requests || figures.watchedMs !== canary.watchedMs
-    const isDue = hasChanged && nowMs - watch.savedAtMs >= Math.max(savePeriodMsMin, timeMs / 20)
+    const isDue = hasChanged && nowMs - watch.savedAtMs >= Math.max(savePeriodMinMs, timeMs / 20)
     // The next leader must not count time that a new task has undone.
     if (!isDue && obstacle === canary.obstacle && figures.watchedMs >= canary.watchedMs) return
     watch.savedAtMs = nowMs

@@ -1,6 +1,6 @@
 import { assert } from '#base/assert.js'
 import { Availability, NodeState } from '#model/node.js'
-import { TaskState } from '#model/task-state.js'
+import { TaskState, isFailure } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { exclusionReason } from '../global/reconcile.js'
 import type { Plan, ServiceView } from '../plan.js'
@@ -18,9 +18,9 @@ function splitByIteration(view: ServiceView, plan: Plan): Task[] {
   return current
 }
 
-function hasFailed(task: Task): boolean {
+function countsAsFailure(task: Task): boolean {
   const { state } = task.status
-  return (state === TaskState.failed || state === TaskState.rejected) && task.desiredState < TaskState.remove
+  return isFailure(state) && task.desiredState < TaskState.remove
 }
 
 /**
@@ -41,7 +41,7 @@ export function reconcileReplicatedJob(view: ServiceView): Plan {
     } else if (isWanted(task)) {
       busy++
       slots.add(task.slot)
-    } else if (hasFailed(task)) {
+    } else if (countsAsFailure(task)) {
       // The restart policy gave this slot up. Otherwise it would run again and again.
       slots.add(task.slot)
     }
@@ -73,7 +73,7 @@ export function reconcileGlobalJob(view: ServiceView): Plan {
       plan.steps.push({ kind: 'shutdown', task, cause })
     // Completed tasks keep their node occupied, and so do those that failed for good. Otherwise they would run again
     // and again.
-    else if (isWanted(task) || task.status.state === TaskState.complete || hasFailed(task)) held.add(task.nodeId)
+    else if (isWanted(task) || task.status.state === TaskState.complete || countsAsFailure(task)) held.add(task.nodeId)
   }
   for (const node of view.nodes) {
     const fits =

@@ -1,5 +1,5 @@
 import type { TaskId } from '#model/ids.js'
-import { TaskState } from '#model/task-state.js'
+import { TaskState, isTerminal } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { wantedBeside } from '../../store/slot-tasks.js'
 import type { ReadTx } from '../../store/store.js'
@@ -18,59 +18,61 @@ export function findBlockingTask(tx: ReadTx, task: Task): Task | undefined {
   return others.find((other) => other.desiredState === TaskState.running || (isNew(task) && !isNew(other)))
 }
 
-/**
- * Whether a held task has got its node and may start beside its predecessor, has ended, or has another desired state. Its
- * other steps change nothing.
- */
+/** Whether this change of a held task may be the end of its wait. */
 function mayEndHold(tx: ReadTx, task: Task, old: Task | undefined): boolean {
   const { state } = task.status
-  if (state > TaskState.running || task.desiredState !== TaskState.ready) return true
-  if (state < TaskState.assigned || (old?.status.state ?? TaskState.new) >= TaskState.assigned) return false
+  if (isTerminal(state) || task.desiredState !== TaskState.ready) return true
+  const hasJustGotNode = state >= TaskState.assigned && (old?.status.state ?? TaskState.new) < TaskState.assigned
+  if (!hasJustGotNode) return false
+  // A task may start beside its predecessor only once it has a node.
   const service = tx.get('service', task.serviceId)
   return !service || startsBesideOld(task, rolloutConfigOf(service))
 }
 
 /** Tasks that may not start yet, because nobody has told their predecessors to stop. */
 export class HeldStarts {
-  private readonly predecessors = new Map<TaskId, TaskId>()
-  private readonly successors = new Map<TaskId, Set<TaskId>>()
-  /** Held tasks to look at again. */
-  private readonly changed = new Set<TaskId>()
+  /** For each held task, the task that it waits for. */
+  private readonly predecessorOf = new Map<TaskId, TaskId>()
+  /** The reverse: for each task, the held tasks that wait for it. */
+  private readonly heldBy = new Map<TaskId, Set<TaskId>>()
+  /** Held tasks whose wait may be over. */
+  private readonly due = new Set<TaskId>()
 
-  get hasChanged(): boolean {
-    return this.changed.size > 0
+  get hasDue(): boolean {
+    return this.due.size > 0
   }
 
   hold(taskId: TaskId, predecessorId: TaskId): void {
     this.release(taskId)
-    this.predecessors.set(taskId, predecessorId)
-    this.successors.set(predecessorId, (this.successors.get(predecessorId) ?? new Set()).add(taskId))
+    this.predecessorOf.set(taskId, predecessorId)
+    this.heldBy.set(predecessorId, (this.heldBy.get(predecessorId) ?? new Set()).add(taskId))
   }
 
   release(taskId: TaskId): void {
-    const predecessorId = this.predecessors.get(taskId)
+    const predecessorId = this.predecessorOf.get(taskId)
     if (predecessorId === undefined) return
-    const others = this.successors.get(predecessorId)
-    if (others?.delete(taskId) && others.size === 0) this.successors.delete(predecessorId)
-    this.predecessors.delete(taskId)
-    this.changed.delete(taskId)
+    const others = this.heldBy.get(predecessorId)
+    if (others?.delete(taskId) && others.size === 0) this.heldBy.delete(predecessorId)
+    this.predecessorOf.delete(taskId)
+    this.due.delete(taskId)
   }
 
-  observe(tx: ReadTx, task: Task, old: Task | undefined, removed: boolean): void {
-    if ((removed || mayEndHold(tx, task, old)) && this.predecessors.has(task.id)) this.changed.add(task.id)
-    if (removed || !isWanted(task)) for (const id of this.successors.get(task.id) ?? []) this.changed.add(id)
+  /** Call it for each change of a task, held or not. */
+  observe(tx: ReadTx, task: Task, old: Task | undefined, isRemoved: boolean): void {
+    if ((isRemoved || mayEndHold(tx, task, old)) && this.predecessorOf.has(task.id)) this.due.add(task.id)
+    if (isRemoved || !isWanted(task)) for (const id of this.heldBy.get(task.id) ?? []) this.due.add(id)
   }
 
-  /** Releases the tasks that have changed, or whose predecessors were told to stop, and returns them with these. */
-  takeChanged(): { taskId: TaskId; predecessorId: TaskId }[] {
-    return [...this.changed].flatMap((taskId) => {
-      const predecessorId = this.predecessors.get(taskId)
+  /** Releases the tasks whose wait may be over. The caller holds those again that still have a blocking task. */
+  releaseDue(): { taskId: TaskId; predecessorId: TaskId }[] {
+    return [...this.due].flatMap((taskId) => {
+      const predecessorId = this.predecessorOf.get(taskId)
       this.release(taskId)
       return predecessorId === undefined ? [] : [{ taskId, predecessorId }]
     })
   }
 
   clear(): void {
-    for (const table of [this.predecessors, this.successors, this.changed]) table.clear()
+    for (const table of [this.predecessorOf, this.heldBy, this.due]) table.clear()
   }
 }

@@ -86,7 +86,7 @@ export class RestartSupervisor {
   }
 
   get hasDue(): boolean {
-    return this.due.size > 0 || this.held.hasChanged
+    return this.due.size > 0 || this.held.hasDue
   }
 
   /**
@@ -195,7 +195,7 @@ export class RestartSupervisor {
   startDue(tx: WriteTx, limit: number): { started: number; ended: TaskId[] } {
     const ended: TaskId[] = []
     let started = 0
-    for (const { taskId, predecessorId } of this.held.takeChanged()) {
+    for (const { taskId, predecessorId } of this.held.releaseDue()) {
       const old = tx.get('task', predecessorId)
       this.delayStart(tx, taskId, 0, old && !isWanted(old) ? old : undefined)
     }

@@ -5,7 +5,7 @@ import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/servic
 import { PreStartLabel, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isInherited } from '#model/settings/settings.js'
 import type { Task } from '#model/task.js'
-import { TaskState } from '#model/task-state.js'
+import { TaskState, isFailure } from '#model/task-state.js'
 
 const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
 
@@ -97,7 +97,7 @@ const noHealthCheck = {
 
 /** Whether a job has ended, and the task that failed if one did. */
 export function outcomeOf(job: Service, tasks: readonly Task[]): { done: boolean; failed?: Task } {
-  const failed = tasks.find(({ status }) => status.state === TaskState.failed || status.state === TaskState.rejected)
+  const failed = tasks.find(({ status }) => isFailure(status.state))
   const completed = tasks.filter(({ status }) => status.state === TaskState.complete).length
   const wanted = job.spec.mode.kind === 'replicatedJob' ? job.spec.mode.totalCompletions : 1
   return { done: completed >= wanted, ...(failed && { failed }) }

@@ -117,10 +117,10 @@ export class UpdateSupervisor {
   private slotsToRetry(tx: WriteTx, service: Service, slots: Plan['update']): Plan['update'] {
     const updated = slots.filter(({ tasks }) => !tasks.some((task) => this.isDirty(tx, service, task)))
     if (updated.some(serves)) return []
-    const hasFailed = (task: Task): boolean =>
+    const hasFailedInNewVersion = (task: Task): boolean =>
       task.status.state === TaskState.failed && !this.isDirty(tx, service, task)
     return updated.filter(({ tasks }) =>
-      tasks.some((task) => isWanted(task) && [task, ...othersInSlot(tx, task)].some(hasFailed)),
+      tasks.some((task) => isWanted(task) && [task, ...othersInSlot(tx, task)].some(hasFailedInNewVersion)),
     )
   }
 

@@ -10,7 +10,6 @@ import {
   flag,
   listOf,
   mapOf,
-  oneOf,
   orNull,
   shape,
   text,
@@ -39,43 +38,32 @@ const word = <T extends string>(): Check<T> => text as Check<T>
 
 type BindOptions = NonNullable<Mount['BindOptions']>
 
-function mountShape(
-  type: Check<NonNullable<Mount['Type']>>,
-  propagation: Check<NonNullable<BindOptions['Propagation']>>,
-): Check<Mount> {
-  return shape<Mount>({
-    Target: text,
-    Source: text,
-    Type: type,
-    ReadOnly: flag,
-    Consistency: text,
-    BindOptions: shape<BindOptions>({
-      Propagation: propagation,
-      NonRecursive: flag,
-      CreateMountpoint: flag,
-      ReadOnlyNonRecursive: flag,
-      ReadOnlyForceRecursive: flag,
-    }),
-    VolumeOptions: shape<NonNullable<Mount['VolumeOptions']>>({
-      NoCopy: flag,
-      Labels: labels,
-      DriverConfig: shape<{ Name?: string; Options?: Record<string, string> }>({ Name: text, Options: mapOf(text) }),
-      Subpath: text,
-    }),
-    ImageOptions: shape<{ Subpath?: string }>({ Subpath: text }),
-    TmpfsOptions: shape<NonNullable<Mount['TmpfsOptions']>>({
-      SizeBytes: whole,
-      Mode: whole,
-      Options: listOf(strings),
-    }),
-  })
-}
-
-/** A mount of a service: managers take known values only. */
-export const serviceMount = mountShape(
-  oneOf('bind', 'cluster', 'image', 'npipe', 'tmpfs', 'volume'),
-  oneOf('private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave'),
-)
+const mount = shape<Mount>({
+  Target: text,
+  Source: text,
+  Type: word(),
+  ReadOnly: flag,
+  Consistency: text,
+  BindOptions: shape<BindOptions>({
+    Propagation: word(),
+    NonRecursive: flag,
+    CreateMountpoint: flag,
+    ReadOnlyNonRecursive: flag,
+    ReadOnlyForceRecursive: flag,
+  }),
+  VolumeOptions: shape<NonNullable<Mount['VolumeOptions']>>({
+    NoCopy: flag,
+    Labels: labels,
+    DriverConfig: shape<{ Name?: string; Options?: Record<string, string> }>({ Name: text, Options: mapOf(text) }),
+    Subpath: text,
+  }),
+  ImageOptions: shape<{ Subpath?: string }>({ Subpath: text }),
+  TmpfsOptions: shape<NonNullable<Mount['TmpfsOptions']>>({
+    SizeBytes: whole,
+    Mode: whole,
+    Options: listOf(strings),
+  }),
+})
 
 const restartPolicy: Check<RestartPolicy> = shape<RestartPolicy>({
   Name: word(),
@@ -170,7 +158,7 @@ const hostConfig: Check<HostConfig> = shape<HostConfig>({
   AutoRemove: flag,
   VolumeDriver: text,
   VolumesFrom: strings,
-  Mounts: listOf(mountShape(word(), word())),
+  Mounts: listOf(mount),
   ConsoleSize: listOf(whole),
   Annotations: mapOf(text),
   CapAdd: textOrList,

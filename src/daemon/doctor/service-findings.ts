@@ -5,7 +5,7 @@ import { isJobMode, RestartCondition, UpdateState, type Service } from '#model/s
 import { settingFaults } from '#model/settings/faults.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
-import { TaskState, taskStateName } from '#model/task-state.js'
+import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
 
 /** A task that has run this long has left its crash loop. A service may take as long to start before it is a problem. */
 const stableAfterMs = 60_000
@@ -142,7 +142,7 @@ function troubleOf(deps: FindingDeps, slot: Slot): Trouble | undefined {
     return { kind: 'waiting', reason, remedy, isPassing }
   }
   const isRunning = runs(deps, current)
-  const failures = slot.filter((task) => hasFailed(task) && task.specVersion === current.specVersion)
+  const failures = slot.filter((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)
   const recent = failures.filter(({ status }) => nowMs - status.timestampMs < failureWindowMs)
   const [last] = failures
   const isLoop = recent.length > 1 && !(isRunning && nowMs - timestampMs >= stableAfterMs)
@@ -169,7 +169,7 @@ function slotsOf(deps: FindingDeps, tasks: readonly Task[]): Slot[] {
   }
   // A node that is down, drained or no longer meets the constraints has no part in a global service.
   const takesPart = (slot: Slot): boolean =>
-    !isDown(deps, slot[0].nodeId) && (slot.some(isWanted) || hasFailed(slot[0]))
+    !isDown(deps, slot[0].nodeId) && (slot.some(isWanted) || hasEndedByItself(slot[0]))
   return [...slots.values()].filter((slot) => !isGlobal || takesPart(slot))
 }
 
@@ -183,8 +183,8 @@ function runs(deps: FindingDeps, task: Task): boolean {
 }
 
 /** Whether the task ended by itself. */
-function hasFailed({ status: { state } }: Task): boolean {
-  return state === TaskState.failed || state === TaskState.rejected || state === TaskState.complete
+function hasEndedByItself({ status: { state } }: Task): boolean {
+  return isFailure(state) || state === TaskState.complete
 }
 
 /** A command that is not restarted after its end has done its work. */

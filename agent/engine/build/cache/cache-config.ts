@@ -6,7 +6,7 @@ import { topChain } from '../../image/image-store.js'
 import { isIndex, isObject, parseIndex, parseManifest, parseObject } from '../../image/manifest.js'
 
 /** The media type of a cache's configuration (github.com/moby/buildkit, cache/remotecache/v1/types/spec.go). */
-export const cacheConfigType = 'application/vnd.buildkit.cacheconfig.v0'
+const cacheConfigType = 'application/vnd.buildkit.cacheconfig.v0'
 /** The field of an image's configuration with the records of its steps, as JSON in base64. */
 const inlineField = 'moby.buildkit.cache.v0'
 /** The annotation with the digest of a layer's uncompressed archive. */

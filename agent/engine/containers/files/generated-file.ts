@@ -36,7 +36,7 @@ export function updateUnedited(path: string, text: string): void {
 }
 
 /** Merges a new generated text into an edited one: removed lines are deleted, new ones added at the end. */
-export function mergeLines(edited: string, before: string, after: string): string {
+function mergeLines(edited: string, before: string, after: string): string {
   const old = new Set(linesOf(before))
   const wanted = new Set(linesOf(after))
   const kept = linesOf(edited).filter((line) => wanted.has(line) || !old.has(line))

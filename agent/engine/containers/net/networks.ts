@@ -54,7 +54,7 @@ export function disconnectNetwork(context: EngineContext, container: Container, 
  * Finds a network by name or id if this host knows it. It does not know cluster networks without containers here, or
  * networks that do not exist yet.
  */
-export function knownNetwork({ network }: Pick<EngineContext, 'network'>, ref: string): Network | undefined {
+function knownNetwork({ network }: Pick<EngineContext, 'network'>, ref: string): Network | undefined {
   try {
     return network.find(ref)
   } catch (thrown) {

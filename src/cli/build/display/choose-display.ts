@@ -6,7 +6,7 @@ import { PlainDisplay } from './plain-display.js'
 import { statusJson } from './solve-status.js'
 import { TerminalDisplay } from './terminal-display.js'
 
-export const progressKinds = ['auto', 'plain', 'tty', 'quiet', 'rawjson'] as const
+const progressKinds = ['auto', 'plain', 'tty', 'quiet', 'rawjson'] as const
 export type ProgressKind = (typeof progressKinds)[number]
 
 /** The values of `--progress` and `BUILDKIT_PROGRESS`, which replaces `auto`. Throws `invalid` for unknown ones. */

@@ -12,7 +12,7 @@ export interface BuildDisplay {
 }
 
 /** Bytes with two decimals, as BuildKit shows them: `2.35MB`, `110B`. */
-export function transferSize(bytes: number): string {
+function transferSize(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB']
   let size = bytes
   let unit = 0

@@ -54,7 +54,7 @@ const findingsOf = ({ Hosts: hosts, Between: between, Services: services = [] }:
 ]
 
 /** The report for people. Each finding has a line, and its remedy another. */
-export function doctorText(report: DoctorReport): string {
+function doctorText(report: DoctorReport): string {
   const { Hosts: hosts, Between: between, Services: services = [] } = report
   const sections = [
     ...hosts.map(({ Hostname: name, Findings: findings }) => findingsText(`Host ${name}`, findings)),

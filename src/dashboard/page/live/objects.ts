@@ -123,6 +123,6 @@ export function containerHealth({ State: state = 'created', Status: status = '' 
     return status.includes('starting') ? { tone: 'busy', label: 'starting' } : { tone: 'good', label: state }
   if (state === 'restarting' || state === 'dead') return { tone: 'bad', label: state }
   // 137 and 143 are the exit codes after `stop`.
-  const hasFailed = state === 'exited' && !/^Exited \((0|137|143)\)/.test(status)
-  return hasFailed ? { tone: 'warning', label: 'failed' } : { tone: 'idle', label: state }
+  const hasCrashed = state === 'exited' && !/^Exited \((0|137|143)\)/.test(status)
+  return hasCrashed ? { tone: 'warning', label: 'failed' } : { tone: 'idle', label: state }
 }

@@ -22,7 +22,7 @@ import { expandWord, StageScope, type ExpandedWord } from './stage-scope.js'
 import { checkText, rangeOf } from './text-rules.js'
 
 /** The option of a build that replaces `# check=`. */
-export const checkArg = 'BUILDKIT_DOCKERFILE_CHECK'
+const checkArg = 'BUILDKIT_DOCKERFILE_CHECK'
 
 /** The build that a Dockerfile is checked for. */
 export interface CheckedBuild {

@@ -104,7 +104,7 @@ export class LinkedContainers {
 }
 
 /** The openings between endpoints of one network, from each endpoint to its linked endpoints. */
-export function openingsBetween(bridge: string, endpoints: readonly Endpoint[]): LinkOpening[] {
+function openingsBetween(bridge: string, endpoints: readonly Endpoint[]): LinkOpening[] {
   return endpoints.flatMap((source) =>
     (source.linkedTo ?? []).flatMap((ref) => {
       const targets = endpoints.filter(
