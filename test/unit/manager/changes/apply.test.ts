@@ -61,6 +61,22 @@ describe('applying changes', () => {
     assert.deepEqual(versionsIn(store.view()), ['2'])
   })
 
+  it('pauses while it is decided, as its plan does, and admits no other write meanwhile', async () => {
+    const { control, clock, store } = fixture()
+    let readings = 0
+    clock.monotonicMs = () => readings++
+    const request = changes({ services: Array.from({ length: 100 }, (_, at) => serviceSpec(`s${at}`)) })
+    const isDoneAfterATurn = (work: Promise<unknown>): Promise<boolean> =>
+      Promise.race([work.then(() => true), store.nextTurn().then(() => false)])
+    const planned = control.plan(request)
+    assert.equal(await isDoneAfterATurn(planned), false)
+    assert.equal((await planned).changes.length, 100)
+    const applied = control.apply(request)
+    assert.equal(await isDoneAfterATurn(applied), false)
+    await refused('conflict', 'service s99 already exists', control.createService(serviceSpec('s99')))
+    assert.deepEqual([(await applied).errors, store.view().count('service')], [[], 100])
+  })
+
   it('reaches all managers whole through a follower, also while the leader changes', async () => {
     await using scope = new Scope()
     const { managers } = await startManagers(scope, 3)
