@@ -36,6 +36,7 @@ import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
+import { stackOutcomeLoop } from './stacks/outcome-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
 import { externalSigner } from './trust/ca/external-ca.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
@@ -118,6 +119,7 @@ export function leaderLoops({
     sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
+    stackOutcomeLoop(orchestration),
   ]
 }
 

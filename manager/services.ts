@@ -153,6 +153,7 @@ function createLeaderControl(
     ...deps,
     secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
     askNode: (nodeId, kind, body, signal) => dispatcher.ask(nodeId, kind, body, signal),
+    images: dispatcher.images,
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
     mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
     plan: (changes) => planChanges(controlDeps, changes),

@@ -5,13 +5,14 @@ import { deepEqual } from '#model/equality.js'
 import { checkServiceCount } from '#model/stack.js'
 import type { ControlDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
+import { changeBytesMax } from '../stacks/record.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { prepareDeployment } from './deployment.js'
 import { planDeployment } from './plan.js'
 import { forecastTasks, isIdle, type TaskChanges } from './task-forecast.js'
-import { deploymentBytesMax, writeChanges, type Outcome } from './write-changes.js'
+import { writeChanges, type Outcome } from './write-changes.js'
 
 /** Ends a transaction without its writes. */
 class Refusal extends Error {
@@ -37,18 +38,15 @@ export async function applyChanges(
     if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }
     if (planned.plan.id !== planId) throw outdatedPlan(planId, planned.plan.id)
   }
-  function* decide(tx: WriteTx): Steps<AppliedChange[]> {
-    const { changes, errors, bases } = yield* writeChanges(tx, deployment, deps.ids, {
-      actor,
-      nowMs: deps.clock.nowMs(),
-    })
-    if (errors.length > 0) throw new Refusal(errors)
+  function* decide(tx: WriteTx): Steps<ApplyResult> {
+    const { bases, ...result } = yield* writeChanges(tx, deployment, deps, { actor, nowMs: deps.clock.nowMs() })
+    if (result.errors.length > 0) throw new Refusal(result.errors)
     // Others have had their turns while the plan was made.
     if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)
-    return yield* withEffects(tx, changes, bases, deps)
+    return { ...result, changes: yield* withEffects(tx, result.changes, bases, deps) }
   }
   try {
-    return { changes: await deps.store.update(decide, deploymentBytesMax), errors: [] }
+    return await deps.store.update(decide, changeBytesMax)
   } catch (thrown) {
     if (thrown instanceof Refusal) return { changes: [], errors: thrown.errors }
     if (thrown instanceof TransactionTooLargeError) return { changes: [], errors: [thrown.message] }

@@ -5,9 +5,12 @@ import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stack.js'
 import type { ControlDeps } from '../control/deps.js'
 import { findPresentVolumes, type PresentVolume } from '../control/present-volumes.js'
+import { runSteps } from '../store/steps.js'
+import { planRollback } from './rollback.js'
 
 /** A request with all that has to be known before its transaction, which cannot wait for anything. */
 export interface Deployment {
+  /** For a rollback, the changes that it meant a moment ago. Its transaction works them out again. */
   request: ChangeRequest
   /** By name. */
   newServiceIds: ReadonlyMap<string, ServiceId>
@@ -15,13 +18,17 @@ export interface Deployment {
   presentVolumes: readonly PresentVolume[]
 }
 
-/** Throws `invalid` if the request names its stack wrongly. */
+/** Throws `invalid` for a malformed request. */
 export async function prepareDeployment(deps: ControlDeps, given: ChangeRequest): Promise<Deployment> {
-  const { stack, prune } = given
-  if (stack !== undefined) checkStackName(stack)
-  else if (prune) throw invalid('only a stack can be pruned: name it in Stack')
-  const request = stack === undefined ? given : withStackLabels(given, stack)
+  checkRequest(given)
+  const { stack, rollbackTo } = given
   const view = deps.store.view()
+  let request = given
+  if (stack !== undefined && rollbackTo !== undefined)
+    ({ request } = await runSteps(planRollback(view, stack, rollbackTo, deps.images), deps.clock, () =>
+      deps.store.nextTurn(),
+    ))
+  else if (stack !== undefined) request = withStackLabels(given, stack)
   const created = request.services
     .filter(({ name }) => !view.byName('service', name))
     .map((spec) => ({ id: deps.ids.objectId() as ServiceId, spec }))
@@ -30,6 +37,20 @@ export async function prepareDeployment(deps: ControlDeps, given: ChangeRequest)
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
     presentVolumes: await findPresentVolumes(deps, created),
   }
+}
+
+function checkRequest(request: ChangeRequest): void {
+  const { stack, prune, commit, rollbackTo } = request
+  if (stack !== undefined) checkStackName(stack)
+  else if (prune) throw invalid('only a stack can be pruned: name it in Stack')
+  else if (rollbackTo !== undefined) throw invalid('only a stack can be rolled back to a revision: name it in Stack')
+  if (commit !== undefined && !/^[!-~]{1,100}$/.test(commit))
+    throw invalid(
+      'invalid commit: give up to 100 printable characters without spaces, such as the output of "git rev-parse HEAD"',
+    )
+  const objects = [request.secrets, request.configs, request.networks, request.services, request.removedServices]
+  if (rollbackTo !== undefined && (prune || objects.some(({ length }) => length > 0)))
+    throw invalid('a rollback takes its objects from the revision: give only Stack and RollbackTo')
 }
 
 /** Docker's clients find the objects and the containers of a stack by its label. */

@@ -3,7 +3,7 @@ import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/change-plan.js'
 import { deepEqual } from '#model/equality.js'
-import { UpdateOrder, type Service } from '#model/service.js'
+import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { AddressForecast } from './address-forecast.js'
 import { volumeRisksOf } from '../control/volume-warnings.js'
@@ -15,7 +15,7 @@ import { volumeHomeFilter } from '../scheduler/filters/volume-home.js'
 import { NodeSet } from '../scheduler/node-set.js'
 import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
 import { confirm, place } from '../scheduler/place.js'
-import { routeDifferences, specDifferences } from './spec-differences.js'
+import { routeDifferences, specDifferences } from '../specs/spec-differences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
@@ -79,16 +79,18 @@ export class Forecast {
     const { mode } = service.spec
     // Where tasks of this version run already, others follow at once.
     const isNew = started.length + replaced.length > 0 && rolloutProgress(service, this.dependencyView()) !== 'whole'
+    const networkName = (id: string): string =>
+      (this.after.get('network', id) ?? this.before.get('network', id))?.spec.name ?? id
     const change = this.change(service, old ? 'update' : 'create', {
       differences: old
-        ? [...specDifferences(old.spec, service.spec), ...otherCauses(old, tasks)]
+        ? [...specDifferences(old.spec, service.spec, networkName), ...otherCauses(old, tasks)]
         : routeDifferences(undefined, service.spec),
       replaced: replaced.length,
       // The other tasks of a job follow when the first ones have completed.
       started: mode.kind === 'replicatedJob' && started.length > 0 ? mode.totalCompletions : started.length,
       stopped: groupBySlot(service, stopped).size,
       problem,
-      waitsFor: isNew ? this.waitsFor(service) : '',
+      waitsFor: isNew && !mayStart(service, service.specVersion) ? this.waitsFor(service) : '',
     })
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     if (!lacksRoom || problem !== '') return change

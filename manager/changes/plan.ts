@@ -4,12 +4,13 @@ import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#m
 import { withoutCredentials } from '#model/equality.js'
 import { withoutTagTime } from '#model/pinned-image.js'
 import type { ControlDeps } from '../control/deps.js'
+import { changeBytesMax } from '../stacks/record.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { Forecast } from './forecast.js'
-import { deploymentBytesMax, writeChanges, type Outcome } from './write-changes.js'
+import { writeChanges, type Outcome } from './write-changes.js'
 
 /**
  * Says what changes would do, without doing them: they are written to a copy of the store, and the scheduler places the
@@ -29,26 +30,28 @@ export async function planDeployment(
   let outcome: Outcome = { changes: [], errors: [], bases: {} }
   try {
     await copy.update(function* (tx) {
-      outcome = yield* writeChanges(tx, deployment, deps.ids, { actor: unknownActor, nowMs: deps.clock.nowMs() })
-    }, deploymentBytesMax)
+      outcome = yield* writeChanges(tx, deployment, deps, { actor: unknownActor, nowMs: deps.clock.nowMs() })
+    }, changeBytesMax)
   } catch (thrown) {
     if (!(thrown instanceof TransactionTooLargeError)) throw thrown
     outcome.errors.push(thrown.message)
   }
-  const { errors, bases } = outcome
-  const warningsOf = new Map(outcome.changes.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
+  const { changes: applied, errors, bases, revision: _, ...remarks } = outcome
+  const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
   const steps = new Forecast(before, copy.view(), deps).changes()
   const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
     warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
   }))
-  const changes = [...outcome.changes.flatMap(plannedChangeOf), ...forecast]
-  return { plan: { id: planIdOf(before, deployment.request, changes, errors), changes, errors }, bases }
+  const others = applied.flatMap(plannedChangeOf)
+  const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
+  const changes = [...others.filter((change) => !isPruned(change)), ...forecast, ...others.filter(isPruned)]
+  return { plan: { id: planIdOf(before, deployment.request, changes, errors), changes, errors, ...remarks }, bases }
 }
 
-/** The new or changed secret, config or network. The forecast has the services. */
+/** The new, changed or pruned secret, config or network. The forecast has the services. */
 function plannedChangeOf({ kind, name, action }: AppliedChange): PlannedChange[] {
-  if (kind === 'service' || (action !== 'create' && action !== 'update')) return []
+  if (kind === 'service' || action === 'unchanged') return []
   return [
     {
       kind,

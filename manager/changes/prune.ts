@@ -4,7 +4,8 @@ import { isEarlierVersion } from '#model/file-version.js'
 import { httpRoutesOf, secretsOf } from '#model/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
-import { removeFile } from '../control/files.js'
+import { retireFile } from '../control/file-versions.js'
+import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
@@ -36,7 +37,7 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
       yield
       try {
         if (kind === 'network') removeNetwork(tx, id)
-        else removeFile(tx, kind, id)
+        else pruneFile(tx, kind, object as Tables[typeof kind])
         changes.push({ kind, name, id, action: 'remove', warnings: [] })
       } catch (thrown) {
         changes.push({ kind, name, id, action: 'unchanged', warnings: [messageOf(thrown)] })
@@ -44,6 +45,12 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
     }
   }
   return changes
+}
+
+/** It lives on as an earlier version, for as long as a revision of the stack has it. */
+function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret' | 'config']): void {
+  checkRemovable(tx, table, file)
+  retireFile(tx, table, file)
 }
 
 function leftOut<K extends Kind>(tx: ReadTx, kind: K, request: ChangeRequest): Tables[K][] {

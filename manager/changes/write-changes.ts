@@ -1,7 +1,7 @@
 import { invalid, messageOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { autoscaleWarningsOf } from '#model/autoscale-warnings.js'
-import type { AppliedChange, ChangeRequest } from '#model/change-plan.js'
+import type { AppliedChange, ApplyResult, ChangeRequest } from '#model/change-plan.js'
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import type { NetworkSpec } from '#model/network.js'
@@ -9,28 +9,30 @@ import { isOneOff } from '#model/one-off.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { describeForeignObject, stackLabel } from '#model/stack.js'
-import { isSameFile, updateUsers, type ChangedFile, type FileSpec, type FileTable } from '../control/file-versions.js'
+import type { ControlDeps } from '../control/deps.js'
+import {
+  isSameFile,
+  restoreVersion,
+  updateUsers,
+  type ChangedFile,
+  type FileSpec,
+  type FileTable,
+} from '../control/file-versions.js'
 import { changeContent, createFile, relabelFile } from '../control/files.js'
 import { createNetwork } from '../control/networks.js'
 import { recordPresentVolumes } from '../control/present-volumes.js'
-import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
+import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
+import { recordChanges } from '../stacks/record.js'
 import { resolve, withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
 import type { Deployment } from './deployment.js'
 import { pruneUnused, servicesToPrune } from './prune.js'
-
-/**
- * A deployment is one entry of the log, however large, so that no failure leaves a part of it. A request has 4 MiB at most,
- * and the entry has each spec and file twice: as it was, and as it is now. Managers read messages of 16 MiB.
- */
-export const deploymentBytesMax = 12 * 1024 * 1024
+import { planRollback } from './rollback.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
-export interface Outcome {
-  changes: AppliedChange[]
-  errors: string[]
+export interface Outcome extends ApplyResult {
   /** The state before the request, by keys such as `service web`: a service's spec, or another object's id. */
   bases: Record<string, ServiceSpec | string>
 }
@@ -39,17 +41,32 @@ export interface Outcome {
  * Writes all changes of a request into a transaction. It goes on after a refusal, to name all of them. Services are removed
  * first, and the others are written in the order of the request. In any order, one may take the ports and routes of another.
  */
-export function writeChanges(tx: WriteTx, deployment: Deployment, ids: IdSource, origin: Origin): Steps<Outcome> {
-  const { services, rolledBackServices = [] } = deployment.request
-  // A rollback does not write the spec that the request has for it.
-  const written = services.filter(({ name }) => !rolledBackServices.includes(name))
+export function* writeChanges(
+  tx: WriteTx,
+  deployment: Deployment,
+  { ids, images }: Pick<ControlDeps, 'ids' | 'images'>,
+  origin: Origin,
+): Steps<Outcome> {
+  const { stack, rollbackTo, commit } = deployment.request
+  const rollback =
+    stack !== undefined && rollbackTo !== undefined ? yield* planRollback(tx, stack, rollbackTo, images) : undefined
+  const remarks = rollback && { ...(rollbackTo && { rollbackTo }), notes: rollback.notes }
+  if (rollback?.errors.length) return { changes: [], errors: rollback.errors, bases: {}, ...remarks }
+  const request = rollback?.request ?? deployment.request
+  // The rollback of a service does not write the spec that the request has for it.
+  const written = request.services.filter(({ name }) => !request.rolledBackServices?.includes(name))
   const alongside = new Map(written.map((spec) => [spec.name, spec]))
-  return new ChangeWriter(tx, deployment, ids, { ...origin, alongside }).write()
+  const writer = new ChangeWriter(tx, { ...deployment, request }, ids, { ...origin, alongside }, rollback?.untouched)
+  const outcome = yield* writer.write()
+  if (outcome.errors.length > 0) return { ...outcome, ...remarks }
+  const revision = yield* recordChanges(tx, origin, stack === undefined ? undefined : { stack, commit, rollbackTo })
+  return { ...outcome, ...remarks, ...(revision !== undefined && { revision }) }
 }
 
 class ChangeWriter {
   private readonly outcome: Outcome = { changes: [], errors: [], bases: {} }
   private readonly request: ChangeRequest
+  /** The services that new content of a file does not update by itself. */
   private readonly serviceNames: string[]
   private readonly attempted = new Set<string>()
 
@@ -58,9 +75,10 @@ class ChangeWriter {
     private readonly deployment: Deployment,
     private readonly ids: IdSource,
     private readonly origin: Origin,
+    untouched: readonly string[] = [],
   ) {
     this.request = deployment.request
-    this.serviceNames = this.request.services.map(({ name }) => name)
+    this.serviceNames = [...this.request.services.map(({ name }) => name), ...untouched]
   }
 
   *write(): Steps<Outcome> {
@@ -109,7 +127,7 @@ class ChangeWriter {
     const old = tx.byName(table, given.name)
     const spec = old && this.request.stack !== undefined ? withOwnerOf(old.spec, given) : given
     let id: string
-    if (!old) id = createFile(tx, table, ids.objectId(), spec).id
+    if (!old) id = (restoreVersion(tx, table, spec) ?? createFile(tx, table, ids.objectId(), spec)).id
     else if (isSameFile(old.spec, spec)) {
       id = old.id
       // A write has all of the content.
@@ -150,9 +168,10 @@ class ChangeWriter {
       return this.recordService('update', rollBackService(tx, old, origin), old)
     const spec = withFileIds(tx, given)
     const id = old?.id ?? deployment.newServiceIds.get(spec.name) ?? (this.ids.objectId() as ServiceId)
-    const { service, warnings } = old
-      ? updateService(tx, old, this.withKeptParts(spec, old.spec), origin)
-      : createService(tx, id, spec, origin)
+    const next = old ? this.withKeptParts(spec, old.spec) : spec
+    if (this.request.rollbackTo !== undefined)
+      return this.recordService(old ? 'update' : 'create', restoreService(tx, id, old, next, origin), old)
+    const { service, warnings } = old ? updateService(tx, old, next, origin) : createService(tx, id, next, origin)
     const ofReplicas = autoscaleWarningsOf(spec, service.spec, old?.spec)
     this.recordService(old ? 'update' : 'create', { service, warnings: [...warnings, ...ofReplicas] }, old)
     const presentVolumes = deployment.presentVolumes.filter(({ serviceId }) => serviceId === id)

@@ -7,6 +7,7 @@ import { checkHttpConfig } from '#model/http-settings.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
 import { useRelease } from '../store/releases.js'
 import { rebalanceSince } from '#model/rebalance.js'
+import { stacksFeature, stacksSince } from '#model/stack-record.js'
 import type { ControlDeps } from './deps.js'
 import { httpSettingsFeature } from './features.js'
 import { checkProxyPorts } from './http-routes.js'
@@ -57,6 +58,7 @@ export class ClusterControl {
       tx.update('cluster', madeFrom(changed, version))
       if (spec.http) useRelease(tx, httpRoutesSince, httpSettingsFeature)
       if (spec.rebalance === 'auto') useRelease(tx, rebalanceSince, rebalanceSetting)
+      if (spec.stackHistoryLimit !== undefined) useRelease(tx, stacksSince, stacksFeature)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')
     })

@@ -17,8 +17,10 @@ import { watchCluster } from './watch.js'
 import { planRebalance, requestRebalance } from '../activities/balance/requests.js'
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
 import { planDrain } from '../data/moves/plan.js'
+import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { resolve } from '../store/resolve.js'
 import { setScheduleHold } from '../store/schedule-hold.js'
+import { runSteps, type Steps } from '../store/steps.js'
 
 /**
  * The control API on the leader. It checks requests against the store and writes them there. Loops that watch the store
@@ -34,6 +36,9 @@ export function createControl(deps: ControlDeps): Control {
   const configs = new ConfigControl(deps)
   const volumes = new VolumeControl(deps)
   const moves = new VolumeMoveControl(deps)
+  const { store, clock } = deps
+  const read = <T>(steps: Steps<T>): Promise<T> => runSteps(steps, clock, () => store.nextTurn())
+  const isHeld = (digest: string): boolean => deps.images.holdersOf(digest).length > 0
   return {
     getCluster: async () => clusters.get(),
     updateCluster: async (version, spec, rotate) => clusters.update(version, spec, rotate),
@@ -49,7 +54,7 @@ export function createControl(deps: ControlDeps): Control {
     updateService: async (id, version, spec, rollback, actor) => services.update(id, version, spec, rollback, actor),
     promoteService: (ref) => services.promote(ref),
     runService: (ref) => services.run(ref),
-    removeService: async (ref) => services.remove(ref),
+    removeService: async (ref, actor) => services.remove(ref, actor),
     createOneOff: (request, actor = unknownActor) =>
       deps.store.update((tx) => createOneOff(tx, { ids: deps.ids, nowMs: () => deps.clock.nowMs() }, request, actor)),
     renewOneOff: (id, start) => deps.store.update((tx) => renewOneOff(tx, id, start)),
@@ -63,6 +68,11 @@ export function createControl(deps: ControlDeps): Control {
 
     plan: (changes) => deps.plan(changes),
     apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
+
+    listStacks: () => read(listStacks(store.view(), clock.nowMs())),
+    getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),
+    getRevision: (stack, number) =>
+      read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
 
     listNetworks: async () => networks.list(),
     getNetwork: async (ref) => networks.get(ref),

@@ -4,6 +4,7 @@ import { schedulesSince } from '#model/job-runs.js'
 import { oneOffFeature, oneOffsSince } from '#model/one-off.js'
 import { rebalanceSince } from '#model/rebalance.js'
 import type { ServiceSpec } from '#model/service.js'
+import { stacksFeature, stacksSince } from '#model/stack-record.js'
 import { isSizeRequest } from '#model/subnet.js'
 import { rebalanceCommand, rebalanceSetting } from '../activities/balance/requests.js'
 import { cronjobFeature } from '../activities/schedules/cronjob-setting.js'
@@ -27,6 +28,7 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       if (spec.http) checkManagersHave(store.view(), httpRoutesSince, httpSettingsFeature)
       if (spec.swarmCronjob) checkManagersHave(store.view(), schedulesSince, cronjobFeature)
       if (spec.rebalance === 'auto') checkManagersHave(store.view(), rebalanceSince, rebalanceSetting)
+      if (spec.stackHistoryLimit !== undefined) checkManagersHave(store.view(), stacksSince, stacksFeature)
       return control.updateCluster(version, spec, rotate)
     },
     async rebalance() {

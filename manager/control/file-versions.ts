@@ -10,9 +10,6 @@ import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 export type FileTable = 'secret' | 'config'
 export type FileSpec = SecretSpec | ConfigSpec
 
-/** Room for two configs of the largest size and for the services that use them. */
-export const versionChangeBytesMax = 3.5 * 1024 * 1024
-
 /**
  * Gives the name of a secret or config to an object with the new content. The old object stays for rollbacks. Content that
  * an earlier version has makes that one current again, so that services that were rolled back to it go on, and otherwise
@@ -31,11 +28,21 @@ export function changeVersion<K extends FileTable>(
   if (isEarlierVersion(name))
     throw invalid(`${table} ${current.id} is an earlier version: update ${currentNameOf(name)} instead`)
   if (spec.name !== name) throw invalid(`a ${table} cannot be renamed: create ${spec.name}, then remove ${name}`)
-  const same = versionsOf(tx, table, name).find((one) => isSameFile(one.spec, spec))
-  renameFile(tx, table, current, { ...current.spec, name: earlierVersionName(name, current.id) })
-  if (!same) return storeFile(tx, table, newId, spec)
-  renameFile(tx, table, same, { ...same.spec, name, labels: spec.labels })
-  return must(tx.get(table, same.id), 'the restored version is there')
+  retireFile(tx, table, current)
+  return restoreVersion(tx, table, spec) ?? storeFile(tx, table, newId, spec)
+}
+
+/** Makes a secret or config an earlier version, which frees its name. It is removed once nothing needs it. */
+export function retireFile<K extends FileTable>(tx: WriteTx, table: K, file: Tables[K]): void {
+  renameFile(tx, table, file, { ...file.spec, name: earlierVersionName(file.spec.name, file.id) })
+}
+
+/** Gives a name that is free back to its earlier version with this content, if there is one. */
+export function restoreVersion<K extends FileTable>(tx: WriteTx, table: K, spec: FileSpec): Tables[K] | undefined {
+  const same = versionsOf(tx, table, spec.name).find((one) => isSameFile(one.spec, spec))
+  if (!same) return undefined
+  renameFile(tx, table, same, { ...same.spec, name: spec.name, labels: spec.labels })
+  return tx.get(table, same.id)
 }
 
 /** Stores a new object, unchecked. */

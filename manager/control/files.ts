@@ -15,6 +15,7 @@ import {
 } from '#model/secret.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
 import { validateFileTemplate } from '../specs/template-validate.js'
+import { updateAndRecord } from '../stacks/record.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 import { volumesWithSecret } from '../store/volume-secrets.js'
@@ -26,7 +27,6 @@ import {
   storeFile,
   updateUsers,
   usersOf,
-  versionChangeBytesMax,
   versionsOf,
   type FileSpec,
   type FileTable,
@@ -64,7 +64,7 @@ export class SecretControl {
   }
 
   remove(ref: string): Promise<void> {
-    return this.deps.store.update((tx) => removeFile(tx, 'secret', ref))
+    return updateAndRecord(this.deps, unknownActor, (tx) => removeFile(tx, 'secret', ref))
   }
 }
 
@@ -92,7 +92,7 @@ export class ConfigControl {
   }
 
   remove(ref: string): Promise<void> {
-    return this.deps.store.update((tx) => removeFile(tx, 'config', ref))
+    return updateAndRecord(this.deps, unknownActor, (tx) => removeFile(tx, 'config', ref))
   }
 }
 
@@ -111,20 +111,19 @@ interface FileUpdate {
 }
 
 async function commitUpdate<K extends FileTable>(
-  { store, ids, clock }: ControlDeps,
+  deps: ControlDeps,
   table: K,
   { ref, version, spec, content, actor = unknownActor }: FileUpdate,
 ): Promise<Tables[K]> {
   await turnFor(spec.data)
-  const newId = ids.objectId()
-  return store.update((tx) => {
+  const newId = deps.ids.objectId()
+  return updateAndRecord(deps, actor, (tx, origin) => {
     const current = madeFrom(resolve(tx, table, ref), version)
     if (!content || isSameFile(current.spec, spec)) return relabelFile(tx, table, current, spec)
-    const nowMs = clock.nowMs()
-    const next = changeContent(tx, table, current, spec, newId, content.exceptServices, nowMs)
-    updateUsers(tx, [{ table, name: spec.name }], content.exceptServices, { actor, nowMs })
+    const next = changeContent(tx, table, current, spec, newId, content.exceptServices, origin.nowMs)
+    updateUsers(tx, [{ table, name: spec.name }], content.exceptServices, origin)
     return next
-  }, versionChangeBytesMax)
+  })
 }
 
 export function createFile<K extends FileTable>(tx: WriteTx, table: K, id: string, spec: FileSpec): Tables[K] {
@@ -160,13 +159,18 @@ export function changeContent<K extends FileTable>(
 
 /** A refusal throws before anything is written. */
 export function removeFile(tx: WriteTx, table: FileTable, ref: string): void {
-  const { id, spec } = resolve(tx, table, ref)
+  const file = resolve(tx, table, ref)
+  checkRemovable(tx, table, file)
+  tx.remove(table, file.id)
+}
+
+/** Throws `invalid` with what uses the secret or config. */
+export function checkRemovable(tx: ReadTx, table: FileTable, { id, spec }: Tables[FileTable]): void {
   checkUnused(tx, table, id, spec.name)
   if (table === 'secret') {
     checkUnusedByBackups(tx, spec.name)
     checkUnusedByRoutes(tx, spec.name)
   }
-  tx.remove(table, id)
 }
 
 function validateFile(table: FileTable, spec: FileSpec): void {

@@ -1,11 +1,13 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, StatusError } from '#base/errors.js'
+import { unknownActor } from '#model/actor.js'
 import { isHttpNetwork } from '#model/http-network.js'
 import type { NetworkId } from '#model/ids.js'
 import { isPredefinedNetwork, nodeLocalDrivers, type Network, type NetworkSpec } from '#model/network.js'
 import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { updateAndRecord } from '../stacks/record.js'
 import { resolveNetwork } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
@@ -40,7 +42,7 @@ export class NetworkControl {
   }
 
   remove(ref: string): Promise<void> {
-    return this.deps.store.update((tx) => removeNetwork(tx, ref))
+    return updateAndRecord(this.deps, unknownActor, (tx) => removeNetwork(tx, ref))
   }
 }
 

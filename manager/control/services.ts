@@ -8,6 +8,7 @@ import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
 import type { Written } from '../specs/write-spec.js'
+import { updateAndRecord } from '../stacks/record.js'
 import { promoteCanary } from '../store/canary-phases.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
@@ -29,11 +30,11 @@ export class ServiceControl {
   }
 
   async create(spec: ServiceSpec, actor: Actor = unknownActor): Promise<WrittenService> {
-    const { store, clock, ids } = this.deps
+    const { ids } = this.deps
     const id = ids.objectId() as ServiceId
     const presentVolumes = await findPresentVolumes(this.deps, [{ id, spec }])
-    const written = await store.update((tx) => {
-      const created = createService(tx, id, spec, { actor, nowMs: clock.nowMs() })
+    const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
+      const created = createService(tx, id, spec, origin)
       recordPresentVolumes(tx, presentVolumes)
       return created
     })
@@ -48,13 +49,12 @@ export class ServiceControl {
     actor: Actor = unknownActor,
   ): Promise<WrittenService> {
     for (let tries = 1; ; tries++) {
-      const written = await this.deps.store.update((tx) => {
+      const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
         const stored = resolve(tx, 'service', ref)
         const seen = hasSeenSpec(stored, version)
         // A write that is under way has no version yet, so wait for its result.
         if (seen && stored.meta.version < 0 && tries < settlingTriesMax) return undefined
         const service = seen && version < stored.meta.version ? stored : madeFrom(stored, version)
-        const origin = { actor, nowMs: this.deps.clock.nowMs() }
         return rollback ? rollBackService(tx, service, origin) : updateService(tx, service, spec, origin)
       })
       if (written) return answerOf(written)
@@ -70,8 +70,8 @@ export class ServiceControl {
     await store.update((tx) => promoteCanary(tx, resolve(tx, 'service', ref), clock.nowMs(), 'a user asked for it'))
   }
 
-  async remove(ref: string): Promise<void> {
-    await this.deps.store.update((tx) => removeService(tx, resolve(tx, 'service', ref)))
+  async remove(ref: string, actor: Actor = unknownActor): Promise<void> {
+    await updateAndRecord(this.deps, actor, (tx) => removeService(tx, resolve(tx, 'service', ref)))
   }
 
   /** In steps, because it looks at every task of the services. */

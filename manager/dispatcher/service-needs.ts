@@ -6,6 +6,7 @@ import type { ServiceNeeds } from '#model/service-needs.js'
 import { isPlaced } from '#model/task.js'
 import type { TaskTemplateValues } from '#model/task-template.js'
 import { workedOf } from '#model/worked.js'
+import { keptServices } from '../store/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Each number is tried in each template. Names that are left over count as needed. */
@@ -41,6 +42,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
       }
     }
   }
+  for (const { spec } of keptServices(tx)) for (const id of pinnedIdsOf(spec.task)) images.add(id)
   // After several updates that did not finish, a task may be older than both specs.
   for (const task of tx.tasksByNode(node.id))
     if (isPlaced(task) && task.spec.container)

@@ -1,5 +1,6 @@
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Service, TaskSpec } from '#model/service.js'
+import { keptFileIds } from '../store/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { configsOf, secretsOf } from '../store/tables.js'
@@ -33,7 +34,7 @@ class FileVersionReaper implements LoopHandler {
       if (change.action !== 'remove' && isEarlierVersion(spec.name)) this.versions.set(id, change.table)
       else this.versions.delete(id)
       this.due = true
-    } else if (change.table === 'service') {
+    } else if (change.table === 'service' || change.table === 'stackEntry') {
       this.due = true
     } else if (change.table === 'task') {
       const { action, object } = change
@@ -59,7 +60,7 @@ class FileVersionReaper implements LoopHandler {
   }
 }
 
-/** Ids of the secrets and configs that services use now or after a rollback, and of the secrets of cluster volumes. */
+/** Ids of the secrets and configs that services use now or after a rollback, also of a stack, and of the secrets of cluster volumes. */
 function wantedFiles(tx: ReadTx): Set<string> {
   const ids = ({ spec, previousSpec }: Service): string[] =>
     [spec.task, ...(previousSpec ? [previousSpec.task] : [])].flatMap((task) => [
@@ -67,7 +68,7 @@ function wantedFiles(tx: ReadTx): Set<string> {
       ...filesOf.config(task),
     ])
   const ofVolumes = tx.list('volume').flatMap(({ spec }) => spec.secrets.map(({ secret }) => secret))
-  return new Set([...tx.list('service').flatMap(ids), ...ofVolumes])
+  return new Set([...tx.list('service').flatMap(ids), ...ofVolumes, ...keptFileIds(tx)])
 }
 
 /** Whether a task that uses the secret or config has not ended. Its node may start it again. */

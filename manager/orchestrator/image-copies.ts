@@ -7,6 +7,7 @@ import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
+import { keptServices } from '../store/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
@@ -155,28 +156,26 @@ class ImageCopies implements LoopHandler {
   }
 }
 
-/** The images that services need now, with what is `known` about them. */
+/** The images that services and the revisions of stacks need now, with what is `known` about them. */
 function listNeeded(tx: ReadTx, known: ReadonlyMap<string, Needed>): Map<string, Needed> {
   const needed = new Map<string, Needed>()
-  for (const service of tx.list('service')) {
-    for (const request of requestsOf(service)) {
-      if (needed.has(request.id)) continue
-      const old = known.get(request.id)
-      // The keepers name the service to users, so they are asked again if it is another one.
-      const fresh = (): Needed => ({
-        request,
-        serviceId: service.id,
-        keepers: new Set(),
-        asked: new Set(),
-        failedAtMs: new Map(),
-      })
-      needed.set(request.id, old?.serviceId === service.id ? old : fresh())
-    }
+  const add = (request: KeepImageRequest, serviceId: string): void => {
+    if (needed.has(request.id)) return
+    const old = known.get(request.id)
+    // The keepers name the service to users, so they are asked again if it is another one.
+    const isKnown = old?.serviceId === serviceId && old.request.service === request.service
+    needed.set(
+      request.id,
+      isKnown ? old : { request, serviceId, keepers: new Set(), asked: new Set(), failedAtMs: new Map() },
+    )
   }
+  for (const service of tx.list('service')) for (const request of requestsOf(service)) add(request, service.id)
+  for (const { id, spec } of keptServices(tx))
+    for (const request of requestsOf({ spec })) add({ ...request, service: '' }, id)
   return needed
 }
 
-function requestsOf({ spec, previousSpec }: Service): KeepImageRequest[] {
+function requestsOf({ spec, previousSpec }: Pick<Service, 'spec' | 'previousSpec'>): KeepImageRequest[] {
   return [spec, ...(previousSpec ? [previousSpec] : [])].flatMap(({ task }) =>
     pinnedIdsOf(task).map((id) => ({ id, name: task.container?.image ?? '', service: spec.name })),
   )

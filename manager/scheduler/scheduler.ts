@@ -232,7 +232,9 @@ export class Scheduler implements LoopHandler {
     const view = this.deps.store.view()
     const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
     // Without its service, the task no longer stays with its volume, and would start elsewhere with an empty one.
-    if (!service && task.serviceId !== '' && localVolumeMounts(task.spec).length > 0) return 'its service was removed'
+    // The task of a job would run, whatever it has waited for.
+    const needsService = task.jobIteration !== undefined || localVolumeMounts(task.spec).length > 0
+    if (!service && task.serviceId !== '' && needsService) return 'its service was removed'
     if (service && !mayStart(service, task.specVersion))
       return service.startOrder?.waitsFor || 'waits for other services'
     return (service && waitForWake(view, service)) ?? waitForMove(view, task) ?? this.oneOffs.obstacle(view, task)

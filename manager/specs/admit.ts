@@ -23,6 +23,7 @@ import {
   checkStartOrder,
 } from './service-conflicts.js'
 import { checkName, serviceChecks } from './service-validate.js'
+import { sharedVolumeWarnings } from './shared-volumes.js'
 
 /** Whether the spec makes sense by itself. */
 const formChecks: readonly FormCheck[] = [
@@ -98,7 +99,7 @@ export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): A
     }
   }
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained]
-  return { spec, losses, warnings: [...losses, ...settingWarnings(spec), ...kept] }
+  return { spec, losses, warnings: [...losses, ...settingWarnings(spec), ...sharedVolumeWarnings(tx, spec), ...kept] }
 }
 
 /** Whether a spec can be read at all, for work that comes before its admission. */

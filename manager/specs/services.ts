@@ -20,6 +20,17 @@ export function updateService(tx: WriteTx, service: Service, spec: ServiceSpec, 
   return writeSpec(tx, { cause: 'update', service, spec }, origin)
 }
 
+/** Gives a service the spec that a revision of its stack has, and creates it if `service` is absent. */
+export function restoreService(
+  tx: WriteTx,
+  id: ServiceId,
+  service: Service | undefined,
+  spec: ServiceSpec,
+  origin: Origin,
+): Written {
+  return writeSpec(tx, service ? { cause: 'restore', service, spec } : { cause: 'restore', id, spec }, origin)
+}
+
 export function rollBackService(tx: WriteTx, service: Service, origin: Origin): Written {
   const { name } = service.spec
   if (!service.previousSpec) throw invalid(`service ${name} does not have a previous spec`)

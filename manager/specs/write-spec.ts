@@ -27,6 +27,9 @@ export type SpecChange =
   /** Autoscaling, sleep or a wake. No update starts, and versions and the status of the last update stay. */
   | { cause: 'scale'; service: Service; spec: ServiceSpec }
   | { cause: 'rollback'; service: Service }
+  /** The rollback of a stack. The spec has run before, so it has no canary, and neither waits nor runs its `pre_start`. */
+  | { cause: 'restore'; service: Service; spec: ServiceSpec }
+  | { cause: 'restore'; id: ServiceId; spec: ServiceSpec }
   /** An automatic rollback. `message` says what has failed. */
   | { cause: 'failed-update'; service: Service; message: string }
 
@@ -59,16 +62,20 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     nowMs,
     alongside,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
-    isRollback: !('spec' in change),
+    isRollback: !('spec' in change) || change.cause === 'restore',
     owner: 'owner' in change ? change.owner : undefined,
   })
   if ('service' in change)
     tx.update('service', withScheduleIfValid(tx, changed(tx, change, admitted, nowMs), change.service, nowMs))
-  else tx.create('service', withScheduleIfValid(tx, created(id, admitted.spec, nowMs), undefined, nowMs))
+  else {
+    const service = created(id, admitted.spec, nowMs)
+    const next = change.cause === 'restore' ? readyToStart(tx, service) : service
+    tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
+  }
   useServiceFeatures(tx, admitted.spec)
   // The answer reaches one client at most. Whoever else misses the route finds this in the events and in `inspect`.
   if (admitted.losses.length > 0) {
-    const what = 'spec' in change ? 'update' : 'rollback'
+    const what = 'spec' in change && change.cause !== 'restore' ? 'update' : 'rollback'
     const reason = `${what} by ${describeActor(actor)}: ${admitted.losses.join('; ')}`
     recordDecision(tx, id, { timeMs: nowMs, kind: 'setting-removed', reason })
   }
@@ -87,7 +94,7 @@ function created(id: ServiceId, spec: ServiceSpec, nowMs: number): Omit<Service,
 }
 
 function changed(
-  tx: ReadTx,
+  tx: WriteTx,
   change: Extract<SpecChange, { service: Service }>,
   { spec, losses }: Admitted,
   nowMs: number,
@@ -99,6 +106,10 @@ function changed(
     case 'new-file':
       // A job gets the new content with its next run: a changed file is no reason to repeat it.
       return isJobMode(spec.mode) ? { ...service, spec } : updated(tx, service, spec, nowMs)
+    case 'restore': {
+      const { canary: _, ...versioned } = withNewVersion(tx, service, spec)
+      return readyToStart(tx, { ...versioned, ...historyAfterUpdate(tx, service, versioned) })
+    }
     case 'restart':
       return withNewVersion(tx, service, spec)
     case 'scale':
@@ -148,6 +159,15 @@ function withNewVersion(tx: ReadTx, { updateStatus: _, ...service }: Service, sp
   // A write that is under way has no version yet.
   const next = meta.version > 0 ? meta.version : Math.max(tx.index, specVersion + 1, previousSpecVersion + 1)
   return { ...service, spec, specVersion: next }
+}
+
+/** The service with a start order that lets its tasks start. It follows only updates of others that are yet to come. */
+function readyToStart<T extends Omit<Service, 'meta'>>(tx: WriteTx, service: T): T {
+  const { spec, specVersion, startOrder } = service
+  if (!spec.before && !startOrder) return service
+  const others = (spec.before?.dependsOn ?? []).flatMap(({ service: name }) => tx.base.byName('service', name) ?? [])
+  const followed = Object.fromEntries(others.map((other) => [other.id, other.specVersion]))
+  return { ...service, startOrder: { readyVersion: specVersion, waitsFor: '', followed } }
 }
 
 function rolledBack(present: Service, spec: ServiceSpec): Service {

@@ -9,10 +9,9 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { nodeName } from '#model/node.js'
 import type { Secret } from '#model/secret.js'
 import type { Service } from '#model/service.js'
+import { stackLabel } from '#model/stack.js'
 import type { ReadTx } from './store.js'
 import { lastStarted, ownLocation } from './volume-homes.js'
-
-const stackLabel = 'com.docker.stack.namespace'
 
 /** A volume that a service wants backed up, at its present place. */
 export interface BackupPlan {

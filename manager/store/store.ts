@@ -71,6 +71,10 @@ export interface ReadTx {
  * and has no meaning outside.
  */
 export interface WriteTx extends ReadTx {
+  /** The state before this transaction's writes. */
+  readonly base: ReadTx
+  /** The names that the objects which it has written had before, and have now. */
+  writtenNames(table: TableName): string[]
   create<K extends TableName>(table: K, object: Omit<Tables[K], 'meta'>): void
   update<K extends TableName>(table: K, object: Tables[K]): void
   remove(table: TableName, id: string): void

@@ -11,6 +11,7 @@ import type { Node } from '#model/node.js'
 import type { Meta } from '#model/object.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
+import type { Stack, StackEntry } from '#model/stack-record.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
@@ -183,6 +184,8 @@ const tables = {
   httpCertificate: table<HttpCertificate>(),
   acmeAccount: table<AcmeAccount>(),
   httpAuthority: table<HttpAuthority>(),
+  stack: table<Stack>(),
+  stackEntry: table<StackEntry>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 
 export type TableName = keyof typeof tables

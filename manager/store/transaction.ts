@@ -1,7 +1,7 @@
 import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { StoreAction } from './change.js'
 import { Draft, type State } from './state.js'
-import type { TableName, Tables, WriteTx } from './store.js'
+import type { ReadTx, TableName, Tables, WriteTx } from './store.js'
 import { declarations, type TableDeclaration } from './tables.js'
 import { View } from './view.js'
 
@@ -15,6 +15,7 @@ export class Transaction extends View implements WriteTx {
   /** The position of each object's write, by table and id. */
   private readonly positions: Partial<Record<TableName, Map<string, number>>> = {}
   private readonly draft: Draft
+  private readonly baseState: State
   private open = true
 
   constructor(
@@ -26,6 +27,21 @@ export class Transaction extends View implements WriteTx {
     const draft = new Draft(state)
     super(draft.state, index)
     this.draft = draft
+    this.baseState = state
+  }
+
+  get base(): ReadTx {
+    return new View(this.baseState, this.index)
+  }
+
+  writtenNames(table: TableName): string[] {
+    const { name } = declarations[table] as TableDeclaration<Tables[TableName]>
+    const { base } = this
+    const objects = [...(this.positions[table]?.keys() ?? [])].flatMap((id) => [
+      base.get(table, id),
+      this.get(table, id),
+    ])
+    return [...new Set(objects.flatMap((object) => (object && name(object)) ?? []))]
   }
 
   create<K extends TableName>(table: K, object: Omit<Tables[K], 'meta'>): void {

@@ -16,6 +16,7 @@ import { withTaskRoutes } from './remote/task-routes.js'
 import type { Route } from './route.js'
 import { secretRoutes } from './secrets/handlers.js'
 import { serviceRoutes } from './services/handlers.js'
+import { stackRoutes } from './stacks/handlers.js'
 import { statsRoutes } from './stats/handlers.js'
 import { swarmBackupRoutes } from './swarm/backups.js'
 import { swarmRoutes } from './swarm/handlers.js'
@@ -52,6 +53,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...secretRoutes(deps),
     ...configRoutes(deps),
     ...changeRoutes(deps),
+    ...stackRoutes(deps),
     ...traceRoutes(deps),
     ...httpRoutes(deps),
     ...statsRoutes(deps),

@@ -5,6 +5,7 @@ import { annotations, driver, type Meta } from './object.js'
 import type { RebalanceRequest } from './rebalance.js'
 import { count, flag, int64, listOf, oneOf, options, positive, text, wordOf, type Kind } from './schema/kinds.js'
 import { field, message, optional, type ModelOf } from './schema/message.js'
+import { stackHistoryLimitMax } from './stack-record.js'
 
 /** Clients may leave the name empty. */
 const clusterName: Kind<string> = {
@@ -14,6 +15,16 @@ const clusterName: Kind<string> = {
     if (name !== '' && name !== 'default')
       throw invalid(`invalid swarm name "${name}": swarm spec must be named "default"`)
     return 'default'
+  },
+}
+
+const revisionCount: Kind<number> = {
+  ...count,
+  fromJson(value, path) {
+    const limit = count.fromJson(value, path)
+    if (limit < 1 || limit > stackHistoryLimitMax)
+      throw invalid(`invalid stack history limit ${limit}: keep from 1 to ${stackHistoryLimitMax} revisions`)
+    return limit
   },
 }
 
@@ -90,6 +101,8 @@ export const clusterSpec = message('ClusterSpec', {
   ),
   /** With `auto`, tasks move to nodes that have come back. Absent for `off`. */
   rebalance: optional(11, 'Skep.Rebalance', oneOf('auto', 'off')),
+  /** How many revisions of each stack are kept. Absent for the default. */
+  stackHistoryLimit: optional(12, 'Skep.StackHistoryLimit', revisionCount),
 })
 export interface ClusterSpec extends ModelOf<typeof clusterSpec.fields> {}
 

@@ -12,6 +12,7 @@ import type { AskNode } from './questions/question.js'
 import type { RebalancePlan } from './rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
+import type { RevisionDetails, StackDetails } from './stack-history.js'
 import type { Task } from './task.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
@@ -57,7 +58,7 @@ export interface Control {
   renewOneOff(id: string, start: boolean): Promise<void>
   /** Lets an update go on from its canary. */
   promoteService(ref: string): Promise<void>
-  removeService(ref: string): Promise<void>
+  removeService(ref: string, actor?: Actor): Promise<void>
   /** Running and desired tasks of each service, for `service ls`. */
   serviceStatuses(ids: string[]): Promise<Record<string, ServiceTaskCounts>>
 
@@ -75,6 +76,11 @@ export interface Control {
    * only if the leader is too old for it.
    */
   apply(changes: ChangeRequest, planId?: string, actor?: Actor): Promise<ApplyResult>
+
+  /** Each with only its newest revision. A leader before 0.3.0 throws `unsupported`, as for the next two. */
+  listStacks(): Promise<StackDetails[]>
+  getStack(name: string): Promise<StackDetails>
+  getRevision(stack: string, number: number): Promise<RevisionDetails>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>

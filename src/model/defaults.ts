@@ -6,6 +6,7 @@ const second = 1_000_000_000
 /** Values for what a spec leaves out. */
 export const defaults = {
   taskHistoryRetentionLimit: 5,
+  stackHistoryLimit: 10,
   heartbeatPeriodNs: 5 * second,
   /** A node is down after this many missed heartbeats. */
   heartbeatsMissedMax: 3,

@@ -71,6 +71,9 @@ export interface KeepImageRequest {
   id: string
   /** The image as the service names it. */
   name: string
-  /** The name of a service that runs it, or would after a rollback. */
+  /**
+   * The name of a service that runs it, or would after a rollback. Empty if only a revision of a stack has it: no prune
+   * removes it then, but a user may.
+   */
   service: string
 }

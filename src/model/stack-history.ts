@@ -46,6 +46,8 @@ export interface RevisionDetails {
   changes: RevisionChange[]
   /** The image of each service that the stack had then, by the service's name. */
   images: Record<string, string>
+  /** The services for whose images a rollback to it needs a registry, because no node has them. */
+  servicesToPull: string[]
 }
 
 /** A stack with the names of what it owns. */

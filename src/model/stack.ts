@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import type { ServiceSpec } from './service.js'
 
 /** The label of everything that belongs to a stack. */
 export const stackLabel = 'com.docker.stack.namespace'
@@ -6,10 +7,27 @@ export const stackLabel = 'com.docker.stack.namespace'
 /** The leader decides about all services of a deployment without a pause. */
 export const deployedServicesMax = 500
 
+export function isStackName(stack: string): boolean {
+  return /^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(stack)
+}
+
+/** The name of an object in its stack's file: `web` for `shop_web`. */
+export function shortName(stack: string | undefined, name: string): string {
+  return stack !== undefined && name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name
+}
+
+/** The volumes that a service's stack defines, as opposed to external ones. Templates are not filled in. */
+export function ownVolumesOf({ labels, task }: ServiceSpec): string[] {
+  const stack = labels[stackLabel]
+  return (task.container?.mounts ?? []).flatMap(({ type, source, volume }) =>
+    type === 'volume' && source !== '' && stack !== undefined && volume?.labels[stackLabel] === stack ? source : [],
+  )
+}
+
 /** Throws `invalid` for an empty name, or one of spaces and quotes. */
 export function checkStackName(stack: string): void {
   if (!/[^\s'"]/.test(stack)) throw invalid(`invalid stack name: ${JSON.stringify(stack)}`)
-  if (!/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(stack))
+  if (!isStackName(stack))
     throw invalid(`invalid stack name: ${JSON.stringify(stack)}: letters, digits, "_", "." and "-" are allowed`)
 }
 

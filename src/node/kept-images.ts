@@ -46,6 +46,6 @@ export class KeptImages {
   /** The images that may not be removed, each with a service that needs it. */
   async listKept(): Promise<Map<string, string>> {
     if (this.services.list().length > 0) await this.listNeeds([])
-    return new Map(this.services.list().map(({ key, value }) => [key, value]))
+    return new Map(this.services.list().flatMap(({ key, value }) => (value === '' ? [] : [[key, value]])))
   }
 }

@@ -270,6 +270,15 @@ export class FakeControl implements Control {
   async cancelVolumeMove(id: string): Promise<VolumeMove> {
     throw notFound(`move ${id} not found`)
   }
+  async listStacks(): Promise<never[]> {
+    return []
+  }
+  async getStack(name: string): Promise<never> {
+    throw notFound(`stack ${name} not found`)
+  }
+  getRevision(stack: string): Promise<never> {
+    return this.getStack(stack)
+  }
   async rebalance(): Promise<void> {}
   async planRebalance(): Promise<RebalancePlan> {
     return { moves: [], skipped: [], isPartial: false }

@@ -25,7 +25,8 @@ export async function startManagerDaemon(
 ): Promise<ManagerDaemon> {
   const manager = await TestManager.lead(nodes)
   const { store, raft, clock, ids } = manager
-  const { control } = controlFixture({ store, cluster: raft, clock, ids })
+  const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
+  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images })
   const deps = fakeDeps()
   const version = { ...(await deps.system.version()), Version: currentRelease }
   deps.system.version = () => Promise.resolve(version)

@@ -16,6 +16,7 @@ import { replicatedLoop } from '#manager/orchestrator/replicated/loop.js'
 import { startOrderLoop } from '#manager/orchestrator/start-order/loop.js'
 import { taskReaperLoop } from '#manager/orchestrator/task-reaper.js'
 import { schedulerLoop } from '#manager/scheduler/scheduler.js'
+import { stackOutcomeLoop } from '#manager/stacks/outcome-loop.js'
 import type { MemoryStore } from '#manager/store/memory-store.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Node } from '#model/node.js'
@@ -81,6 +82,7 @@ export class TestManager implements AsyncDisposable {
       oneOffLoop(deps),
       scheduleLoop(deps),
       balanceLoop(deps),
+      stackOutcomeLoop(deps),
     ]
     for (const loop of this.loops) loop.start()
   }

@@ -85,7 +85,7 @@ const layers: Record<string, readonly string[]> = {
     'agent/engine/*',
   ],
 
-  // The manager, from the bottom: store > specs > scheduler > orchestrator > activities and data > control > changes.
+  // The manager, from the bottom: store > specs > scheduler > orchestrator > activities, data and stacks > control > changes.
   // Its own files wire them.
   manager: [...withWire, 'manager/*'],
   'manager/store': withWire,
@@ -114,8 +114,16 @@ const layers: Record<string, readonly string[]> = {
   'manager/activities': [...onOrchestrator, 'manager/specs', 'manager/monitoring'],
   'manager/data': onOrchestrator,
   'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],
-  'manager/control': [...withWire, 'manager/store', 'manager/specs', 'manager/activities', 'manager/data'],
-  'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/control', 'manager/allocator'],
+  'manager/stacks': [...onOrchestrator, 'manager/specs'],
+  'manager/control': [
+    ...withWire,
+    'manager/store',
+    'manager/specs',
+    'manager/stacks',
+    'manager/activities',
+    'manager/data',
+  ],
+  'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
   'manager/swarm-backup': [...withWire, 'manager/store', 'manager/trust', 'manager/data/restore'],
 
   // The agent makes a host a member of a swarm: task manager > executor > engine.

@@ -1,5 +1,6 @@
 import type { Node } from '#model/node.js'
 import { StartCondition, UpdateState, type Service, type ServiceDependency } from '#model/service.js'
+import { shortName, stackLabel } from '#model/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'
@@ -24,10 +25,8 @@ const words: Record<StartCondition, string> = {
 export function unmetDependencies(service: Service, view: DependencyView): string | undefined {
   const unmet = (service.spec.before?.dependsOn ?? []).filter((dependency) => !isMet(dependency, view))
   if (unmet.length === 0) return undefined
-  const namespace = service.spec.labels['com.docker.stack.namespace']
   const shown = unmet.map(({ service: name, condition }) => {
-    // Within a stack, services have the names of its file.
-    const short = namespace !== undefined && name.startsWith(`${namespace}_`) ? name.slice(namespace.length + 1) : name
+    const short = shortName(service.spec.labels[stackLabel], name)
     const other = view.service(name)
     const setback = other && setbackOf(other)
     return `${short} ${words[condition]}${setback ? ` (its update ${setback}: deploy or update it again)` : ''}`

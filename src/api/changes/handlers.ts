@@ -1,7 +1,7 @@
-import { kindOf, StatusError } from '#base/errors.js'
 import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/change-plan.js'
 import { checkServiceCount } from '#model/stack.js'
 import type { Handler, Route } from '../route.js'
+import { explainOldLeader } from './old-leader.js'
 import { completeRequest, sentChanges, type RequestDeps } from './request.js'
 
 /**
@@ -40,15 +40,4 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     { method: 'POST', path: '/skep/v1/plan', handle: plan },
     { method: 'POST', path: '/skep/v1/apply', handle: apply },
   ]
-}
-
-function explainOldLeader(lack: string): (thrown: unknown) => never {
-  return (thrown) => {
-    if (kindOf(thrown) !== 'unsupported') throw thrown
-    throw new StatusError(
-      'unsupported',
-      `the leader of the swarm runs an older release of skep, which ${lack}: update the managers first`,
-      { cause: thrown },
-    )
-  }
 }

@@ -3,7 +3,7 @@ import { messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { AppliedChange, ChangeRequest, PlannedChange } from '#model/change-plan.js'
-import { fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
+import { count, fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import type { ApiDeps } from '../backends.js'
 import type { NetworkCreateBody } from '../networks/backend.js'
@@ -13,6 +13,7 @@ import { createBody } from '../networks/shape.js'
 import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
+import { findLostImages } from './revision-images.js'
 
 export type RequestDeps = Pick<ApiDeps, 'swarm' | 'networks'> & CompletionDeps
 
@@ -34,12 +35,16 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'Stack',
     'Prune',
     'External',
+    'Commit',
+    'RollbackTo',
   ])(value, path)
   const read = <T, N>(name: string, check: Check<T>, absent: N): T | N =>
     orNull(check, absent)(given[name] ?? null, name)
   const list = <T>(name: string, item: Check<T>): T[] => read(name, listOf(item), [])
   const auth = read('RegistryAuth', mapOf(text), {})
   const stack = read('Stack', text, undefined)
+  const commit = read('Commit', text, '')
+  const rollbackTo = read('RollbackTo', count, undefined)
   return {
     secrets: list('Secrets', secretSpec.fromJson),
     configs: list('Configs', configSpec.fromJson),
@@ -52,6 +57,8 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(stack !== undefined && { stack }),
     prune: read('Prune', flag, false),
     external: list('External', text),
+    ...(commit !== '' && { commit }),
+    ...(rollbackTo !== undefined && { rollbackTo }),
   }
 }
 
@@ -69,6 +76,9 @@ export async function completeRequest(
   sent: SentChanges,
   signal: AbortSignal,
 ): Promise<CompletedRequest> {
+  const { stack, rollbackTo } = sent
+  const lostImages =
+    stack !== undefined && rollbackTo !== undefined ? await findLostImages(deps, stack, rollbackTo) : []
   const [services, errors] = await Promise.all([
     deps.swarm.control().listServices(),
     findNetworkErrors(deps, sent.networks),
@@ -86,7 +96,7 @@ export async function completeRequest(
   const warningsOf = new Map(completed.map(({ spec, warnings }) => [spec.name, warnings]))
   return {
     request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
-    errors,
+    errors: [...errors, ...lostImages],
     withWarnings: (change) =>
       change.kind === 'service'
         ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }

@@ -120,7 +120,7 @@ function serviceHandlers(deps: Deps) {
   }
 
   const remove: Handler = async (exchange) => {
-    await swarm.control().removeService(exchange.param('id'))
+    await swarm.control().removeService(exchange.param('id'), exchange.actor)
     exchange.empty(200)
   }
 

@@ -7820,6 +7820,9 @@ export namespace skep {
             /** ClusterSpec rebalance. */
             rebalance?: (string|null);
 
+            /** ClusterSpec stackHistoryLimit. */
+            stackHistoryLimit?: (number|null);
+
             /**
              * Creates a new ClusterSpec instance using the specified properties.
              * @param [properties] Properties to set
@@ -7884,6 +7887,9 @@ export namespace skep {
 
                 /** ClusterSpec rebalance */
                 rebalance?: (string|null);
+
+                /** ClusterSpec stackHistoryLimit */
+                stackHistoryLimit?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11076,6 +11082,12 @@ export namespace skep {
             /** ChangeRequest external. */
             external: string[];
 
+            /** ChangeRequest commit. */
+            commit?: (string|null);
+
+            /** ChangeRequest rollbackTo. */
+            rollbackTo?: (number|null);
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -11134,6 +11146,12 @@ export namespace skep {
 
                 /** ChangeRequest external */
                 external?: (string[]|null);
+
+                /** ChangeRequest commit */
+                commit?: (string|null);
+
+                /** ChangeRequest rollbackTo */
+                rollbackTo?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11239,6 +11257,15 @@ export namespace skep {
             /** ApplyResult errors. */
             errors: string[];
 
+            /** ApplyResult revision. */
+            revision?: (number|null);
+
+            /** ApplyResult rollbackTo. */
+            rollbackTo?: (number|null);
+
+            /** ApplyResult notes. */
+            notes: string[];
+
             /**
              * Creates a new ApplyResult instance using the specified properties.
              * @param [properties] Properties to set
@@ -11276,6 +11303,15 @@ export namespace skep {
 
                 /** ApplyResult errors */
                 errors?: (string[]|null);
+
+                /** ApplyResult revision */
+                revision?: (number|null);
+
+                /** ApplyResult rollbackTo */
+                rollbackTo?: (number|null);
+
+                /** ApplyResult notes */
+                notes?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11545,6 +11581,12 @@ export namespace skep {
             /** ChangePlan errors. */
             errors: string[];
 
+            /** ChangePlan rollbackTo. */
+            rollbackTo?: (number|null);
+
+            /** ChangePlan notes. */
+            notes: string[];
+
             /**
              * Creates a new ChangePlan instance using the specified properties.
              * @param [properties] Properties to set
@@ -11586,12 +11628,433 @@ export namespace skep {
                 /** ChangePlan errors */
                 errors?: (string[]|null);
 
+                /** ChangePlan rollbackTo */
+                rollbackTo?: (number|null);
+
+                /** ChangePlan notes */
+                notes?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ChangePlan. */
             type $Shape = skep.v1.ChangePlan.$Properties;
+        }
+
+        /**
+         * Properties of a StackDetails.
+         * @deprecated Use skep.v1.StackDetails.$Properties instead.
+         */
+        interface IStackDetails extends skep.v1.StackDetails.$Properties {
+        }
+
+        /** Represents a StackDetails. */
+        class StackDetails {
+
+            /**
+             * Constructs a new StackDetails.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackDetails.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackDetails name. */
+            name: string;
+
+            /** StackDetails services. */
+            services: string[];
+
+            /** StackDetails networks. */
+            networks: string[];
+
+            /** StackDetails secrets. */
+            secrets: string[];
+
+            /** StackDetails configs. */
+            configs: string[];
+
+            /** StackDetails volumes. */
+            volumes: string[];
+
+            /** StackDetails revisions. */
+            revisions: skep.v1.Revision.$Properties[];
+
+            /** StackDetails rollbackTo. */
+            rollbackTo?: (number|null);
+
+            /** StackDetails whyNoHistory. */
+            whyNoHistory?: (string|null);
+
+            /**
+             * Creates a new StackDetails instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackDetails instance
+             */
+            static create(properties: skep.v1.StackDetails.$Shape): skep.v1.StackDetails & skep.v1.StackDetails.$Shape;
+            static create(properties?: skep.v1.StackDetails.$Properties): skep.v1.StackDetails;
+
+            /**
+             * Encodes the specified StackDetails message. Does not implicitly {@link skep.v1.StackDetails.verify|verify} messages.
+             * @param message StackDetails message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackDetails.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackDetails message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackDetails & skep.v1.StackDetails.$Shape} StackDetails
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackDetails & skep.v1.StackDetails.$Shape;
+        }
+
+        namespace StackDetails {
+
+            /** Properties of a StackDetails. */
+            interface $Properties {
+
+                /** StackDetails name */
+                name?: (string|null);
+
+                /** StackDetails services */
+                services?: (string[]|null);
+
+                /** StackDetails networks */
+                networks?: (string[]|null);
+
+                /** StackDetails secrets */
+                secrets?: (string[]|null);
+
+                /** StackDetails configs */
+                configs?: (string[]|null);
+
+                /** StackDetails volumes */
+                volumes?: (string[]|null);
+
+                /** StackDetails revisions */
+                revisions?: (skep.v1.Revision.$Properties[]|null);
+
+                /** StackDetails rollbackTo */
+                rollbackTo?: (number|null);
+
+                /** StackDetails whyNoHistory */
+                whyNoHistory?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackDetails. */
+            type $Shape = skep.v1.StackDetails.$Properties;
+        }
+
+        /**
+         * Properties of a StacksPart.
+         * @deprecated Use skep.v1.StacksPart.$Properties instead.
+         */
+        interface IStacksPart extends skep.v1.StacksPart.$Properties {
+        }
+
+        /** Represents a StacksPart. */
+        class StacksPart {
+
+            /**
+             * Constructs a new StacksPart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StacksPart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StacksPart items. */
+            items: skep.v1.StackDetails.$Properties[];
+
+            /**
+             * Creates a new StacksPart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StacksPart instance
+             */
+            static create(properties: skep.v1.StacksPart.$Shape): skep.v1.StacksPart & skep.v1.StacksPart.$Shape;
+            static create(properties?: skep.v1.StacksPart.$Properties): skep.v1.StacksPart;
+
+            /**
+             * Encodes the specified StacksPart message. Does not implicitly {@link skep.v1.StacksPart.verify|verify} messages.
+             * @param message StacksPart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StacksPart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StacksPart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StacksPart & skep.v1.StacksPart.$Shape} StacksPart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StacksPart & skep.v1.StacksPart.$Shape;
+        }
+
+        namespace StacksPart {
+
+            /** Properties of a StacksPart. */
+            interface $Properties {
+
+                /** StacksPart items */
+                items?: (skep.v1.StackDetails.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StacksPart. */
+            type $Shape = skep.v1.StacksPart.$Properties;
+        }
+
+        /**
+         * Properties of a RevisionRequest.
+         * @deprecated Use skep.v1.RevisionRequest.$Properties instead.
+         */
+        interface IRevisionRequest extends skep.v1.RevisionRequest.$Properties {
+        }
+
+        /** Represents a RevisionRequest. */
+        class RevisionRequest {
+
+            /**
+             * Constructs a new RevisionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RevisionRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevisionRequest stack. */
+            stack: string;
+
+            /** RevisionRequest number. */
+            number: number;
+
+            /**
+             * Creates a new RevisionRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevisionRequest instance
+             */
+            static create(properties: skep.v1.RevisionRequest.$Shape): skep.v1.RevisionRequest & skep.v1.RevisionRequest.$Shape;
+            static create(properties?: skep.v1.RevisionRequest.$Properties): skep.v1.RevisionRequest;
+
+            /**
+             * Encodes the specified RevisionRequest message. Does not implicitly {@link skep.v1.RevisionRequest.verify|verify} messages.
+             * @param message RevisionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RevisionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RevisionRequest & skep.v1.RevisionRequest.$Shape} RevisionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RevisionRequest & skep.v1.RevisionRequest.$Shape;
+        }
+
+        namespace RevisionRequest {
+
+            /** Properties of a RevisionRequest. */
+            interface $Properties {
+
+                /** RevisionRequest stack */
+                stack?: (string|null);
+
+                /** RevisionRequest number */
+                number?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevisionRequest. */
+            type $Shape = skep.v1.RevisionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RevisionDetails.
+         * @deprecated Use skep.v1.RevisionDetails.$Properties instead.
+         */
+        interface IRevisionDetails extends skep.v1.RevisionDetails.$Properties {
+        }
+
+        /** Represents a RevisionDetails. */
+        class RevisionDetails {
+
+            /**
+             * Constructs a new RevisionDetails.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RevisionDetails.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevisionDetails revision. */
+            revision?: (skep.v1.Revision.$Properties|null);
+
+            /** RevisionDetails changes. */
+            changes: skep.v1.RevisionChange.$Properties[];
+
+            /** RevisionDetails images. */
+            images: { [k: string]: string };
+
+            /** RevisionDetails servicesToPull. */
+            servicesToPull: string[];
+
+            /**
+             * Creates a new RevisionDetails instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevisionDetails instance
+             */
+            static create(properties: skep.v1.RevisionDetails.$Shape): skep.v1.RevisionDetails & skep.v1.RevisionDetails.$Shape;
+            static create(properties?: skep.v1.RevisionDetails.$Properties): skep.v1.RevisionDetails;
+
+            /**
+             * Encodes the specified RevisionDetails message. Does not implicitly {@link skep.v1.RevisionDetails.verify|verify} messages.
+             * @param message RevisionDetails message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RevisionDetails.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionDetails message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RevisionDetails & skep.v1.RevisionDetails.$Shape} RevisionDetails
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RevisionDetails & skep.v1.RevisionDetails.$Shape;
+        }
+
+        namespace RevisionDetails {
+
+            /** Properties of a RevisionDetails. */
+            interface $Properties {
+
+                /** RevisionDetails revision */
+                revision?: (skep.v1.Revision.$Properties|null);
+
+                /** RevisionDetails changes */
+                changes?: (skep.v1.RevisionChange.$Properties[]|null);
+
+                /** RevisionDetails images */
+                images?: ({ [k: string]: string }|null);
+
+                /** RevisionDetails servicesToPull */
+                servicesToPull?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevisionDetails. */
+            type $Shape = skep.v1.RevisionDetails.$Properties;
+        }
+
+        /**
+         * Properties of a RevisionChange.
+         * @deprecated Use skep.v1.RevisionChange.$Properties instead.
+         */
+        interface IRevisionChange extends skep.v1.RevisionChange.$Properties {
+        }
+
+        /** Represents a RevisionChange. */
+        class RevisionChange {
+
+            /**
+             * Constructs a new RevisionChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RevisionChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevisionChange kind. */
+            kind: string;
+
+            /** RevisionChange name. */
+            name: string;
+
+            /** RevisionChange action. */
+            action: string;
+
+            /** RevisionChange differences. */
+            differences: string[];
+
+            /**
+             * Creates a new RevisionChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevisionChange instance
+             */
+            static create(properties: skep.v1.RevisionChange.$Shape): skep.v1.RevisionChange & skep.v1.RevisionChange.$Shape;
+            static create(properties?: skep.v1.RevisionChange.$Properties): skep.v1.RevisionChange;
+
+            /**
+             * Encodes the specified RevisionChange message. Does not implicitly {@link skep.v1.RevisionChange.verify|verify} messages.
+             * @param message RevisionChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RevisionChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RevisionChange & skep.v1.RevisionChange.$Shape} RevisionChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RevisionChange & skep.v1.RevisionChange.$Shape;
+        }
+
+        namespace RevisionChange {
+
+            /** Properties of a RevisionChange. */
+            interface $Properties {
+
+                /** RevisionChange kind */
+                kind?: (string|null);
+
+                /** RevisionChange name */
+                name?: (string|null);
+
+                /** RevisionChange action */
+                action?: (string|null);
+
+                /** RevisionChange differences */
+                differences?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevisionChange. */
+            type $Shape = skep.v1.RevisionChange.$Properties;
         }
 
         /**
@@ -16628,6 +17091,416 @@ export namespace skep {
         }
 
         /**
+         * Properties of a Stack.
+         * @deprecated Use skep.v1.Stack.$Properties instead.
+         */
+        interface IStack extends skep.v1.Stack.$Properties {
+        }
+
+        /** Represents a Stack. */
+        class Stack {
+
+            /**
+             * Constructs a new Stack.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Stack.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Stack id. */
+            id: string;
+
+            /** Stack meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Stack revisions. */
+            revisions: skep.v1.Revision.$Properties[];
+
+            /** Stack openUntilMs. */
+            openUntilMs: number;
+
+            /**
+             * Creates a new Stack instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Stack instance
+             */
+            static create(properties: skep.v1.Stack.$Shape): skep.v1.Stack & skep.v1.Stack.$Shape;
+            static create(properties?: skep.v1.Stack.$Properties): skep.v1.Stack;
+
+            /**
+             * Encodes the specified Stack message. Does not implicitly {@link skep.v1.Stack.verify|verify} messages.
+             * @param message Stack message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Stack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Stack message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Stack & skep.v1.Stack.$Shape} Stack
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Stack & skep.v1.Stack.$Shape;
+        }
+
+        namespace Stack {
+
+            /** Properties of a Stack. */
+            interface $Properties {
+
+                /** Stack id */
+                id?: (string|null);
+
+                /** Stack meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Stack revisions */
+                revisions?: (skep.v1.Revision.$Properties[]|null);
+
+                /** Stack openUntilMs */
+                openUntilMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Stack. */
+            type $Shape = skep.v1.Stack.$Properties;
+        }
+
+        /**
+         * Properties of a Revision.
+         * @deprecated Use skep.v1.Revision.$Properties instead.
+         */
+        interface IRevision extends skep.v1.Revision.$Properties {
+        }
+
+        /** Represents a Revision. */
+        class Revision {
+
+            /**
+             * Constructs a new Revision.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Revision.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Revision number. */
+            number: number;
+
+            /** Revision timeMs. */
+            timeMs: number;
+
+            /** Revision actor. */
+            actor?: (skep.v1.Actor.$Properties|null);
+
+            /** Revision cause. */
+            cause: string;
+
+            /** Revision rollbackTo. */
+            rollbackTo?: (number|null);
+
+            /** Revision commit. */
+            commit?: (string|null);
+
+            /** Revision outcome. */
+            outcome: string;
+
+            /** Revision message. */
+            message: string;
+
+            /** Revision endedAtMs. */
+            endedAtMs?: (number|null);
+
+            /** Revision summary. */
+            summary?: (string|null);
+
+            /**
+             * Creates a new Revision instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Revision instance
+             */
+            static create(properties: skep.v1.Revision.$Shape): skep.v1.Revision & skep.v1.Revision.$Shape;
+            static create(properties?: skep.v1.Revision.$Properties): skep.v1.Revision;
+
+            /**
+             * Encodes the specified Revision message. Does not implicitly {@link skep.v1.Revision.verify|verify} messages.
+             * @param message Revision message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Revision message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Revision & skep.v1.Revision.$Shape} Revision
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Revision & skep.v1.Revision.$Shape;
+        }
+
+        namespace Revision {
+
+            /** Properties of a Revision. */
+            interface $Properties {
+
+                /** Revision number */
+                number?: (number|null);
+
+                /** Revision timeMs */
+                timeMs?: (number|null);
+
+                /** Revision actor */
+                actor?: (skep.v1.Actor.$Properties|null);
+
+                /** Revision cause */
+                cause?: (string|null);
+
+                /** Revision rollbackTo */
+                rollbackTo?: (number|null);
+
+                /** Revision commit */
+                commit?: (string|null);
+
+                /** Revision outcome */
+                outcome?: (string|null);
+
+                /** Revision message */
+                message?: (string|null);
+
+                /** Revision endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** Revision summary */
+                summary?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Revision. */
+            type $Shape = skep.v1.Revision.$Properties;
+        }
+
+        /**
+         * Properties of an Actor.
+         * @deprecated Use skep.v1.Actor.$Properties instead.
+         */
+        interface IActor extends skep.v1.Actor.$Properties {
+        }
+
+        /** Represents an Actor. */
+        class Actor {
+
+            /**
+             * Constructs a new Actor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Actor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Actor kind. */
+            kind: string;
+
+            /** Actor name. */
+            name?: (string|null);
+
+            /**
+             * Creates a new Actor instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Actor instance
+             */
+            static create(properties: skep.v1.Actor.$Shape): skep.v1.Actor & skep.v1.Actor.$Shape;
+            static create(properties?: skep.v1.Actor.$Properties): skep.v1.Actor;
+
+            /**
+             * Encodes the specified Actor message. Does not implicitly {@link skep.v1.Actor.verify|verify} messages.
+             * @param message Actor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Actor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Actor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Actor & skep.v1.Actor.$Shape} Actor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Actor & skep.v1.Actor.$Shape;
+        }
+
+        namespace Actor {
+
+            /** Properties of an Actor. */
+            interface $Properties {
+
+                /** Actor kind */
+                kind?: (string|null);
+
+                /** Actor name */
+                name?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Actor. */
+            type $Shape = skep.v1.Actor.$Properties;
+        }
+
+        /**
+         * Properties of a StackEntry.
+         * @deprecated Use skep.v1.StackEntry.$Properties instead.
+         */
+        interface IStackEntry extends skep.v1.StackEntry.$Properties {
+        }
+
+        /** Represents a StackEntry. */
+        class StackEntry {
+
+            /**
+             * Constructs a new StackEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackEntry id. */
+            id: string;
+
+            /** StackEntry meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackEntry stack. */
+            stack: string;
+
+            /** StackEntry revision. */
+            revision: number;
+
+            /** StackEntry kind. */
+            kind: string;
+
+            /** StackEntry name. */
+            name: string;
+
+            /** StackEntry action. */
+            action: string;
+
+            /** StackEntry differences. */
+            differences: string[];
+
+            /** StackEntry objectId. */
+            objectId: string;
+
+            /** StackEntry isPruned. */
+            isPruned: boolean;
+
+            /** StackEntry service. */
+            service?: (skep.v1.ServiceSpec.$Properties|null);
+
+            /** StackEntry networkNames. */
+            networkNames: { [k: string]: string };
+
+            /** StackEntry network. */
+            network?: (skep.v1.NetworkSpec.$Properties|null);
+
+            /**
+             * Creates a new StackEntry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackEntry instance
+             */
+            static create(properties: skep.v1.StackEntry.$Shape): skep.v1.StackEntry & skep.v1.StackEntry.$Shape;
+            static create(properties?: skep.v1.StackEntry.$Properties): skep.v1.StackEntry;
+
+            /**
+             * Encodes the specified StackEntry message. Does not implicitly {@link skep.v1.StackEntry.verify|verify} messages.
+             * @param message StackEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackEntry & skep.v1.StackEntry.$Shape} StackEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackEntry & skep.v1.StackEntry.$Shape;
+        }
+
+        namespace StackEntry {
+
+            /** Properties of a StackEntry. */
+            interface $Properties {
+
+                /** StackEntry id */
+                id?: (string|null);
+
+                /** StackEntry meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackEntry stack */
+                stack?: (string|null);
+
+                /** StackEntry revision */
+                revision?: (number|null);
+
+                /** StackEntry kind */
+                kind?: (string|null);
+
+                /** StackEntry name */
+                name?: (string|null);
+
+                /** StackEntry action */
+                action?: (string|null);
+
+                /** StackEntry differences */
+                differences?: (string[]|null);
+
+                /** StackEntry objectId */
+                objectId?: (string|null);
+
+                /** StackEntry isPruned */
+                isPruned?: (boolean|null);
+
+                /** StackEntry service */
+                service?: (skep.v1.ServiceSpec.$Properties|null);
+
+                /** StackEntry networkNames */
+                networkNames?: ({ [k: string]: string }|null);
+
+                /** StackEntry network */
+                network?: (skep.v1.NetworkSpec.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackEntry. */
+            type $Shape = skep.v1.StackEntry.$Properties;
+        }
+
+        /**
          * Properties of a StoreAction.
          * @deprecated Use skep.v1.StoreAction.$Properties instead.
          */
@@ -16703,8 +17576,14 @@ export namespace skep {
             /** StoreAction progress. */
             progress?: (skep.v1.TaskProgress.$Properties|null);
 
+            /** StoreAction stack. */
+            stack?: (skep.v1.Stack.$Properties|null);
+
+            /** StoreAction stackEntry. */
+            stackEntry?: (skep.v1.StackEntry.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -16795,8 +17674,14 @@ export namespace skep {
                 /** StoreAction progress */
                 progress?: (skep.v1.TaskProgress.$Properties|null);
 
+                /** StoreAction stack */
+                stack?: (skep.v1.Stack.$Properties|null);
+
+                /** StoreAction stackEntry */
+                stackEntry?: (skep.v1.StackEntry.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16823,9 +17708,11 @@ export namespace skep {
               acmeAccount?: skep.v1.AcmeAccount.$Shape|null;
               httpAuthority?: skep.v1.HttpAuthority.$Shape|null;
               progress?: skep.v1.TaskProgress.$Shape|null;
+              stack?: skep.v1.Stack.$Shape|null;
+              stackEntry?: skep.v1.StackEntry.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape })
             );
         }
 

@@ -25,7 +25,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     createOneOff: (request, actor) => client.createOneOff(request, { actor }),
     renewOneOff: (id, start) => done(client.renewOneOff({ id, start })),
     promoteService: (ref) => done(client.promoteService({ ref })),
-    removeService: (ref) => done(client.removeService({ ref })),
+    removeService: (ref, actor) => done(client.removeService({ ref }, { actor })),
     serviceStatuses: async (ids) => {
       const counts = {}
       for await (const part of client.serviceStatuses({ ids })) Object.assign(counts, part.counts)
@@ -41,6 +41,10 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     plan: (changes) => client.plan(changes),
     apply: (changes, planId, actor) => client.apply({ changes, ...(planId !== undefined && { planId }) }, { actor }),
+
+    listStacks: () => all(client.listStacks({})),
+    getStack: (ref) => client.getStack({ ref }),
+    getRevision: (stack, number) => client.getRevision({ stack, number }),
 
     listNetworks: () => all(client.listNetworks({})),
     getNetwork: (ref) => client.getNetwork({ ref }),

@@ -25,6 +25,7 @@ import type { OneOff, OneOffRequest } from '#model/one-off.js'
 import type { RebalancePlan } from '#model/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import type { RevisionDetails, StackDetails } from '#model/stack-history.js'
 import type { Task } from '#model/task.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
@@ -133,6 +134,15 @@ export const controlService = service('Control', {
     managers,
   ),
 
+  listStacks: serverStream(emptyCodec, codec<ListPart<StackDetails>>(skep.v1.StacksPart), managers, readOnly),
+  getStack: get(codec<StackDetails>(skep.v1.StackDetails)),
+  getRevision: unary(
+    codec<{ stack: string; number: number }>(skep.v1.RevisionRequest),
+    codec<RevisionDetails>(skep.v1.RevisionDetails),
+    managers,
+    readOnly,
+  ),
+
   volumeWarnings: unary(
     codec<{ serviceId?: string; nodeId?: string; onlyWaits?: boolean }>(skep.v1.VolumeWarningsRequest),
     codec<{ warnings: string[] }>(skep.v1.VolumeWarningsResponse),
@@ -219,7 +229,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     createOneOff: (request, { actor }) => control.createOneOff(request, actor),
     renewOneOff: ({ id, start }) => done(control.renewOneOff(id, start)),
     promoteService: ({ ref }) => done(control.promoteService(ref)),
-    removeService: ({ ref }) => done(control.removeService(ref)),
+    removeService: ({ ref }, { actor }) => done(control.removeService(ref, actor)),
     serviceStatuses: async function* ({ ids }) {
       const entries = Object.entries(await control.serviceStatuses(ids))
       for (let i = 0; i < entries.length; i += partItemsMax)
@@ -234,6 +244,9 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     plan: (changes) => control.plan(changes),
     apply: ({ changes, planId }, { actor }) => control.apply(changes, planId, actor),
+    listStacks: () => parts(control.listStacks()),
+    getStack: ({ ref }) => control.getStack(ref),
+    getRevision: ({ stack, number }) => control.getRevision(stack, number),
     volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
 
     moveVolume: (request) => control.moveVolume(request),

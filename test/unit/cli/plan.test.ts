@@ -68,7 +68,7 @@ describe('a plan', () => {
       'web: image x:1 → x:2, content of config site: replaces 6 tasks, one at a time, the new one first, with volumes',
     ])
     const pruned = await plan(stack('--plan --prune'), 'services: {db: {image: "x:1", deploy: {labels: {tier: back}}}}')
-    assert.deepEqual(pruned.lines, ['web: removed: stops 6 tasks, with volumes'])
+    assert.deepEqual(pruned.lines, ['web: removed: stops 6 tasks, with volumes', 'config site: removed'])
   })
 
   it('says that the old task stops first if the new one has no room beside it', async () => {

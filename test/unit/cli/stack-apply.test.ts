@@ -226,7 +226,7 @@ describe('a deployment that the managers apply', () => {
       // It is created, updated, and replaced by other services.
       for (const prefix of ['s', 's', 't']) assert.equal((await deploy(stack(count, prefix), '--prune')).code, 0)
       const made = requests.toSorted()
-      assert.deepEqual([view().count('service'), view().count('secret')], [2 * count, count])
+      assert.deepEqual([view().count('service'), (await daemon.control.listSecrets()).length], [2 * count, count])
       assert.match(service('t0').spec.task.container?.image ?? '', /^reg.test\/t0:1@sha256:/)
       assert.equal(service('t1').spec.task.container?.image, 'reg.test/t1:1')
       await run('stack rm shop')

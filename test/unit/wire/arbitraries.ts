@@ -461,6 +461,7 @@ export const anyCluster = record<Cluster>({
       taskDefaults: record<Cluster['spec']['taskDefaults']>({ logDriver: driver }, 'logDriver'),
       encryption: record<Cluster['spec']['encryption']>({ autoLockManagers: flag }),
       rebalance: fc.constantFrom('auto', 'off'),
+      stackHistoryLimit: count,
       swarmCronjob: record<NonNullable<Cluster['spec']['swarmCronjob']>>({ readsLabels: flag, zone: text }),
       http: record<HttpConfig>({
         httpPort: small,
@@ -478,6 +479,7 @@ export const anyCluster = record<Cluster>({
     'http',
     'swarmCronjob',
     'rebalance',
+    'stackHistoryLimit',
   ),
   rootCa: record<Cluster['rootCa']>(
     {

@@ -17,6 +17,7 @@ export const swarmSpecFlags = {
   'max-snapshots': flag.int('Number of additional Raft snapshots to retain', { valueName: 'uint' }),
   rebalance: flag.string('Move tasks to nodes that have come back ("auto", "off") (default "off")'),
   'snapshot-interval': flag.int('Number of log entries between Raft snapshots (default 10000)', { valueName: 'uint' }),
+  'stack-history-limit': flag.int('Number of revisions to keep of each stack (default 10)', { valueName: 'uint' }),
   'task-history-limit': flag.int('Task history retention limit (default 5)'),
 } as const
 
@@ -29,6 +30,8 @@ export function applySwarmFlags(
   applyHttpFlags(spec, flags, given)
   applyCronjobFlags(spec, flags, given)
   if (flags.rebalance !== undefined) spec.Skep = { ...spec.Skep, Rebalance: rebalanceMode(flags.rebalance) }
+  if (flags['stack-history-limit'] !== undefined)
+    spec.Skep = { ...spec.Skep, StackHistoryLimit: flags['stack-history-limit'] }
   if (flags.autolock !== undefined && given.has('autolock'))
     spec.EncryptionConfig = { AutoLockManagers: flags.autolock }
   if (flags['task-history-limit'] !== undefined)

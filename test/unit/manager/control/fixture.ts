@@ -21,6 +21,7 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
       mintUnlockKey: () => new Uint8Array([++minted]),
     },
     askNode: async (nodeId, kind, body) => Buffer.from(`${nodeId} ${kind} ${Buffer.from(body).toString()}`),
+    images: { isComplete: true, holdersOf: () => [] },
     serviceLogs: async function* () {},
     mergedLogs: async function* () {},
     plan: (changes) => planChanges(deps, changes),

@@ -6,7 +6,7 @@ import { serviceSpec, type ServiceSpec } from '#model/service.js'
 type Fields = Record<string, unknown>
 
 /** Names the differences of two specs for a person: `image web:1 → web:2`, `replicas 2 → 3`, `restart policy`. */
-export function specDifferences(old: ServiceSpec, next: ServiceSpec): string[] {
+export function specDifferences(old: ServiceSpec, next: ServiceSpec, networkName: (id: string) => string): string[] {
   const found: string[] = []
   const image = ({ task }: ServiceSpec): string => task.container?.image ?? ''
   const tag = (name: string): string => name.split('@', 1)[0] ?? name
@@ -23,9 +23,25 @@ export function specDifferences(old: ServiceSpec, next: ServiceSpec): string[] {
   if (old.task.container?.registryAuth !== next.task.container?.registryAuth) found.push('registry credentials')
   found.push(...routeDifferences(old, next))
   const [a, b] = [comparable(old), comparable(next)]
-  for (const key of new Set([...Object.keys(a), ...Object.keys(b)]))
-    if (!deepEqual(a[key], b[key])) found.push(words(key))
+  const namesOf = ({ task }: ServiceSpec): Record<string, string[]> => ({
+    Networks: task.networks.map(({ target }) => `network ${networkName(target)}`),
+    Secrets: (task.container?.secrets ?? []).map(({ name }) => `secret ${name}`),
+    Configs: (task.container?.configs ?? []).map(({ name }) => `config ${name}`),
+  })
+  for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
+    if (deepEqual(a[key], b[key])) continue
+    const named = nameDifferences(namesOf(old)[key], namesOf(next)[key])
+    found.push(...(named.length > 0 ? named : [words(key)]))
+  }
   return [...new Set(found)]
+}
+
+/** `adds secret shop_key`, `drops network shop_back` */
+function nameDifferences(old: readonly string[] = [], next: readonly string[] = []): string[] {
+  return [
+    ...next.filter((name) => !old.includes(name)).map((name) => `adds ${name}`),
+    ...old.filter((name) => !next.includes(name)).map((name) => `drops ${name}`),
+  ]
 }
 
 /** How many routes a plan names for each kind of change. */

@@ -1,0 +1,255 @@
+import { invalid, kindOf, StatusError } from '#base/errors.js'
+import { autoscaleOf } from '#model/autoscale.js'
+import type { ChangeRequest } from '#model/change-plan.js'
+import { deepEqual } from '#model/equality.js'
+import { currentNameOf } from '#model/file-version.js'
+import { pinnedIdsOf } from '#model/pinned-image.js'
+import { httpRoutesOf, secretsOf as routeSecretsOf } from '#model/http-route.js'
+import { splitReference } from '#model/image-reference.js'
+import type { NetworkSpec } from '#model/network.js'
+import { isJobMode, StartCondition, type Service, type ServiceSpec } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { isAsleep } from '#model/sleep.js'
+import type { StackEntry, StoredRevision } from '#model/stack-record.js'
+import { TaskState } from '#model/task-state.js'
+import type { ControlDeps } from '../control/deps.js'
+import { jobName } from '../orchestrator/start-order/pre-start.js'
+import { scheduleOf } from '../specs/schedule.js'
+import { findRevision, storedRevisions } from '../stacks/history.js'
+import { isSameRevision, membersOf, stackOf } from '../stacks/members.js'
+import { obstacleToHistory } from '../stacks/record.js'
+import { lastGoodRevision } from '../stacks/retention.js'
+import { entriesOf, objectsAt } from '../store/stack-entries.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx } from '../store/store.js'
+import { isLive } from './task-forecast.js'
+
+/** The changes that bring a revision back. */
+export interface Rollback {
+  request: ChangeRequest
+  /** Names of the stack's services that must not be updated, also not for new content of their files. */
+  untouched: string[]
+  notes: string[]
+  errors: string[]
+}
+
+/** The revision that a rollback to `number` means, where 0 is the default. Throws `notFound` or `invalid` if there is none. */
+function findTarget(tx: ReadTx, stack: string, number: number): StoredRevision {
+  const revisions = storedRevisions(tx, stack)
+  if (number > 0) return findRevision(tx, stack, revisions, number)
+  const good = lastGoodRevision(revisions)
+  if (good) return good
+  if (revisions.length === 0) throw invalid(`stack ${stack} has no history: ${obstacleToHistory(tx, stack)}`)
+  if (revisions.length === 1) throw invalid(`stack ${stack} has no earlier revision to roll back to`)
+  throw invalid(
+    `no earlier revision of stack ${stack} has worked: see "skep stack history ${stack}", and name one with --to`,
+  )
+}
+
+/** Works out the changes that give a stack the state of one of its revisions. */
+export function* planRollback(
+  tx: ReadTx,
+  stack: string,
+  number: number,
+  images: ControlDeps['images'],
+): Steps<Rollback> {
+  let target: StoredRevision
+  try {
+    target = findTarget(tx, stack, number)
+  } catch (thrown) {
+    if (!(thrown instanceof StatusError)) throw thrown
+    return { request: emptyRollback(stack, number), untouched: [], notes: [], errors: [thrown.message] }
+  }
+  return yield* new RollbackPlanner(tx, stack, target, images).plan()
+}
+
+function emptyRollback(stack: string, rollbackTo: number): ChangeRequest {
+  return { secrets: [], configs: [], networks: [], services: [], removedServices: [], stack, rollbackTo }
+}
+
+class RollbackPlanner {
+  private readonly request: ChangeRequest
+  private readonly untouched: string[] = []
+  private readonly notes = new Set<string>()
+  private readonly errors = new Set<string>()
+  private readonly number: number
+
+  constructor(
+    private readonly tx: ReadTx,
+    private readonly stack: string,
+    { number, commit }: StoredRevision,
+    private readonly images: ControlDeps['images'],
+  ) {
+    this.number = number
+    this.request = { ...emptyRollback(stack, number), ...(commit !== undefined && { commit }) }
+  }
+
+  *plan(): Steps<Rollback> {
+    // A stack without a record is still at its first revision.
+    if (this.tx.get('stack', this.stack)) {
+      this.restoreFiles()
+      yield* this.restoreServices()
+    }
+    return { request: this.request, untouched: this.untouched, notes: [...this.notes], errors: [...this.errors] }
+  }
+
+  /** Files that were added since stay. So does one that is somebody else's by now. */
+  private restoreFiles(): void {
+    const { tx, stack } = this
+    for (const table of ['secret', 'config'] as const) {
+      for (const { name, objectId } of objectsAt(tx, stack, table, this.number).values()) {
+        const [kept, present] = [tx.get(table, objectId), tx.byName(table, name)]
+        if (!kept || kept === present || (present && stackOf(present) !== stack)) continue
+        this.request[`${table}s`].push({ ...kept.spec, name: currentNameOf(kept.spec.name) })
+      }
+    }
+  }
+
+  private *restoreServices(): Steps {
+    const { tx, request } = this
+    const wanted = objectsAt(tx, this.stack, 'service', this.number)
+    const present = new Map(membersOf(tx, this.stack, 'service').map((service) => [service.spec.name, service]))
+    const specs = [
+      ...[...wanted.values()].map(({ service }) => service),
+      ...[...present.values()].map(({ spec }) => spec),
+    ]
+    const awaited = new Set(specs.flatMap(awaitedJobsOf))
+    for (const [name, service] of present) {
+      if (!wanted.has(name)) request.removedServices.push(name)
+      const hook = tx.byName('service', jobName(service))
+      if (hook && preStartOwnerOf(hook) === service.id && this.waitsToRun(hook))
+        request.removedServices.push(hook.spec.name)
+    }
+    for (const [name, entry] of wanted) {
+      const [spec, service] = [entry.service, present.get(name)]
+      if (!spec) continue
+      if (this.wouldRunOnce(spec, service, awaited)) this.leaveJob(spec, service)
+      else this.restoreService(entry, spec, service)
+      yield
+    }
+  }
+
+  /** Whether writing the spec would run a job, or a program that is used as one. */
+  private wouldRunOnce(spec: ServiceSpec, service: Service | undefined, awaited: ReadonlySet<string>): boolean {
+    if (this.hasSchedule(spec)) return false
+    if (isJobMode(spec.mode) || awaited.has(spec.name)) return true
+    if (!service || spec.task.restart?.condition !== 'none') return false
+    const tasks = this.tx.tasksByService(service.id)
+    return tasks.length > 0 && tasks.every(({ status }) => status.state === TaskState.complete)
+  }
+
+  private hasSchedule(spec: ServiceSpec): boolean {
+    try {
+      return scheduleOf(this.tx, { spec }) !== undefined
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'invalid') throw thrown
+      return false
+    }
+  }
+
+  private leaveJob({ name }: ServiceSpec, service: Service | undefined): void {
+    if (!service) this.notes.add(`job ${name} is not created again, because it would run`)
+    else if (!service.runs && this.waitsToRun(service)) {
+      this.request.removedServices.push(name)
+      this.notes.add(`job ${name} is removed, because it still waits to run`)
+    } else {
+      this.untouched.push(name)
+      this.notes.add(`job ${name} stays as it is: it does not run again, and what it has done is not undone`)
+    }
+  }
+
+  /** Such a job would start once the rollback has mended what it waits for. */
+  private waitsToRun({ id }: Service): boolean {
+    const live = this.tx.tasksByService(id).filter(isLive)
+    return live.length > 0 && live.every(({ status }) => status.state < TaskState.starting)
+  }
+
+  private restoreService(entry: StackEntry, recorded: ServiceSpec, service: Service | undefined): void {
+    const { name } = recorded
+    const spec = withNewerLogin(this.withNetworks(recorded, entry), service?.spec)
+    if (isSameRevision(spec, service?.spec)) return void this.untouched.push(name)
+    this.checkFiles(spec)
+    this.checkImage(spec, service?.spec)
+    if (service && service.spec.mode.kind !== spec.mode.kind) this.request.removedServices.push(name)
+    this.request.services.push(spec)
+    if (service && autoscaleOf(spec))
+      this.notes.add(
+        `${name} ${isAsleep(service.spec) && autoscaleOf(spec)?.min === 0 ? 'stays asleep' : 'keeps the replicas that it has, within its limits for autoscaling'}`,
+      )
+    if (spec.before?.preStart.length) this.notes.add(`${name} starts without its pre_start`)
+  }
+
+  /** Networks are found by name if they were made again. One that a deployment has pruned is made again now. */
+  private withNetworks(spec: ServiceSpec, { networkNames }: StackEntry): ServiceSpec {
+    const { tx, request } = this
+    const networks = spec.task.networks.map((attachment) => {
+      if (tx.get('network', attachment.target)?.pendingDelete === false) return attachment
+      const name = networkNames[attachment.target] ?? attachment.target
+      const present = tx.byName('network', name)
+      const pruned = present ? undefined : this.findPrunedNetwork(name)
+      if (!present && !pruned) this.refuse(spec, `network ${name}`, 'skep network create')
+      if (pruned && !request.networks.includes(pruned)) request.networks.push(pruned)
+      return { ...attachment, target: present?.id ?? name }
+    })
+    return { ...spec, task: { ...spec.task, networks } }
+  }
+
+  private findPrunedNetwork(name: string): NetworkSpec | undefined {
+    const entries = entriesOf(this.tx, this.stack, 'network', name)
+    if (!entries.at(-1)?.isPruned) return undefined
+    return entries.findLast(({ revision }) => revision <= this.number)?.network
+  }
+
+  private checkFiles(spec: ServiceSpec): void {
+    const { tx, request } = this
+    for (const table of ['secret', 'config'] as const) {
+      for (const { id, name } of spec.task.container?.[`${table}s`] ?? []) {
+        if (tx.get(table, id)) continue
+        if (!tx.byName(table, name)) this.refuse(spec, `${table} ${name}`, `skep ${table} create`)
+        else this.notes.add(`${table} ${name} keeps its present content: that of revision ${this.number} was removed`)
+      }
+    }
+    for (const name of httpRoutesOf(spec.labels).flatMap(routeSecretsOf))
+      if (!tx.byName('secret', name) && !request.secrets.some((secret) => secret.name === name))
+        this.refuse(spec, `secret ${name}`, 'skep secret create')
+  }
+
+  /** The daemon that takes the request asks registries about their images. */
+  private checkImage({ name, task }: ServiceSpec, present: ServiceSpec | undefined): void {
+    const image = task.container?.image ?? ''
+    const ids = pinnedIdsOf(task)
+    if (present?.task.container?.image === image && deepEqual(ids, pinnedIdsOf(present.task))) return
+    if (ids.length === 0) {
+      if (!image.includes('@'))
+        this.notes.add(`${name} gets what ${image} means today: revision ${this.number} has no digest for it`)
+    } else if (ids.every((id) => this.images.holdersOf(id).length === 0)) {
+      const build = `build ${ids[0]?.replace('sha256:', '').slice(0, 12)} of image ${image}`
+      this.errors.add(
+        this.images.isComplete
+          ? `service ${name}: revision ${this.number} needs ${build}, which no node has: bring back a node that has it, load it with "skep load", or choose another revision`
+          : `service ${name}: no node has reported ${build} to the new leader yet: try again in a moment`,
+      )
+    }
+  }
+
+  private refuse({ name }: ServiceSpec, object: string, command: string): void {
+    this.errors.add(
+      `service ${name}: revision ${this.number} needs ${object}, which was removed: make it again with "${command}", or choose another revision`,
+    )
+  }
+}
+
+/** The names of the services that have to complete before this one starts. */
+function awaitedJobsOf(spec: ServiceSpec | undefined): string[] {
+  const { dependsOn = [] } = spec?.before ?? {}
+  return dependsOn.flatMap(({ service, condition }) => (condition === StartCondition.completed ? service : []))
+}
+
+/** The credentials of a revision may have expired. */
+function withNewerLogin(spec: ServiceSpec, present: ServiceSpec | undefined): ServiceSpec {
+  const { container } = spec.task
+  const { image = '', registryAuth } = present?.task.container ?? {}
+  if (!container || registryAuth === undefined) return spec
+  if (splitReference(image).name !== splitReference(container.image).name) return spec
+  return { ...spec, task: { ...spec.task, container: { ...container, registryAuth } } }
+}

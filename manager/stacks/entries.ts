@@ -1,0 +1,83 @@
+import type { Service } from '#model/service.js'
+import type { StackEntry } from '#model/stack-record.js'
+import { routeDifferences, specDifferences } from '../specs/spec-differences.js'
+import { entryId, objectsAt } from '../store/stack-entries.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { isSameRevision, membersOf, toComparable } from './members.js'
+
+/** A service of a stack before and after a transaction. */
+export interface ServiceChange {
+  name: string
+  before: Service | undefined
+  after: Service | undefined
+}
+
+interface NewEntries {
+  stack: string
+  revision: number
+  changed: readonly ServiceChange[]
+  /** Also looks at the other services, which may have rolled back by themselves since the last revision. */
+  isWhole: boolean
+}
+
+type EntryFields = Pick<StackEntry, 'kind' | 'name' | 'action'> & Partial<StackEntry>
+
+/** Writes the entries with which a revision has the objects of `state`. */
+export function* writeEntries(tx: WriteTx, state: ReadTx, { stack, revision, changed, isWhole }: NewEntries): Steps {
+  const put = (fields: EntryFields): void => {
+    const id = entryId(stack, fields.kind, fields.name, revision)
+    const entry = { id, stack, revision, differences: [], objectId: '', isPruned: false, networkNames: {}, ...fields }
+    const old = tx.get('stackEntry', id)
+    if (old) tx.update('stackEntry', { ...entry, meta: old.meta })
+    else tx.create('stackEntry', entry)
+  }
+
+  for (const kind of ['secret', 'config', 'network'] as const) {
+    const recorded = objectsAt(tx, stack, kind, revision)
+    for (const object of membersOf(state, stack, kind)) {
+      const { name } = object.spec
+      const old = recorded.get(name)
+      recorded.delete(name)
+      if (old?.objectId === object.id) continue
+      const network = 'pendingDelete' in object && { network: object.spec }
+      const isUpdated = old !== undefined && !network
+      const differences = isUpdated ? ['content'] : []
+      put({ kind, name, action: isUpdated ? 'update' : 'create', differences, objectId: object.id, ...network })
+    }
+    // A user's removal makes no revision, so what goes together with one is pruned.
+    for (const name of recorded.keys())
+      put({
+        kind,
+        name,
+        action: 'remove',
+        isPruned: tx.base.byName(kind, name) !== undefined && !tx.byName(kind, name),
+      })
+    yield
+  }
+
+  const networkName = (id: string): string => (state.get('network', id) ?? tx.base.get('network', id))?.spec.name ?? id
+  const stateOf = (service: Service | undefined): Partial<StackEntry> | undefined =>
+    service && {
+      objectId: service.id,
+      service: service.spec,
+      networkNames: Object.fromEntries(service.spec.task.networks.map(({ target }) => [target, networkName(target)])),
+    }
+  for (const { name, before, after } of changed) {
+    const action = !after ? 'remove' : before ? 'update' : 'create'
+    const differences =
+      before && after
+        ? specDifferences(toComparable(before.spec), toComparable(after.spec), networkName)
+        : routeDifferences(before?.spec, after?.spec)
+    put({ kind: 'service', name, action, differences, ...stateOf(after) })
+    yield
+  }
+  if (!isWhole) return
+  const recorded = objectsAt(tx, stack, 'service', revision)
+  for (const service of membersOf(state, stack, 'service')) {
+    const { name } = service.spec
+    if (!isSameRevision(recorded.get(name)?.service, service.spec))
+      put({ kind: 'service', name, action: 'unchanged', ...stateOf(service) })
+    yield
+  }
+}

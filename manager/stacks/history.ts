@@ -1,0 +1,140 @@
+import { notFound } from '#base/errors.js'
+import type { ServiceSpec } from '#model/service.js'
+import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stack-history.js'
+import type { StoredRevision } from '#model/stack-record.js'
+import { ownVolumesOf, shortName } from '#model/stack.js'
+import { routeDifferences } from '../specs/spec-differences.js'
+import { entriesOf, objectsAt } from '../store/stack-entries.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx } from '../store/store.js'
+import { memberKinds, membersOf, stackOf, type MemberKind } from './members.js'
+import { isOpen, judge, withVerdict } from './outcome.js'
+import { foundRevision, obstacleToHistory } from './record.js'
+import { lastGoodRevision } from './retention.js'
+
+const summaryLengthMax = 100
+
+/** All stacks by name, each with only its newest revision. */
+export function* listStacks(tx: ReadTx, nowMs: number): Steps<StackDetails[]> {
+  const names = new Set([
+    ...tx.list('stack').map(({ id }) => id),
+    ...tx.list('service').flatMap((service) => stackOf(service) ?? []),
+  ])
+  const stacks: StackDetails[] = []
+  for (const name of [...names].sort()) {
+    const stack = yield* describeStack(tx, name, nowMs)
+    stacks.push({ ...stack, revisions: stack.revisions.slice(-1) })
+    yield
+  }
+  return stacks
+}
+
+/** Throws `notFound` for a stack that has neither services nor a history. */
+export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<StackDetails> {
+  const revisions = storedRevisions(tx, name)
+  const last = revisions.at(-1)
+  if (last && isOpen(last)) {
+    const verdict = yield* judge(tx, name, last, nowMs)
+    const judged = withVerdict(last, verdict, nowMs)
+    // The store has no message that changes with each task.
+    revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message: verdict.message } : judged
+  }
+  const changes = changesByRevision(tx, name)
+  const namesOf = (kind: MemberKind): string[] =>
+    membersOf(tx, name, kind)
+      .map(({ spec }) => spec.name)
+      .sort()
+  const volumes = new Set(membersOf(tx, name, 'service').flatMap(({ spec }) => ownVolumesOf(spec)))
+  const rollbackTo = lastGoodRevision(revisions)?.number
+  const whyNoHistory = last ? undefined : obstacleToHistory(tx, name)
+  return {
+    name,
+    services: namesOf('service'),
+    networks: namesOf('network'),
+    secrets: namesOf('secret'),
+    configs: namesOf('config'),
+    volumes: [...volumes].sort(),
+    revisions: revisions.map((revision) => ({ ...revision, summary: summarize(name, changes.get(revision.number)) })),
+    ...(rollbackTo !== undefined && { rollbackTo }),
+    ...(whyNoHistory !== undefined && { whyNoHistory }),
+  }
+}
+
+/** `isHeld` tells whether some node has the image with a digest. */
+export function* describeRevision(
+  tx: ReadTx,
+  name: string,
+  number: number,
+  { nowMs, isHeld }: { nowMs: number; isHeld: (digest: string) => boolean },
+): Steps<RevisionDetails> {
+  const { revisions } = yield* describeStack(tx, name, nowMs)
+  const revision = findRevision(tx, name, revisions, number)
+  const specs = tx.get('stack', name)
+    ? [...objectsAt(tx, name, 'service', number).values()].flatMap(({ service }) => service ?? [])
+    : membersOf(tx, name, 'service').map(({ spec }) => spec)
+  const imageOf = (spec: ServiceSpec | undefined): string => spec?.task.container?.image ?? ''
+  const needsPull = (spec: ServiceSpec): boolean => {
+    const [, digest] = imageOf(spec).split('@')
+    return digest !== undefined && imageOf(tx.byName('service', spec.name)?.spec) !== imageOf(spec) && !isHeld(digest)
+  }
+  return {
+    revision,
+    changes: changesByRevision(tx, name).get(number) ?? [],
+    images: Object.fromEntries(specs.map((spec) => [spec.name, imageOf(spec)])),
+    servicesToPull: specs.filter(needsPull).map((spec) => spec.name),
+  }
+}
+
+/** The revisions as the store has them, or will have. Throws `notFound` as `describeStack` does. */
+export function storedRevisions(tx: ReadTx, name: string): StoredRevision[] {
+  const stored = tx.get('stack', name)
+  if (stored) return [...stored.revisions]
+  const services = membersOf(tx, name, 'service')
+  if (services.length === 0) throw notFound(`stack ${name} not found`)
+  return obstacleToHistory(tx, name) === undefined ? [foundRevision(services)] : []
+}
+
+/** Throws `notFound` with the numbers that there are. */
+export function findRevision<R extends StoredRevision>(tx: ReadTx, name: string, revisions: R[], number: number): R {
+  const found = revisions.find((revision) => revision.number === number)
+  if (found) return found
+  const kept = revisions.map((revision) => revision.number).join(', ')
+  throw notFound(`stack ${name} has no revision ${number}: ${kept ? `it has ${kept}` : obstacleToHistory(tx, name)}`)
+}
+
+function changesByRevision(tx: ReadTx, stack: string): Map<number, RevisionChange[]> {
+  if (!tx.get('stack', stack)) {
+    const found = memberKinds.flatMap((kind) =>
+      membersOf(tx, stack, kind)
+        .map(({ spec }): RevisionChange => {
+          const differences = 'task' in spec ? routeDifferences(undefined, spec) : []
+          return { kind, name: spec.name, action: 'create', differences }
+        })
+        .sort((a, b) => (a.name < b.name ? -1 : 1)),
+    )
+    return new Map([[1, found]])
+  }
+  const changes = new Map<number, RevisionChange[]>()
+  for (const { revision, kind, name, action, differences } of memberKinds.flatMap((one) => entriesOf(tx, stack, one))) {
+    if (action === 'unchanged') continue
+    if (!changes.has(revision)) changes.set(revision, [])
+    changes.get(revision)?.push({ kind, name, action, differences })
+  }
+  return changes
+}
+
+/** `web: image web:1 → web:2; worker: new; 3 more`. Services come first. */
+function summarize(stack: string, changes: readonly RevisionChange[] = []): string {
+  const ofServices = changes.filter(({ kind }) => kind === 'service')
+  const parts = (ofServices.length > 0 ? ofServices : changes).map(({ kind, name, action, differences }) => {
+    const what = action === 'update' ? differences.join(', ') || 'changed' : action === 'create' ? 'new' : 'removed'
+    return `${kind === 'service' ? '' : `${kind} `}${shortName(stack, name)}: ${what.replaceAll(` ${stack}_`, ' ')}`
+  })
+  const [first = '', ...others] = parts
+  let text = first.length > summaryLengthMax ? `${first.slice(0, summaryLengthMax - 1)}…` : first
+  for (const [at, part] of others.entries()) {
+    if (text.length + part.length > summaryLengthMax) return `${text}; ${others.length - at} more`
+    text += `; ${part}`
+  }
+  return text
+}

@@ -1,0 +1,42 @@
+import { autoscaleOf, withReplicas } from '#model/autoscale.js'
+import { deepEqual, withoutCredentials } from '#model/equality.js'
+import { isEarlierVersion } from '#model/file-version.js'
+import { withoutTagTime } from '#model/pinned-image.js'
+import { isOneOff } from '#model/one-off.js'
+import type { ServiceSpec } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import type { StackEntry } from '#model/stack-record.js'
+import { stackLabel } from '#model/stack.js'
+import type { ReadTx, Tables } from '../store/store.js'
+
+export type MemberKind = StackEntry['kind']
+export type Member = Tables[MemberKind]
+
+/** In the order of a plan. */
+export const memberKinds = ['secret', 'config', 'network', 'service'] as const
+
+/** The stack that owns an object. Jobs of `pre_start` and `service run` have its label too, but are the managers' own. */
+export function stackOf(object: Member | undefined): string | undefined {
+  const stack = object?.spec.labels[stackLabel]
+  if (!object || stack === undefined) return undefined
+  if ('specVersion' in object) return isOneOff(object.spec) || preStartOwnerOf(object) !== undefined ? undefined : stack
+  const isGoing = 'pendingDelete' in object ? object.pendingDelete : isEarlierVersion(object.spec.name)
+  return isGoing ? undefined : stack
+}
+
+/** The objects of one kind that a stack owns now. */
+export function membersOf<K extends MemberKind>(tx: ReadTx, stack: string, kind: K): Tables[K][] {
+  return tx.list(kind).filter((object) => stackOf(object) === stack)
+}
+
+/** Whether two specs are the same to a stack's history, which ignores restarts, logins, and replicas that loops set. */
+export function isSameRevision(a: ServiceSpec | undefined, b: ServiceSpec | undefined): boolean {
+  return a === b || (a !== undefined && b !== undefined && deepEqual(toComparable(a), toComparable(b)))
+}
+
+export function toComparable(spec: ServiceSpec): ServiceSpec {
+  const { hasEmptyPrivileges: _, omitsEmptyResources: _onlyForAnswers, ...rest } = spec
+  const task = { ...withoutTagTime(withoutCredentials(spec.task)), forceUpdate: 0 }
+  const autoscale = autoscaleOf(spec)
+  return autoscale ? withReplicas({ ...rest, task }, autoscale.min) : { ...rest, task }
+}

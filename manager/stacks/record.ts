@@ -1,0 +1,203 @@
+import { must } from '#base/assert.js'
+import type { Clock } from '#base/clock.js'
+import { unknownActor, type Actor } from '#model/actor.js'
+import { deepEqual } from '#model/equality.js'
+import type { Service } from '#model/service.js'
+import { stacksFeature, stacksSince, type Stack, type StoredRevision } from '#model/stack-record.js'
+import { deployedServicesMax, isStackName } from '#model/stack.js'
+import type { Origin } from '../specs/write-spec.js'
+import { listWithReleases, managersBefore, useRelease } from '../store/releases.js'
+import { entriesOf } from '../store/stack-entries.js'
+import { finishSteps, type Steps } from '../store/steps.js'
+import type { ReadTx, Store, WriteTx } from '../store/store.js'
+import { writeEntries, type ServiceChange } from './entries.js'
+import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
+import { isOpen, judge, withVerdict } from './outcome.js'
+import { dropOldRevisions, removeStack } from './retention.js'
+
+/**
+ * A user's change is one entry of the log with its revision, however large, so that no failure leaves a part of it. A
+ * request has 4 MiB at most, and the entry may have each spec three times: as it was, as it is now, and for the stack's
+ * history. Managers read messages of 16 MiB.
+ */
+export const changeBytesMax = 12 * 1024 * 1024
+
+/** A history begins with all specs of the stack, beside the change that it begins with. Measured as JSON. */
+const foundCharsMax = 2 * 1024 * 1024
+
+/** The longest pause between the requests of one revision. Docker's client asks a registry before each service. */
+const burstPauseMs = 10_000
+
+/** A request for a whole stack. */
+export interface StackDeployment {
+  stack: string
+  commit: string | undefined
+  rollbackTo: number | undefined
+}
+
+/** What a transaction has done to a stack. */
+interface Touched {
+  services: ServiceChange[]
+  /** Whether a secret or config has got new content. */
+  hasNewContent: boolean
+  /** Whether a secret, config or network has come or gone. Only a deployment makes a revision for that. */
+  hasOtherObjects: boolean
+}
+
+/** Runs a user's request for single objects as a transaction, which also records it in the stacks that it changes. */
+export function updateAndRecord<T>(
+  { store, clock }: { store: Store; clock: Clock },
+  actor: Actor,
+  decide: (tx: WriteTx, origin: Origin) => T,
+): Promise<T> {
+  return store.update((tx) => {
+    const origin = { actor, nowMs: clock.nowMs() }
+    const result = decide(tx, origin)
+    finishSteps(recordChanges(tx, origin))
+    return result
+  }, changeBytesMax)
+}
+
+/**
+ * The last step of a user's transaction: gives each stack that it has changed a revision, and ends the history of those
+ * that own nothing any more. Returns the revision that the deployment has made.
+ */
+export function* recordChanges(tx: WriteTx, origin: Origin, deployment?: StackDeployment): Steps<number | undefined> {
+  let deployed: number | undefined
+  for (const [name, touched] of findTouched(tx)) {
+    if (memberKinds.every((kind) => membersOf(tx, name, kind).length === 0)) {
+      if (tx.get('stack', name)) removeStack(tx, name)
+      continue
+    }
+    const own = deployment?.stack === name ? deployment : undefined
+    const revision = yield* recordStack(tx, name, touched, origin, own)
+    if (own) deployed = revision
+  }
+  return deployed
+}
+
+/** Why the history of a stack cannot begin. Undefined if it can. */
+export function obstacleToHistory(tx: ReadTx, stack: string): string | undefined {
+  const older = managersBefore(tx, stacksSince)
+  if (older.length > 0)
+    return `${stacksFeature} needs skep ${stacksSince} on all managers: upgrade ${listWithReleases(older)}`
+  if (!isStackName(stack)) return 'its name is not a valid name of a stack'
+  const specs = membersOf(tx, stack, 'service').map(({ spec }) => spec)
+  if (specs.length > deployedServicesMax || JSON.stringify(specs).length > foundCharsMax)
+    return `it is too large for a history, with over ${deployedServicesMax} services or 2 MiB of specs: split it`
+  return undefined
+}
+
+/** The first revision of a stack that is older than its history. It is stored only with the stack's next change. */
+export function foundRevision(services: readonly Service[]): StoredRevision {
+  const timeMs = services.reduce(
+    (latest, { meta, updateStatus }) => Math.max(latest, meta.createdAtMs, updateStatus?.startedAtMs ?? 0),
+    0,
+  )
+  return { number: 1, timeMs, actor: unknownActor, cause: 'found', outcome: 'running', message: '' }
+}
+
+function findTouched(tx: WriteTx): Map<string, Touched> {
+  const found = new Map<string, Touched>()
+  const touch = (stack: string): Touched => {
+    if (!found.has(stack)) found.set(stack, { services: [], hasNewContent: false, hasOtherObjects: false })
+    return must(found.get(stack), 'it was just added')
+  }
+  for (const kind of memberKinds) {
+    for (const name of tx.writtenNames(kind)) {
+      // The store finds names regardless of case.
+      const [old, next] = [tx.base, tx].map((state) =>
+        state.allByName(kind, name).find(({ spec }) => spec.name === name),
+      )
+      for (const stack of new Set([stackOf(old), stackOf(next)])) {
+        if (stack === undefined) continue
+        const [before, after] = [old, next].map((object) => (stackOf(object) === stack ? object : undefined))
+        if (kind === 'service') touch(stack).services.push({ name, before, after } as ServiceChange)
+        else if (!before || !after) touch(stack).hasOtherObjects = true
+        else if (before.id !== after.id) touch(stack).hasNewContent = true
+      }
+    }
+  }
+  return found
+}
+
+function* recordStack(
+  tx: WriteTx,
+  name: string,
+  touched: Touched,
+  { actor, nowMs }: Origin,
+  deployment: StackDeployment | undefined,
+): Steps<number | undefined> {
+  const changed: ServiceChange[] = []
+  for (const change of touched.services) {
+    if (!isSameRevision(change.before?.spec, change.after?.spec)) changed.push(change)
+    yield
+  }
+  const stored = tx.get('stack', name)
+  const joins = !deployment && stored !== undefined && mayJoin(tx, stored, touched, { actor, nowMs })
+  if (changed.length === 0 && !touched.hasNewContent && !(deployment && touched.hasOtherObjects)) {
+    // Docker's client sends unchanged services too. One that comes again is from its next deployment.
+    if (stored && !joins && touched.services.length > 0 && stored.openUntilMs > nowMs)
+      tx.update('stack', { ...stored, openUntilMs: 0 })
+    return undefined
+  }
+  if (!stored && obstacleToHistory(tx.base, name) !== undefined) return undefined
+  useRelease(tx, stacksSince, stacksFeature)
+
+  const revisions = stored ? [...stored.revisions] : yield* beginHistory(tx, name)
+  const last = revisions.pop()
+  if (last && joins) {
+    const { endedAtMs: _, ...reopened } = last
+    revisions.push(last.outcome === 'completed' ? { ...reopened, outcome: 'running' } : last)
+  } else {
+    if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
+    const { commit, rollbackTo } = deployment ?? {}
+    revisions.push({
+      number: (last?.number ?? 0) + 1,
+      timeMs: nowMs,
+      actor,
+      cause: !deployment ? 'requests' : rollbackTo === undefined ? 'deploy' : 'rollback',
+      ...(commit !== undefined && { commit }),
+      ...(rollbackTo !== undefined && { rollbackTo }),
+      outcome: 'running',
+      message: '',
+    })
+  }
+  const { number } = must(revisions.at(-1), 'a revision was just added')
+  yield* writeEntries(tx, tx, { stack: name, revision: number, changed, isWhole: !joins })
+  const record = { id: name, revisions, openUntilMs: deployment ? 0 : nowMs + burstPauseMs }
+  if (stored) tx.update('stack', { ...stored, ...record })
+  else tx.create('stack', record)
+  dropOldRevisions(tx, must(tx.get('stack', name), 'the stack was just written'))
+  return number
+}
+
+/** Whether a request continues the newest revision: it comes soon, from the same client, and for other objects. */
+function mayJoin(tx: WriteTx, stack: Stack, touched: Touched, { actor, nowMs }: Origin): boolean {
+  const last = stack.revisions.at(-1)
+  if (!last || nowMs >= stack.openUntilMs || !deepEqual(last.actor, actor)) return false
+  const isRepeated = (kind: (typeof memberKinds)[number], name: string): boolean => {
+    const entry = entriesOf(tx, stack.id, kind, name).at(-1)
+    return entry?.revision === last.number && entry.action !== 'unchanged'
+  }
+  if (touched.services.some(({ name }) => isRepeated('service', name))) return false
+  return (['secret', 'config'] as const).every((kind) => !tx.writtenNames(kind).some((name) => isRepeated(kind, name)))
+}
+
+/** Records the stack as it was before the transaction, if it had services. */
+function* beginHistory(tx: WriteTx, stack: string): Steps<StoredRevision[]> {
+  const services = membersOf(tx.base, stack, 'service')
+  if (services.length === 0) return []
+  const changed = services.map((after) => ({ name: after.spec.name, before: undefined, after }))
+  yield* writeEntries(tx, tx.base, { stack, revision: 1, changed, isWhole: true })
+  return [foundRevision(services)]
+}
+
+/** Gives a revision its final outcome, when the next one comes. */
+function* closeRevision(before: ReadTx, stack: string, last: StoredRevision, nowMs: number): Steps<StoredRevision> {
+  if (!isOpen(last)) return last
+  const verdict = yield* judge(before, stack, last, nowMs, true)
+  const judged = withVerdict(last, verdict, nowMs)
+  if (judged.outcome !== 'running') return judged
+  return { ...last, outcome: 'superseded', message: verdict.message, endedAtMs: nowMs }
+}

@@ -1,0 +1,51 @@
+import { setMaxListeners } from 'node:events'
+import { TimeLimit } from '#base/clock.js'
+import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { Semaphore } from '#base/semaphore.js'
+import type { ApiDeps } from '../backends.js'
+import { registryAuth } from '../registry-auth.js'
+import { explainOldLeader } from './old-leader.js'
+
+const lookUpsMaxMs = 10_000
+const lookUpsAtOnce = 16
+
+/**
+ * The reasons against a rollback that only registries know: no node has an image of the revision, and its registry does not
+ * give it. Throws `unsupported` for an older leader, which would take the request for one that changes nothing.
+ */
+export async function findLostImages(
+  { swarm, images, clock }: Pick<ApiDeps, 'swarm' | 'images' | 'clock'>,
+  stack: string,
+  rollbackTo: number,
+): Promise<string[]> {
+  const control = swarm.control()
+  const details = await control
+    .getStack(stack)
+    .then((found) => control.getRevision(stack, rollbackTo || (found.rollbackTo ?? 0)))
+    // The leader names what is missing in its answer to the request.
+    .catch((thrown: unknown) =>
+      kindOf(thrown) === 'notFound' ? undefined : explainOldLeader('cannot roll a stack back')(thrown),
+    )
+  if (!details || details.servicesToPull.length === 0) return []
+  const logins = new Map(
+    (await control.listServices()).map(({ spec }) => [spec.name, spec.task.container?.registryAuth]),
+  )
+  const users = new Map(details.servicesToPull.map((service) => [details.images[service] ?? '', service]))
+  using limit = new TimeLimit(clock, lookUpsMaxMs, () => unavailable('the registry does not answer'))
+  setMaxListeners(0, limit.signal)
+  const turns = new Semaphore(lookUpsAtOnce)
+  const errors = await Promise.all(
+    [...users].map(async ([image, service]) => {
+      try {
+        const auth = registryAuth({ 'x-registry-auth': logins.get(service) })
+        await turns.run(() => images.distribution(image, auth, limit.signal), limit.signal)
+        return []
+      } catch (thrown) {
+        // Nodes may have a login that this host lacks.
+        if (['forbidden', 'unauthorized'].includes(kindOf(thrown))) return []
+        return `service ${service}: revision ${details.revision.number} needs image ${image}, which no node has and the registry does not give (${messageOf(thrown)}): push it again, pull it on a node, or choose another revision`
+      }
+    }),
+  )
+  return errors.flat()
+}

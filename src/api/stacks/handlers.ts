@@ -1,0 +1,32 @@
+import { invalid } from '#base/errors.js'
+import { encodeRevisionDetails, encodeStack } from '#model/stack-history.js'
+import type { ApiDeps } from '../backends.js'
+import { explainOldLeader } from '../changes/old-leader.js'
+import type { Handler, Route } from '../route.js'
+
+/** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
+export function stackRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  const explain = explainOldLeader('keeps no history of stacks')
+
+  const list: Handler = async (exchange) => {
+    const stacks = await swarm.control().listStacks().catch(explain)
+    exchange.json(200, stacks.map(encodeStack))
+  }
+
+  const inspect: Handler = async (exchange) => {
+    exchange.json(200, encodeStack(await swarm.control().getStack(exchange.param('name')).catch(explain)))
+  }
+
+  const revision: Handler = async (exchange) => {
+    const number = exchange.param('number')
+    if (!/^\d{1,9}$/.test(number)) throw invalid(`invalid revision ${JSON.stringify(number)}: give its number`)
+    const details = await swarm.control().getRevision(exchange.param('name'), Number(number)).catch(explain)
+    exchange.json(200, encodeRevisionDetails(details))
+  }
+
+  return [
+    { method: 'GET', path: '/skep/v1/stacks', handle: list },
+    { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
+    { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
+  ]
+}
