@@ -1,8 +1,8 @@
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import { staysForMove, stopsForMove } from '../data/rules/moving-volumes.js'
 import { exclusionReason } from '../orchestrator/global/reconcile.js'
 import { isGlobal, isInvalidNode } from '../orchestrator/slots.js'
-import { staysForMove, stopsForMove } from '../store/moving-volumes.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Whether a task that no orchestrator looks after, that of a scheduled run or a one-off, cannot stay on its node. */

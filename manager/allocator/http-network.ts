@@ -6,13 +6,13 @@ import type { Network } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
 import { isWithdrawn } from '#model/task.js'
-import type { LoopDeps, StoreChange } from '../store/store-loop.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
+import { TaskState } from '#model/task-state.js'
 import type { Ipam } from './ipam.js'
-import { httpNetwork } from '../store/http-network.js'
 import { isReady } from './vip.js'
+import { httpNetwork } from '../http/rules/http-network.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import type { LoopDeps, StoreChange } from '../store/store-loop.js'
 
 const nodeOwner = (id: string): string => `node:${id}`
 

@@ -16,10 +16,10 @@ import { VolumeControl } from './volumes.js'
 import { watchCluster } from './watch.js'
 import { planRebalance, requestRebalance } from '../activities/balance/requests.js'
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
+import { setScheduleHold } from '../activities/rules/schedule-hold.js'
 import { planDrain } from '../data/moves/plan.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { resolve } from '../store/resolve.js'
-import { setScheduleHold } from '../store/schedule-hold.js'
 import { runSteps, type Steps } from '../store/steps.js'
 
 /**

@@ -13,12 +13,6 @@ import {
   type Secret,
   type SecretSpec,
 } from '#model/secret.js'
-import { validateFileAnnotations } from '../specs/annotations-validate.js'
-import { validateFileTemplate } from '../specs/template-validate.js'
-import { updateAndRecord } from '../stacks/record.js'
-import { madeFrom, resolve } from '../store/resolve.js'
-import type { ReadTx, Tables, WriteTx } from '../store/store.js'
-import { volumesWithSecret } from '../store/volume-secrets.js'
 import { checkUnusedByBackups } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import {
@@ -32,6 +26,12 @@ import {
   type FileTable,
 } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
+import { volumesWithSecret } from '../data/rules/volume-secrets.js'
+import { validateFileAnnotations } from '../specs/annotations-validate.js'
+import { validateFileTemplate } from '../specs/template-validate.js'
+import { updateAndRecord } from '../stacks/record.js'
+import { madeFrom, resolve } from '../store/resolve.js'
+import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 /** Data from this size on is written in a turn of the event loop of its own. */
 const heavyBytesMin = 64 * 1024

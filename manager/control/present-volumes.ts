@@ -12,10 +12,10 @@ import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import type { ControlDeps } from './deps.js'
+import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx, Store } from '../store/store.js'
-import { VolumeHomes } from '../store/volume-homes.js'
 
 /*
  * A volume may be older than its service: restored from a backup, or left by a Compose project. The swarm has no record

@@ -10,10 +10,10 @@ import { TaskState } from '#model/task-state.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
+import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { VolumeHomes } from '../store/volume-homes.js'
 
 /** The ids of the nodes on which services use the volume, or else have used it. The nodes may be down or removed. */
 export function findVolumeHomes(tx: ReadTx, volume: string): string[] {

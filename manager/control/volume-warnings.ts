@@ -12,9 +12,7 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { countSleepingSlots } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
-import { movesConcerning } from '../store/moving-volumes.js'
-import { listWithReleases, managersBefore } from '../store/releases.js'
-import type { ReadTx } from '../store/store.js'
+import { movesConcerning } from '../data/rules/moving-volumes.js'
 import {
   boundVolumes,
   homeProblem,
@@ -22,7 +20,9 @@ import {
   VolumeHomes,
   waitText,
   type VolumeHome,
-} from '../store/volume-homes.js'
+} from '../data/rules/volume-homes.js'
+import { listWithReleases, managersBefore } from '../store/releases.js'
+import type { ReadTx } from '../store/store.js'
 
 /** Warnings look at the first slots of a service only. */
 const slotsMax = 20

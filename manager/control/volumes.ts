@@ -6,11 +6,11 @@ import { nodeName } from '#model/node.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { VolumeAvailability, type Volume, type VolumeSpec } from '#model/volume.js'
+import type { ControlDeps } from './deps.js'
+import { secretOf } from '../data/rules/volume-secrets.js'
+import { validateChoice, validateWhole } from '../specs/annotations-validate.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
-import { secretOf } from '../store/volume-secrets.js'
-import { validateChoice, validateWhole } from '../specs/annotations-validate.js'
-import type { ControlDeps } from './deps.js'
 
 /** The driver gets the name, and the specification limits texts to 128 bytes. */
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,127}$/

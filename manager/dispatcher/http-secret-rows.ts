@@ -7,10 +7,10 @@ import {
   type CertificateRow,
 } from '#model/http-secret-rows.js'
 import type { Service } from '#model/service.js'
-import { httpSettingsIn } from '../store/http-settings.js'
-import { usersIn } from '../store/route-secrets.js'
-import type { ReadTx } from '../store/store.js'
 import type { HttpRowSource } from './http-rows.js'
+import { httpSettingsIn } from '../http/rules/http-settings.js'
+import { usersIn } from '../http/rules/route-secrets.js'
+import type { ReadTx } from '../store/store.js'
 
 type Row = readonly [key: string, value: string | undefined]
 

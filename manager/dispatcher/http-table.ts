@@ -5,10 +5,10 @@ import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networ
 import { runsAtLeast } from '#model/release.js'
 import { EndpointMode } from '#model/service.js'
 import { sleepStateOf } from '#model/sleep.js'
-import { httpNetwork } from '../store/http-network.js'
-import type { ReadTx, StoreEvent } from '../store/store.js'
 import { httpRowSources } from './http-rows.js'
 import type { NetworkTable, TableChange } from './network-tables.js'
+import { httpNetwork } from '../http/rules/http-network.js'
+import type { ReadTx, StoreEvent } from '../store/store.js'
 
 /**
  * The rows that only the network of the HTTP proxies has: services with their routes, an endpoint for each node, and

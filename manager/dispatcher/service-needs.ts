@@ -6,7 +6,7 @@ import type { ServiceNeeds } from '#model/service-needs.js'
 import { isPlaced } from '#model/task.js'
 import type { TaskTemplateValues } from '#model/task-template.js'
 import { workedOf } from '#model/worked.js'
-import { keptServices } from '../store/stack-entries.js'
+import { keptServices } from '../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Each number is tried in each template. Names that are left over count as needed. */

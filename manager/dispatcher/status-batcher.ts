@@ -2,9 +2,9 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { reportsEqual } from '#model/equality.js'
 import type { TaskStatus } from '#model/task.js'
-import { withRejection } from '../store/reject-task.js'
-import type { Store, WriteTx } from '../store/store.js'
 import { BatchWriter } from './batch-writer.js'
+import { withRejection } from '../orchestrator/rules/reject-task.js'
+import type { Store, WriteTx } from '../store/store.js'
 
 /** A node's report about one of its tasks. */
 export interface TaskReport {

@@ -13,8 +13,8 @@ import { nodeName, NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
-import { httpSettingsIn } from '../store/http-settings.js'
-import { usersIn } from '../store/route-secrets.js'
+import { httpSettingsIn } from './rules/http-settings.js'
+import { usersIn } from './rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
 
 export interface ServiceRoute {

@@ -1,10 +1,10 @@
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Service, TaskSpec } from '#model/service.js'
-import { keptFileIds } from '../store/stack-entries.js'
+import { isOver } from './slots.js'
+import { keptFileIds } from '../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { configsOf, secretsOf } from '../store/tables.js'
-import { isOver } from './slots.js'
 
 type FileTable = 'secret' | 'config'
 

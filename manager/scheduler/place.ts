@@ -1,11 +1,10 @@
 import { must } from '#base/assert.js'
 import { seededRng, shuffled, type Rng } from '#base/rng.js'
-import type { GenericResource } from '#model/resources.js'
 import type { NodeId } from '#model/ids.js'
-import { TaskState } from '#model/task-state.js'
+import type { GenericResource } from '#model/resources.js'
 import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import type { VolumeAttachment } from '#model/volume.js'
-import { homeProblem, waitText, type VolumeHome, type VolumeHomes } from '../store/volume-homes.js'
 import type { Filter } from './filters/filter.js'
 import { readyFilter } from './filters/ready.js'
 import type { LoadIndex } from './load-index.js'
@@ -14,6 +13,7 @@ import { failuresMax, type NodeInfo } from './node-info.js'
 import { Pipeline } from './pipeline.js'
 import { placeOnTree, spreadTree, type SpreadTree } from './spread.js'
 import type { VolumeSet } from './volume-set.js'
+import { homeProblem, waitText, type VolumeHome, type VolumeHomes } from '../data/rules/volume-homes.js'
 
 /** The node for a task, or why there is none. */
 export type Decision =

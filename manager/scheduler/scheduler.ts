@@ -25,14 +25,14 @@ import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
 import { VolumeSet } from './volume-set.js'
 import { nodesToWakeOn, type ImageHolders } from './waking-tasks.js'
+import { dependenciesToWake, isAboutToWake, waitForWake } from '../activities/rules/sleeping-dependencies.js'
+import { movesConcerning, waitForMove } from '../data/rules/moving-volumes.js'
+import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { batch } from '../store/batch.js'
-import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
-import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
+import type { Loop } from '../store/loop-scope.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
-import { VolumeHomes } from '../store/volume-homes.js'
 
 interface SchedulerDeps extends LoopDeps {
   /** Without it, a waking service is placed like any other. */

@@ -1,14 +1,14 @@
 import { runsAtLeast } from '#model/release.js'
-import { TaskState } from '#model/task-state.js'
 import { preparesAheadSince, type Task } from '#model/task.js'
-import { predecessorOf } from '../store/slot-tasks.js'
-import type { ReadTx } from '../store/store.js'
+import { TaskState } from '#model/task-state.js'
 import type { Filter } from './filters/filter.js'
 import { maxReplicasFilterWith } from './filters/max-replicas.js'
 import type { NodeSet } from './node-set.js'
 import { Pipeline } from './pipeline.js'
 import { confirm, type Decision } from './place.js'
 import type { VolumeSet } from './volume-set.js'
+import { predecessorOf } from '../orchestrator/rules/slot-tasks.js'
+import type { ReadTx } from '../store/store.js'
 
 /**
  * Places the tasks of updates. Such a task gets its node, and there its image, while the task that it replaces still

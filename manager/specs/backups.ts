@@ -6,7 +6,7 @@ import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import type { ServiceId } from '#model/ids.js'
 import { forEach, listing, type Check, type FormCheck } from './check.js'
-import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../store/backup-plans.js'
+import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../data/rules/backup-plans.js'
 
 const about = ({ source, target }: MountSpec, reason: string): string => `volume ${source || `at ${target}`}: ${reason}`
 

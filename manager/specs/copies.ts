@@ -5,7 +5,7 @@ import { slotCountOf } from '#model/data/local-volumes.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ServiceId } from '#model/ids.js'
 import { forEach, type FormCheck } from './check.js'
-import { volumeOfMount } from '../store/backup-plans.js'
+import { volumeOfMount } from '../data/rules/backup-plans.js'
 
 /** The standby copies that the labels of the spec's volumes ask for can be made. */
 export const checkCopyLabels: FormCheck = forEach(

@@ -5,8 +5,8 @@ import type { SecretSpec } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkCoversName } from '#pki/own-certificate.js'
 import { backdateMs } from '#pki/root-ca.js'
-import { certificateIn, usersIn } from '../store/route-secrets.js'
 import { forEach, once, type Check, type FormCheck } from './check.js'
+import { certificateIn, usersIn } from '../http/rules/route-secrets.js'
 
 const routesOf = ({ labels }: ServiceSpec): readonly HttpRoute[] => httpRoutesOf(labels)
 

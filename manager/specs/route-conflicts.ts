@@ -2,10 +2,10 @@ import { addressesOf, httpRoutesOf, secretsOf, type HttpRoute } from '#model/htt
 import type { HttpSettings } from '#model/http-settings.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
-import { httpSettingsIn } from '../store/http-settings.js'
-import type { ReadTx } from '../store/store.js'
 import { finalSpecOf, listing, type Check, type CheckContext } from './check.js'
 import { portsOf } from './service-conflicts.js'
+import { httpSettingsIn } from '../http/rules/http-settings.js'
+import type { ReadTx } from '../store/store.js'
 
 type ProxyPorts = Pick<HttpSettings, 'httpPort' | 'httpsPort'>
 

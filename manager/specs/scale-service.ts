@@ -1,9 +1,9 @@
 import { must } from '#base/assert.js'
 import { withReplicas } from '#model/autoscale.js'
 import type { Decision } from '#model/decision.js'
-import { recordDecision } from '../store/decisions.js'
-import type { WriteTx } from '../store/store.js'
 import { tryWriteSpec } from './write-spec.js'
+import { recordDecision } from '../activities/rules/decisions.js'
+import type { WriteTx } from '../store/store.js'
 
 /** Sets the replicas of a service that scales by itself, and records why, or why it cannot. Returns whether it did. */
 export function scaleService(tx: WriteTx, serviceId: string, replicas: number, decision: Decision): boolean {

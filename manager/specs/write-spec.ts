@@ -5,14 +5,14 @@ import { withScaledReplicas } from '#model/autoscale.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { workedOf } from '#model/worked.js'
-import { recordDecision } from '../store/decisions.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, withWorked } from './worked.js'
+import { recordDecision } from '../activities/rules/decisions.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** A spec to write, and why. `service` is as the transaction has it, with the caller's changes to other fields. */
 export type SpecChange =

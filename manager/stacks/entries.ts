@@ -1,10 +1,10 @@
 import type { Service } from '#model/service.js'
 import type { StackEntry } from '#model/stack-record.js'
+import { isSameRevision, membersOf, toComparable } from './members.js'
+import { entryId, objectsAt } from './rules/stack-entries.js'
 import { routeDifferences, specDifferences } from '../specs/spec-differences.js'
-import { entryId, objectsAt } from '../store/stack-entries.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { isSameRevision, membersOf, toComparable } from './members.js'
 
 /** A service of a stack before and after a transaction. */
 export interface ServiceChange {

@@ -1,16 +1,16 @@
 import { notFound } from '#base/errors.js'
 import type { ServiceSpec } from '#model/service.js'
+import { ownVolumesOf, shortName } from '#model/stack.js'
 import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stack-history.js'
 import type { StoredRevision } from '#model/stack-record.js'
-import { ownVolumesOf, shortName } from '#model/stack.js'
-import { routeDifferences } from '../specs/spec-differences.js'
-import { entriesOf, objectsAt } from '../store/stack-entries.js'
-import type { Steps } from '../store/steps.js'
-import type { ReadTx } from '../store/store.js'
 import { memberKinds, membersOf, stackOf, type MemberKind } from './members.js'
 import { isOpen, judge, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
+import { entriesOf, objectsAt } from './rules/stack-entries.js'
+import { routeDifferences } from '../specs/spec-differences.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx } from '../store/store.js'
 
 const summaryLengthMax = 100
 

@@ -1,6 +1,6 @@
 import { defaults } from '#model/defaults.js'
 import type { Stack, StoredRevision } from '#model/stack-record.js'
-import { entriesOf } from '../store/stack-entries.js'
+import { entriesOf } from './rules/stack-entries.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 export function historyLimitOf(tx: ReadTx): number {

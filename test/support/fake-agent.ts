@@ -1,10 +1,10 @@
-import { withRejection } from '#manager/store/reject-task.js'
-import type { Store } from '#manager/store/store.js'
-import { TaskState } from '#model/task-state.js'
-import type { ContainerStatus, Task } from '#model/task.js'
 import type { Clock } from '#base/clock.js'
 import type { Subscription } from '#base/watch-queue.js'
+import { withRejection } from '#manager/orchestrator/rules/reject-task.js'
+import type { Store } from '#manager/store/store.js'
 import type { StoreEvent } from '#manager/store/store.js'
+import type { ContainerStatus, Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 
 /**
  * The fate of a task: it runs, fails soon after its start, exits with 0, is rejected (missing image), never finishes

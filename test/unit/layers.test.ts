@@ -12,7 +12,9 @@ const containerParts = [
 ]
 
 const withWire = [...foundations, 'src/wire', 'src/pki']
-const onStore = ['src/model', 'src/base', 'manager/store']
+/** What other parts must know of a feature, such as the node of a volume. They use only the store and each other. */
+const rules = ['activities', 'data', 'http', 'orchestrator', 'stacks'].map((feature) => `manager/${feature}/rules`)
+const onStore = ['src/model', 'src/base', 'manager/store', ...rules]
 const onOrchestrator = [...onStore, 'manager/scheduler', 'manager/orchestrator']
 
 const networkBase = [...foundations, 'agent/engine/kernel', 'agent/engine/network']
@@ -85,10 +87,11 @@ const layers: Record<string, readonly string[]> = {
     'agent/engine/*',
   ],
 
-  // The manager, from the bottom: store > specs > scheduler > orchestrator > activities, data and stacks > control > changes.
-  // Its own files wire them.
+  // The manager, from the bottom: store > rules > specs > scheduler > orchestrator > activities, data and stacks >
+  // control > changes. Its own files wire them.
   manager: [...withWire, 'manager/*'],
   'manager/store': withWire,
+  ...Object.fromEntries(rules.map((layer) => [layer, [...onStore, 'src/pki']])),
   'manager/raft/core': ['src/base'],
   'manager/raft/wal': ['src/base', 'src/sys', 'manager/raft/core'],
   'manager/raft': [...withWire, 'manager/raft/core', 'manager/raft/wal', 'manager/store'],
@@ -107,7 +110,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/allocator': onStore,
   'manager/scheduler': onStore,
   'manager/orchestrator': [...onStore, 'manager/specs', 'manager/scheduler'],
-  'manager/dispatcher': [...withWire, 'manager/store', 'manager/specs'],
+  'manager/dispatcher': [...withWire, 'manager/store', ...rules, 'manager/specs'],
   'manager/monitoring': [...withWire, 'manager/store'],
   'manager/http': [...onStore, 'src/pki'],
   'manager/http/acme': [...onStore, 'src/pki', 'src/registry', 'src/sys'],
@@ -118,6 +121,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/control': [
     ...withWire,
     'manager/store',
+    ...rules,
     'manager/specs',
     'manager/stacks',
     'manager/activities',

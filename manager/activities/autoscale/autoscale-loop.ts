@@ -12,11 +12,11 @@ import { isWanted, statusTimeMs } from '../../orchestrator/slots.js'
 import { scaleService } from '../../specs/scale-service.js'
 import { findFallback } from '../../specs/worked.js'
 import { batch } from '../../store/batch.js'
-import { recordDecision } from '../../store/decisions.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { stepForAWhile, type Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { recordDecision } from '../rules/decisions.js'
 
 export interface AutoscaleDeps extends LoopDeps {
   usage: Pick<ClusterUsage, 'current' | 'requests'>

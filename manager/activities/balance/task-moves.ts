@@ -7,12 +7,12 @@ import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { findLastingObstacle, isUpdating, restMsAfter } from './obstacles.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
+import { wantedBeside } from '../../orchestrator/rules/slot-tasks.js'
 import { isInvalidNode, isWanted } from '../../orchestrator/slots.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { isUnplaced } from '../../orchestrator/update/rollout.js'
-import { recordDecision } from '../../store/decisions.js'
-import { wantedBeside } from '../../store/slot-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { recordDecision } from '../rules/decisions.js'
 
 /** The time for a new task to get its node. After an election, the node needs a moment to connect again. */
 const placeTimeoutMs = 30_000

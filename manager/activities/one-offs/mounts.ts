@@ -5,9 +5,9 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { storageOf, writtenStorageOf, type StorageUser } from '#model/task-storage.js'
+import { VolumeHomes } from '../../data/rules/volume-homes.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
-import { VolumeHomes } from '../../store/volume-homes.js'
 
 export interface ChosenMounts {
   mounts: MountSpec[]

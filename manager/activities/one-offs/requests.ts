@@ -21,13 +21,13 @@ import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { chooseMounts } from './mounts.js'
 import { describeVersion } from './versions.js'
+import { boundVolumes, ownLocation } from '../../data/rules/volume-homes.js'
 import { commandTask } from '../../orchestrator/start-order/pre-start.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { writeSpec } from '../../specs/write-spec.js'
 import { useRelease } from '../../store/releases.js'
 import { resolve } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
-import { boundVolumes, ownLocation } from '../../store/volume-homes.js'
 
 /** With the suffix, the job's name stays within the 63 characters of a service's. */
 const namePrefixLengthMax = 50

@@ -1,7 +1,7 @@
 import { parseTimes, type JobSchedule } from '#model/job-schedule.js'
-import { recordDecision } from '../../store/decisions.js'
-import { holdsSchedules, schedulesResumedAtMs } from '../../store/schedule-hold.js'
 import type { WriteTx } from '../../store/store.js'
+import { recordDecision } from '../rules/decisions.js'
+import { holdsSchedules, schedulesResumedAtMs } from '../rules/schedule-hold.js'
 import { advanceCursor, mustAdvance } from '#model/schedule-cursor.js'
 import { findObstacle, getScheduled, startRun } from './runs.js'
 

@@ -6,8 +6,8 @@ import type { Service } from '#model/service.js'
 import type { RunOutcome } from './run-plan.js'
 import { isAwaitable } from '../../orchestrator/restart/predecessors.js'
 import { scheduleOf } from '../../specs/schedule.js'
-import { recordDecision } from '../../store/decisions.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { recordDecision } from '../rules/decisions.js'
 
 /* The writes to a service's record of runs, for the control API and the leader's loop. */
 

@@ -9,11 +9,11 @@ import { advanceRun, retireTasks, type Budget } from './run-tasks.js'
 import { activeRuns, endRun, getScheduled } from './runs.js'
 import { fitsSameTasks } from '../../orchestrator/placement.js'
 import { scheduleOf, withSchedule } from '../../specs/schedule.js'
-import { TransactionTooLargeError } from '../../store/memory-store.js'
-import { holdsSchedules } from '../../store/schedule-hold.js'
-import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
+import { TransactionTooLargeError } from '../../store/memory-store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { holdsSchedules } from '../rules/schedule-hold.js'
 
 /** Timers do not notice that the clock was set, so the loop checks it this often. */
 const clockCheckPeriodMs = 10_000

@@ -2,9 +2,9 @@ import type { Service } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { dependenciesToWake } from '../../store/sleeping-dependencies.js'
 import type { ReadTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
+import { dependenciesToWake } from '../rules/sleeping-dependencies.js'
 
 const isLive = ({ status, desiredState }: Task): boolean =>
   status.state <= TaskState.running && desiredState < TaskState.shutdown

@@ -11,11 +11,11 @@ import { scaleService } from '../../specs/scale-service.js'
 import { setSleepPhase, wakeService } from '../../specs/sleep-phase.js'
 import { findFallback, recordWorked } from '../../specs/worked.js'
 import { batch } from '../../store/batch.js'
-import { recordDecision } from '../../store/decisions.js'
-import type { ReadTx, WriteTx } from '../../store/store.js'
-import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { recordDecision } from '../rules/decisions.js'
 
 export interface SleepLoopDeps extends LoopDeps, AskDeps {
   /** Resolves when the nodes have applied their network tables as of now. */

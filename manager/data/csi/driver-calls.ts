@@ -3,7 +3,7 @@ import type { CsiAnswer, CsiRequest } from '#model/data/csi.js'
 import { nodeName, NodeState, storageDriverOn } from '#model/node.js'
 import { PublishState, type Volume, type VolumePublish } from '#model/volume.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { volumeSecrets } from '../../store/volume-secrets.js'
+import { volumeSecrets } from '../rules/volume-secrets.js'
 
 /** One call of a storage driver that a volume needs. Calls with the same `key` are made one at a time. */
 export interface DriverCall {

@@ -3,7 +3,7 @@ import { storageDriverOn } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { clusterMounts, isPlaced, type Task } from '#model/task.js'
 import { hasOneWritingNode, PublishState, VolumeAvailability, type Volume, type VolumePublish } from '#model/volume.js'
-import { rejectTask } from '../../store/reject-task.js'
+import { rejectTask } from '../../orchestrator/rules/reject-task.js'
 import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 

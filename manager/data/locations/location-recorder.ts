@@ -18,7 +18,7 @@ import {
   isOfReplicatedService,
   lastStarted,
   ownLocation,
-} from '../../store/volume-homes.js'
+} from '../rules/volume-homes.js'
 
 /**
  * Records on which node services use their local volumes. It reads that from the tasks, so services that 0.1.0 stored

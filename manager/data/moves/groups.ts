@@ -6,7 +6,7 @@ import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
-import { VolumeHomes } from '../../store/volume-homes.js'
+import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** A slot of a service that stays with volumes on some node. It may have no task now. */
 export interface BoundSlot {

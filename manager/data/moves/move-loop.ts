@@ -6,11 +6,11 @@ import { Availability, NodeState } from '#model/node.js'
 import { MoveSteps, type Progress, type StepDeps } from './steps.js'
 import { completePhase, failMove, reconcileMove, undoSwitch } from './transitions.js'
 import { batch } from '../../store/batch.js'
-import type { ReadTx, WriteTx } from '../../store/store.js'
-import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
-import { lastMoveFrom } from '../../store/volume-homes.js'
+import { lastMoveFrom } from '../rules/volume-homes.js'
 
 export interface MoveLoopDeps extends LoopDeps, StepDeps {}
 

@@ -8,10 +8,10 @@ import { GroupPlacer, notActive } from './group-placer.js'
 import { groupsOn, groupWith, involves, tasksUsingVolumes, type VolumeGroup } from './groups.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
-import { suggestStandbyPromotion } from '../../store/promotion-hint.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
-import { VolumeHomes } from '../../store/volume-homes.js'
+import { suggestStandbyPromotion } from '../rules/promotion-hint.js'
+import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
 export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {

@@ -14,7 +14,7 @@ import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
 import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { VolumeHomes } from '../../store/volume-homes.js'
+import { VolumeHomes } from '../rules/volume-homes.js'
 
 /* A promotion is a move that begins at its switch, with the standby copy in place of the last pass. */
 

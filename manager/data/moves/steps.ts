@@ -11,7 +11,7 @@ import { questions } from '#model/questions/questions.js'
 import { groupsOn, groupWith } from './groups.js'
 import { sendImages } from './images.js'
 import type { Store } from '../../store/store.js'
-import { ownLocation } from '../../store/volume-homes.js'
+import { ownLocation } from '../rules/volume-homes.js'
 
 export interface StepDeps extends AskDeps {
   store: Store

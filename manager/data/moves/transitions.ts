@@ -15,7 +15,7 @@ import { MovePlanner, planDrain } from './plan.js'
 import { followRejoinedSource } from './takeovers.js'
 import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { ownLocation } from '../../store/volume-homes.js'
+import { ownLocation } from '../rules/volume-homes.js'
 
 /* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
 

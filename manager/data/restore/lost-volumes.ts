@@ -2,9 +2,9 @@ import { groupBy } from '#base/group.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import type { BackupSource, PendingRestore } from '#model/data/volume-restore.js'
-import { findBackupSecret } from '../../store/backup-plans.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { groupsOfSlots, type VolumeGroup } from '../moves/groups.js'
+import { findBackupSecret } from '../rules/backup-plans.js'
 
 /** Volumes that tasks of a restored swarm use together, and that no node is known to have yet. */
 export interface LostGroup extends VolumeGroup {

@@ -6,10 +6,10 @@ import { volumeRestoresSince } from '#model/data/volume-restore.js'
 import { pinnedIdsOf } from '#model/pinned-image.js'
 import type { Service } from '#model/service.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
+import { scheduleHoldRemedy, scheduleHoldText, setScheduleHold } from '../../activities/rules/schedule-hold.js'
 import { useRelease } from '../../store/releases.js'
-import { scheduleHoldRemedy, scheduleHoldText, setScheduleHold } from '../../store/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { boundVolumes, ownLocation, VolumeHomes } from '../../store/volume-homes.js'
+import { boundVolumes, ownLocation, VolumeHomes } from '../rules/volume-homes.js'
 
 /**
  * Changes the state from a swarm's backup so that its schedules are held, and its tasks wait until their volumes are

@@ -6,11 +6,11 @@ import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
-import { volumeOfMount } from '../../store/backup-plans.js'
 import type { ReadTx } from '../../store/store.js'
-import { VolumeHomes } from '../../store/volume-homes.js'
 import { involves, groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../moves/groups.js'
 import { MovePlanner } from '../moves/plan.js'
+import { volumeOfMount } from '../rules/backup-plans.js'
+import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** Volumes of one node for which a label asks for a standby copy, with those that their tasks use beside them. */
 export interface WantedStandby {

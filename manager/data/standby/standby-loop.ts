@@ -9,14 +9,14 @@ import { listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
 import { StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
 import { batch } from '../../store/batch.js'
-import { isPausing } from '../../store/moving-volumes.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
 import { managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
-import type { Loop } from '../../store/loop-scope.js'
-import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
 import { sendImages } from '../moves/images.js'
+import { isPausing } from '../rules/moving-volumes.js'
 
 export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
 

@@ -8,11 +8,11 @@ import type { AcmeNetwork } from './acme-network.js'
 import { AcmeClient } from './client.js'
 import { Issuer } from './issuer.js'
 import { orderAtMs, recheckPauseMs, renewalInfoAtMs, wantsAcme, type Authority } from './schedule.js'
-import { httpSettingsIn } from '../../store/http-settings.js'
-import type { ReadTx } from '../../store/store.js'
-import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { ReadTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { httpSettingsIn } from '../rules/http-settings.js'
 
 export interface AcmeLoopDeps extends LoopDeps {
   network: AcmeNetwork

@@ -4,9 +4,9 @@ import { conditionAllows, restartDelayMs } from '#model/restart-policy.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { isPlaced, mayHaveImageVolume, type Task } from '#model/task.js'
 import { isUnreachable } from '#model/unreachable-host.js'
+import { recordDecision } from '../../activities/rules/decisions.js'
 import { NodeInfo } from '../../scheduler/node-info.js'
 import { Pipeline } from '../../scheduler/pipeline.js'
-import { recordDecision } from '../../store/decisions.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /** The tasks of a service on one host share a decision, although they may take several transactions. */

@@ -1,8 +1,8 @@
 import type { TaskId } from '#model/ids.js'
-import { TaskState, isTerminal } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { wantedBeside } from '../../store/slot-tasks.js'
+import { TaskState, isTerminal } from '#model/task-state.js'
 import type { ReadTx } from '../../store/store.js'
+import { wantedBeside } from '../rules/slot-tasks.js'
 import { isWanted } from '../slots.js'
 import { rolloutConfigOf, startsBesideOld } from '../update/order.js'
 

@@ -2,12 +2,12 @@ import { NodeState } from '#model/node.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { isPlaced, writtenSources, type Task } from '#model/task.js'
-import { othersInSlot } from '../../store/slot-tasks.js'
+import { isGivenUpEarly } from './early-replacement.js'
 import type { ReadTx } from '../../store/store.js'
+import { othersInSlot } from '../rules/slot-tasks.js'
 import { isWanted } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
 import { rolloutConfigOf } from '../update/order.js'
-import { isGivenUpEarly } from './early-replacement.js'
 
 /** Whether the task may run and its end will become known: its node reports it, or stops it while it is cut off. */
 export function isAwaitable(tx: ReadTx, task: Task): boolean {

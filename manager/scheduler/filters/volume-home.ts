@@ -1,5 +1,5 @@
-import type { VolumeHomes } from '../../store/volume-homes.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
+import type { VolumeHomes } from '../../data/rules/volume-homes.js'
 
 const withoutVolume: Refusal = (nodes) => `${nodeCount(nodes)} without its volume`
 

@@ -3,7 +3,7 @@ import { hostname } from 'node:os'
 import { BackupScheduler, type SchedulerDeps } from '#agent/data/backups/scheduler.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import { invalid, messageOf } from '#base/errors.js'
-import { holdsSchedules, withoutHeldTime } from '#manager/store/schedule-hold.js'
+import { holdsSchedules, withoutHeldTime } from '#manager/activities/rules/schedule-hold.js'
 import type { ReadTx } from '#manager/store/store.js'
 import {
   BackupLabel,

@@ -1,4 +1,4 @@
-import { scheduleHoldRemedy, scheduleHoldText } from '#manager/store/schedule-hold.js'
+import { scheduleHoldRemedy, scheduleHoldText } from '#manager/activities/rules/schedule-hold.js'
 import { describeBackupFault, type VolumeBackupStatus } from '#model/data/backup-status.js'
 import type { Finding } from '#model/doctor-report.js'
 

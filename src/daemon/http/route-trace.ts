@@ -2,16 +2,15 @@ import type { X509Certificate } from 'node:crypto'
 import { hostname } from 'node:os'
 import { invalid } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
+import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
 import { certificateStatuses, listRoutes, proxyProblems } from '#manager/http/status.js'
 import type { ServiceRoute } from '#manager/http/status.js'
-import { httpSettingsIn } from '#manager/store/http-settings.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { Finding } from '#model/doctor-report.js'
 import { namesOf, routeAddress } from '#model/http-route.js'
 import type { HttpRouteStatus, HttpTrace } from '#model/http-status.js'
 import { nodeName } from '#model/node.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
-import { ok, problem } from '../doctor/finding.js'
 import {
   addressOwnersIn,
   certificateFinding,
@@ -21,6 +20,7 @@ import {
   recordRemedy,
 } from './route-checks.js'
 import { probeAnswer, probePort, resolveName, type ProbeDeps, type Target } from './route-probes.js'
+import { ok, problem } from '../doctor/finding.js'
 
 export interface RouteTraceDeps extends ProbeDeps {
   view: ReadTx

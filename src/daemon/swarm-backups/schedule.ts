@@ -4,7 +4,7 @@ import { BackupScheduler, type SchedulerDeps } from '#agent/data/backups/schedul
 import type { SwarmBackupsBackend } from '#api/swarm/backups.js'
 import type { Timer } from '#base/clock.js'
 import { errnoOf, invalid, unavailable } from '#base/errors.js'
-import { holdsSchedules } from '#manager/store/schedule-hold.js'
+import { holdsSchedules } from '#manager/activities/rules/schedule-hold.js'
 import type { Labels } from '#model/data/backup-labels.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
 import type { BackupCall } from '#model/data/volume-backup.js'

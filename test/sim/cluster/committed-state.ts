@@ -1,13 +1,13 @@
 import { takenAttachments } from '#manager/allocator/stranded-addresses.js'
+import { movesConcerning } from '#manager/data/rules/moving-volumes.js'
 import { faultsOf } from '#manager/specs/admit.js'
-import { movesConcerning } from '#manager/store/moving-volumes.js'
+import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
-import { TaskState, taskStateName } from '#model/task-state.js'
 import { PublishMode, type Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
-import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
 
 /** A released address rests at least this long, less the time that its release took. */
 const restMinMs = 5_000

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { recordDecision } from '#manager/store/decisions.js'
+import { recordDecision } from '#manager/activities/rules/decisions.js'
 import type { Store } from '#manager/store/store.js'
 import { testNode } from '#test/support/manager-loops.js'
 import { serviceSpec } from '#test/support/objects.js'

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { setScheduleHold } from '#manager/store/schedule-hold.js'
+import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import type { Control } from '#model/control.js'
 import type { Availability } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'

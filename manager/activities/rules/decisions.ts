@@ -1,6 +1,6 @@
 import { decisionsMax, type Decision } from '#model/decision.js'
-import { managersBefore } from './releases.js'
-import type { WriteTx } from './store.js'
+import { managersBefore } from '../../store/releases.js'
+import type { WriteTx } from '../../store/store.js'
 
 /** The first release whose managers keep decisions. */
 const decisionsSinceRelease = '0.2.0'

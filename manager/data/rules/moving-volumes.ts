@@ -2,8 +2,8 @@ import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { awaitsSource, hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState } from '#model/node.js'
 import { isPlaced, type Task } from '#model/task.js'
-import type { ReadTx } from './store.js'
 import { VolumeHomes } from './volume-homes.js'
+import type { ReadTx } from '../../store/store.js'
 
 /* What moves of volumes mean for tasks. The orchestrator and the scheduler ask for every task, so the usual case is cheap. */
 

@@ -1,6 +1,6 @@
-import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import type { WriteTx } from './store.js'
+import { TaskState } from '#model/task-state.js'
+import type { WriteTx } from '../../store/store.js'
 
 /**
  * Ends a task that may not stay where it is. Its desired state belongs to the orchestrator, which then stops and replaces

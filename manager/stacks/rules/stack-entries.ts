@@ -1,8 +1,8 @@
 import { currentNameOf } from '#model/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { StackEntry } from '#model/stack-record.js'
-import type { ReadTx } from './store.js'
-import { configsOf, indexKey, secretsOf, slotKey } from './tables.js'
+import type { ReadTx } from '../../store/store.js'
+import { configsOf, indexKey, secretsOf, slotKey } from '../../store/tables.js'
 
 type Kind = StackEntry['kind']
 

@@ -1,5 +1,5 @@
 import type { ScheduleState } from '#model/data/backup-record.js'
-import type { ReadTx, WriteTx } from './store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /* A swarm that was restored from a backup runs nothing on a schedule until it is told to: the old swarm may still live. */
 

@@ -2,7 +2,7 @@ import { StartCondition, type Service } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isAsleep, maySleep } from '#model/sleep.js'
 import { fallbackOf } from '#model/worked.js'
-import type { ReadTx } from './store.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** The names of the services that have to be awake while this one has tasks. A `pre_start` job needs those of its owner. */
 export function dependenciesToWake(tx: ReadTx, service: Service): string[] {

@@ -1,9 +1,9 @@
-import { goDuration } from '#base/human-duration.js'
 import { invalid } from '#base/errors.js'
+import { goDuration } from '#base/human-duration.js'
 import { canarySettingsOf, hasCanaryFailed } from '#model/canary.js'
 import { UpdateState, type Service, type UpdateStatus } from '#model/service.js'
-import { recordDecision } from './decisions.js'
-import type { WriteTx } from './store.js'
+import { recordDecision } from '../../activities/rules/decisions.js'
+import type { WriteTx } from '../../store/store.js'
 
 /** Pauses an update whose canary has started. Docker's clients stop waiting at `paused`, and print the message. */
 export function awaitDecision(tx: WriteTx, service: Service, nowMs: number): void {

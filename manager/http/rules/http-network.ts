@@ -1,6 +1,6 @@
 import { httpNetworkName, isHttpNetwork } from '#model/http-network.js'
 import type { Network } from '#model/network.js'
-import type { ReadTx } from './store.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** The network of the HTTP proxies. */
 export function httpNetwork(tx: ReadTx): Network | undefined {

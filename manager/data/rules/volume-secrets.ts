@@ -1,7 +1,7 @@
 import { notFound } from '#base/errors.js'
 import type { Secret } from '#model/secret.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
-import type { ReadTx } from './store.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** The secret that a volume refers to, by id or name. */
 export function secretOf(tx: ReadTx, ref: string): Secret | undefined {

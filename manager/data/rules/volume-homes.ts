@@ -17,8 +17,8 @@ import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { suggestStandbyPromotion } from './promotion-hint.js'
-import { listWithReleases, managersBefore } from './releases.js'
-import type { ReadTx } from './store.js'
+import { listWithReleases, managersBefore } from '../../store/releases.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** The node that holds a task's local volume. */
 export interface VolumeHome {

@@ -1,6 +1,6 @@
-import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import type { ReadTx } from './store.js'
+import { TaskState } from '#model/task-state.js'
+import type { ReadTx } from '../../store/store.js'
 
 type InSlot = Pick<Task, 'id' | 'serviceId' | 'slot' | 'nodeId'>
 

@@ -10,8 +10,8 @@ import { nodeName } from '#model/node.js'
 import type { Secret } from '#model/secret.js'
 import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
-import type { ReadTx } from './store.js'
 import { lastStarted, ownLocation } from './volume-homes.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** A volume that a service wants backed up, at its present place. */
 export interface BackupPlan {

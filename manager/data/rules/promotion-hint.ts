@@ -1,6 +1,6 @@
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { nodeName } from '#model/node.js'
-import type { ReadTx } from './store.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** Continues the remedy for a volume whose node is down or removed. Empty if the volume has no standby copy. */
 export function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
