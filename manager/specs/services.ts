@@ -2,6 +2,7 @@ import { invalid, StatusError } from '#base/errors.js'
 import { httpRoutesOf, routeAddress } from '#model/http-route.js'
 import type { ServiceId } from '#model/ids.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { volumeProtectionsOf } from '#model/settings/lost.js'
 import { limited } from '#model/settings/warnings.js'
 import type { WriteTx } from '../store/store.js'
 import { writeSpec, type Origin, type Written } from './write-spec.js'
@@ -42,10 +43,12 @@ export function rollBackService(tx: WriteTx, service: Service, origin: Origin): 
   }
 }
 
-/** The warnings name the routes that go with the service. */
+/** The warnings name the routes, backups and standby copies that go with the service. */
 export function removeService(tx: WriteTx, service: Service): Written {
   tx.remove('service', service.id)
   const { name, labels } = service.spec
-  const routes = httpRoutesOf(labels).map((route) => `the HTTP route ${routeAddress(route)}`)
-  return { service, warnings: limited(routes, 'routes').map((route) => `removing service ${name} removes ${route}`) }
+  const routes = httpRoutesOf(labels).map((route) => `removes the HTTP route ${routeAddress(route)}`)
+  const ended = volumeProtectionsOf(service.spec).map((protection) => `ends ${protection}`)
+  const sentences = [...routes, ...ended].map((effect) => `removing service ${name} ${effect}`)
+  return { service, warnings: limited(sentences, 'routes or protections go') }
 }

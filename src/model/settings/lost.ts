@@ -2,6 +2,7 @@ import type { ServiceSpec } from '../service.js'
 import { howToSet, labelInFile } from './advice.js'
 import { valueOf, type Setting } from './setting.js'
 import { labelSetsOf, settings, type LabelSet } from './settings.js'
+import { volumeSettings } from './volume-settings.js'
 import { limited } from './warnings.js'
 
 /** A sentence for each route or protection that the service has with `old` and lacks with `next`, and how to keep it. */
@@ -17,6 +18,16 @@ export function lostSettings(old: ServiceSpec, next: ServiceSpec): string[] {
     )
   })
   return limited(sentences, 'routes or protections').map((sentence) => `service ${next.name} loses ${sentence}`)
+}
+
+/** What a service does for its volumes, such as `the scheduled backups of volume data`. It ends with the service. */
+export function volumeProtectionsOf(spec: ServiceSpec): string[] {
+  const { backupSchedule, copies } = volumeSettings
+  return [backupSchedule, copies].flatMap((setting: Setting) =>
+    [...labelsWith(setting, labelSetsOf(spec))].flatMap(([volume, labels]) =>
+      (setting.lost?.(valueOf(setting, labels), undefined, labels) ?? []).map((what) => `${what} of volume ${volume}`),
+    ),
+  )
 }
 
 /** By the names of volumes. Of several mounts of a volume, one with the label counts. */
