@@ -1,9 +1,13 @@
+import { own } from '#base/own.js'
 import { deepEqual } from '#model/equality.js'
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
 import { pinnedIdsOf, withPinnedImage } from '#model/pinned-image.js'
-import { serviceSpec, type ServiceSpec } from '#model/service.js'
+import { serviceSpec, type PortConfig, type ServiceSpec } from '#model/service.js'
 
 type Fields = Record<string, unknown>
+
+/** How many routes, ports, mounts or files a plan names for each kind of change. */
+const namedMax = 10
 
 /** Names the differences of two specs for a person: `image web:1 → web:2`, `replicas 2 → 3`, `restart policy`. */
 export function specDifferences(old: ServiceSpec, next: ServiceSpec, networkName: (id: string) => string): string[] {
@@ -23,7 +27,11 @@ export function specDifferences(old: ServiceSpec, next: ServiceSpec, networkName
   if (old.task.container?.registryAuth !== next.task.container?.registryAuth) found.push('registry credentials')
   found.push(...routeDifferences(old, next))
   const [a, b] = [comparable(old), comparable(next)]
-  const namesOf = ({ task }: ServiceSpec): Record<string, string[]> => ({
+  const namesOf = ({ task, endpoint }: ServiceSpec): Record<string, string[]> => ({
+    EndpointSpec: (endpoint?.ports ?? []).map(describePort),
+    Mounts: (task.container?.mounts ?? []).map(
+      ({ type, source, target }) => `${type} ${source && `${source} at `}${target}`,
+    ),
     Networks: task.networks.map(({ target }) => `network ${networkName(target)}`),
     Secrets: (task.container?.secrets ?? []).map(({ name }) => `secret ${name}`),
     Configs: (task.container?.configs ?? []).map(({ name }) => `config ${name}`),
@@ -31,21 +39,56 @@ export function specDifferences(old: ServiceSpec, next: ServiceSpec, networkName
   for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
     if (deepEqual(a[key], b[key])) continue
     const named = nameDifferences(namesOf(old)[key], namesOf(next)[key])
-    found.push(...(named.length > 0 ? named : [words(key)]))
+    const [before, after] = [old, next].map((spec) => valuesOf(spec)[key])
+    found.push(...(named.length > 0 ? named : before && after ? keyDifferences(key, before, after) : [words(key)]))
   }
-  return [...new Set(found)]
+  // Labels and paths may have any characters, and other users read this on their terminals.
+  return [...new Set(found)].map((text) => text.replaceAll(/\p{Cc}/gu, '?'))
+}
+
+/** `port 8080:80`, `port 53:53/udp`, `port 80` */
+function describePort({ publishedPort, targetPort, protocol }: PortConfig): string {
+  return `port ${publishedPort > 0 ? `${publishedPort}:` : ''}${targetPort}${protocol === 'tcp' ? '' : `/${protocol}`}`
+}
+
+/** The fields that consist of named values. */
+function valuesOf({ labels, task: { container }, before }: ServiceSpec): Record<string, Fields | undefined> {
+  const { 'com.docker.stack.image': _file, [httpLabel]: _routes, ...given } = labels
+  return {
+    Env: Object.fromEntries((container?.env ?? []).map((entry) => [entry.split('=', 1)[0], entry])),
+    Labels: given,
+    ContainerLabels: container?.labels ?? {},
+    Skep: { depends_on: before?.dependsOn ?? [], pre_start: before?.preStart ?? [] },
+  }
+}
+
+/** How many variables or labels one difference names. */
+const namedKeysMax = 3
+const keyLengthMax = 60
+
+/** `env DB_URL and MODE`, `label skep.schedule`, `pre_start`. It has no values, which may be passwords. */
+function keyDifferences(field: string, old: Fields, next: Fields): string[] {
+  const keys = Object.keys({ ...old, ...next }).filter((key) => !deepEqual(own(old, key), own(next, key)))
+  if (field === 'Skep') return keys
+  const noun = keys.length === 1 ? words(field).replace(/s$/, '') : words(field)
+  const names = keys.map((key) => key.slice(0, keyLengthMax))
+  return [`${noun} ${listSome(names, namedKeysMax)}`.trim()]
+}
+
+/** `a and b and 3 more` */
+function listSome(names: readonly string[], max: number): string {
+  return [...names.slice(0, max), ...(names.length > max ? [`${names.length - max} more`] : [])].join(' and ')
 }
 
 /** `adds secret shop_key`, `drops network shop_back` */
 function nameDifferences(old: readonly string[] = [], next: readonly string[] = []): string[] {
-  return [
-    ...next.filter((name) => !old.includes(name)).map((name) => `adds ${name}`),
-    ...old.filter((name) => !next.includes(name)).map((name) => `drops ${name}`),
+  const [before, after] = [new Set(old), new Set(next)]
+  const found = [
+    ...next.filter((name) => !before.has(name)).map((name) => `adds ${name}`),
+    ...old.filter((name) => !after.has(name)).map((name) => `drops ${name}`),
   ]
+  return found.length > namedMax ? [...found.slice(0, namedMax), `${found.length - namedMax} more like these`] : found
 }
-
-/** How many routes a plan names for each kind of change. */
-const namedRoutesMax = 10
 
 /** `adds route a.example.com`, `changes routes a.example.com/api and b.example.com`. A spec that is absent has none. */
 export function routeDifferences(old: ServiceSpec | undefined, next: ServiceSpec | undefined): string[] {
@@ -54,9 +97,7 @@ export function routeDifferences(old: ServiceSpec | undefined, next: ServiceSpec
   const [before, after] = [byAddress(old), byAddress(next)]
   const describeRoutes = (verb: string, addresses: string[]): string[] => {
     if (addresses.length === 0) return []
-    const more = addresses.length - namedRoutesMax
-    const named = [...addresses.slice(0, namedRoutesMax), ...(more > 0 ? [`${more} more`] : [])]
-    return [`${verb} ${addresses.length > 1 ? 'routes' : 'route'} ${named.join(' and ')}`]
+    return [`${verb} ${addresses.length > 1 ? 'routes' : 'route'} ${listSome(addresses, namedMax)}`]
   }
   const isChanged = (address: string): boolean =>
     before.has(address) && !deepEqual(before.get(address), after.get(address))
@@ -87,7 +128,7 @@ function comparable(spec: ServiceSpec): Fields {
     Labels: labels,
     Secrets: secrets,
     Configs: configs,
-    Skep: own,
+    Skep: extension,
     ...fields
   } = (container ?? {}) as Fields
   // The platforms come with the image.
@@ -99,7 +140,7 @@ function comparable(spec: ServiceSpec): Fields {
     Labels: given,
     ...others,
     ...fields,
-    ...(own as Fields | undefined),
+    ...(extension as Fields | undefined),
     Placement: Object.keys(where).length > 0 ? where : undefined,
     ContainerLabels: labels,
     Secrets: withoutIds(secrets),

@@ -520,7 +520,7 @@ describe('a service on three hosts', function () {
         ),
       )
     write('2')
-    assert.match((await deploy('--plan')).stdout, /^web: env: replaces 1 task\nPlan /)
+    assert.match((await deploy('--plan')).stdout, /^web: env LEVEL: replaces 1 task\nPlan /)
     assert.equal((await deploy()).code, 0)
     const second = await eventually('the task is replaced', async () => {
       const now = await ids()

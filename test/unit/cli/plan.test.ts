@@ -45,6 +45,24 @@ describe('a plan', () => {
     await daemon.manager.pass(3_000, 500)
   }
 
+  it('names the ports, mounts, variables and settings that change, and no value of a variable', async () => {
+    const withKeys = (keys: string): string => `{services: {web: {image: "x:1", ${keys}}}, volumes: {old: {}, new: {}}}`
+    await run('network create --driver overlay --ingress ingress')
+    await deployed(withKeys('ports: ["81:80"], volumes: ["old:/d"], environment: {A: hunter1, B: same}'))
+    const next = `ports: ["82:80/udp"], volumes: ["new:/d\\e"], environment: {A: hunter2, B: same, C: c, D: d, E: e},
+      x-rebalance: "off", pre_start: [{command: migrate}]`
+    const { lines } = await plan(stack('--plan'), withKeys(next))
+    assert.deepEqual(/^web: (.*): replaces/m.exec(lines.join('\n'))?.[1]?.split(', ').sort(), [
+      'adds port 82:80/udp',
+      'adds volume new at /d?',
+      'drops port 81:80',
+      'drops volume old at /d',
+      'env A and C and D and 1 more',
+      'label skep.rebalance',
+      'pre_start',
+    ])
+  })
+
   it('says what a deployment does, by the scheduler, and writes nothing', async () => {
     assert.deepEqual((await plan(stack('--plan'), file('1'))).lines, [
       'config site: new',
@@ -64,7 +82,7 @@ describe('a plan', () => {
     assert.deepEqual(lines, [
       'config site: new content',
       'api: new: starts 1 task; but tasks will wait: no suitable node (insufficient memory on 3 nodes)',
-      'db: labels only, no task is replaced',
+      'db: label tier only, no task is replaced',
       'web: image x:1 → x:2, content of config site: replaces 6 tasks, one at a time, the new one first, with volumes',
     ])
     const pruned = await plan(stack('--plan --prune'), 'services: {db: {image: "x:1", deploy: {labels: {tier: back}}}}')

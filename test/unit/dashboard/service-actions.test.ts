@@ -89,7 +89,7 @@ describe("the dashboard's actions on a service", () => {
     const changes = await operations['service.changes'].run(context, 'web')
     assert.deepEqual(changes, [{ field: 'Variable TOKEN', before: '(hidden)', after: '(hidden)' }])
     const rollback = await plan({ kind: 'rollback' })
-    assert.deepEqual(rollback.Changes[0]?.Differences, ['env'])
+    assert.deepEqual(rollback.Changes[0]?.Differences, ['env TOKEN'])
     assert.doesNotMatch(JSON.stringify(rollback), /hunter/)
     assert.deepEqual(await operations['service.variables'].run(context, 'web'), [{ name: 'TOKEN', value: 'hunter3' }])
   })
