@@ -5,6 +5,7 @@ import { deepEqual } from '#model/equality.js'
 import { currentNameOf } from '#model/file-version.js'
 import { httpRoutesOf, secretsOf as routeSecretsOf } from '#model/http-route.js'
 import { splitReference } from '#model/image-reference.js'
+import { scheduleLabel } from '#model/job-runs.js'
 import type { NetworkSpec } from '#model/network.js'
 import { pinnedIdsOf } from '#model/pinned-image.js'
 import { isJobMode, StartCondition, type Service, type ServiceSpec } from '#model/service.js'
@@ -12,7 +13,7 @@ import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isAsleep } from '#model/sleep.js'
 import type { StackEntry, StoredRevision } from '#model/stack-record.js'
 import { TaskState } from '#model/task-state.js'
-import { isLive } from './task-forecast.js'
+import type { Task } from '#model/task.js'
 import type { ControlDeps } from '../control/deps.js'
 import { jobName } from '../orchestrator/start-order/pre-start.js'
 import { scheduleOf } from '../specs/schedule.js'
@@ -23,6 +24,7 @@ import { lastGoodRevision } from '../stacks/retention.js'
 import { entriesOf, objectsAt } from '../stacks/rules/stack-entries.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import { isLive } from './task-forecast.js'
 
 /** The changes that bring a revision back. */
 export interface Rollback {
@@ -117,13 +119,16 @@ class RollbackPlanner {
     for (const [name, service] of present) {
       if (!wanted.has(name)) request.removedServices.push(name)
       const hook = tx.byName('service', jobName(service))
-      if (hook && preStartOwnerOf(hook) === service.id && this.waitsToRun(hook))
+      if (hook && preStartOwnerOf(hook) === service.id && !this.liveTasksOf(hook).some(hasStarted))
         request.removedServices.push(hook.spec.name)
     }
     for (const [name, entry] of wanted) {
       const [spec, service] = [entry.service, present.get(name)]
       if (!spec) continue
-      if (this.wouldRunOnce(spec, service, awaited)) this.leaveJob(spec, service)
+      if (isJobMode(spec.mode) && service?.runs && !this.hasSchedule(spec)) {
+        this.notes.add(`job ${name} gets the schedule "off": it had none then, and would run at once without one`)
+        this.restoreService(entry, { ...spec, labels: { ...spec.labels, [scheduleLabel]: 'off' } }, service)
+      } else if (this.wouldRunOnce(spec, service, awaited)) this.leaveJob(spec, service)
       else this.restoreService(entry, spec, service)
       yield
     }
@@ -159,23 +164,29 @@ class RollbackPlanner {
   }
 
   /** Such a job would start once the rollback has mended what it waits for. */
-  private waitsToRun({ id }: Service): boolean {
-    const live = this.tx.tasksByService(id).filter(isLive)
-    return live.length > 0 && live.every(({ status }) => status.state < TaskState.starting)
+  private waitsToRun(job: Service): boolean {
+    const live = this.liveTasksOf(job)
+    return live.length > 0 && !live.some(hasStarted)
+  }
+
+  private liveTasksOf({ id }: Service): Task[] {
+    return this.tx.tasksByService(id).filter(isLive)
   }
 
   private restoreService(entry: StackEntry, recorded: ServiceSpec, service: Service | undefined): void {
     const { name } = recorded
-    const spec = withNewerLogin(this.withNetworks(recorded, entry), service?.spec)
-    if (isSameRevision(spec, service?.spec)) return void this.untouched.push(name)
-    this.checkFiles(spec)
+    const spec = withNewerLogin(this.withFiles(this.withNetworks(recorded, entry)), service?.spec)
+    // Services that depend on it, and clients that wait, would take the status of a failed update for the present state.
+    const hasSetback = /paused|rollback/.test(service?.updateStatus?.state ?? '')
+    if (isSameRevision(spec, service?.spec) && !hasSetback) return void this.untouched.push(name)
+    this.checkRouteSecrets(spec)
     this.checkImage(spec, service?.spec)
     if (service && service.spec.mode.kind !== spec.mode.kind) this.request.removedServices.push(name)
     this.request.services.push(spec)
-    if (service && autoscaleOf(spec))
-      this.notes.add(
-        `${name} ${isAsleep(service.spec) && autoscaleOf(spec)?.min === 0 ? 'stays asleep' : 'keeps the replicas that it has, within its limits for autoscaling'}`,
-      )
+    const autoscale = autoscaleOf(spec)
+    if (service && autoscale?.min === 0 && isAsleep(service.spec)) this.notes.add(`${name} stays asleep`)
+    else if (service && autoscale)
+      this.notes.add(`${name} keeps the replicas that it has, within its limits for autoscaling`)
     if (spec.before?.preStart.length) this.notes.add(`${name} starts without its pre_start`)
   }
 
@@ -200,15 +211,30 @@ class RollbackPlanner {
     return entries.findLast(({ revision }) => revision <= this.number)?.network
   }
 
-  private checkFiles(spec: ServiceSpec): void {
+  /** Only the stack's own secrets and configs get their earlier content. Others may have users who need the present one. */
+  private withFiles(spec: ServiceSpec): ServiceSpec {
+    const { tx, stack, number } = this
+    const { container } = spec.task
+    if (!container) return spec
+    const withIds = (table: 'secret' | 'config') =>
+      container[`${table}s`].map((reference) => {
+        const { id, name } = reference
+        const [kept, present] = [tx.get(table, id), tx.byName(table, name)]
+        if (kept && (!present || kept === present || stackOf(present) === stack)) return reference
+        if (!present) this.refuse(spec, `${table} ${name}`, `skep ${table} create`)
+        else {
+          const why =
+            stackOf(present) === stack ? `that of revision ${number} was removed` : "it is not the stack's own"
+          this.notes.add(`${table} ${name} keeps its present content: ${why}`)
+        }
+        return { ...reference, id: present?.id ?? id }
+      })
+    const next = { ...container, secrets: withIds('secret'), configs: withIds('config') }
+    return { ...spec, task: { ...spec.task, container: next } }
+  }
+
+  private checkRouteSecrets(spec: ServiceSpec): void {
     const { tx, request } = this
-    for (const table of ['secret', 'config'] as const) {
-      for (const { id, name } of spec.task.container?.[`${table}s`] ?? []) {
-        if (tx.get(table, id)) continue
-        if (!tx.byName(table, name)) this.refuse(spec, `${table} ${name}`, `skep ${table} create`)
-        else this.notes.add(`${table} ${name} keeps its present content: that of revision ${this.number} was removed`)
-      }
-    }
     for (const name of httpRoutesOf(spec.labels).flatMap(routeSecretsOf))
       if (!tx.byName('secret', name) && !request.secrets.some((secret) => secret.name === name))
         this.refuse(spec, `secret ${name}`, 'skep secret create')
@@ -237,6 +263,10 @@ class RollbackPlanner {
       `service ${name}: revision ${this.number} needs ${object}, which was removed: make it again with "${command}", or choose another revision`,
     )
   }
+}
+
+function hasStarted({ status }: Task): boolean {
+  return status.state >= TaskState.starting
 }
 
 /** The names of the services that have to complete before this one starts. */

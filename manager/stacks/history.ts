@@ -54,7 +54,11 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     secrets: namesOf('secret'),
     configs: namesOf('config'),
     volumes: [...volumes].sort(),
-    revisions: revisions.map((revision) => ({ ...revision, summary: summarize(name, changes.get(revision.number)) })),
+    revisions: revisions.map(({ isScaling: _, ...revision }) => {
+      const summary = summarize(name, changes.get(revision.number))
+      const { rollbackTo: target } = revision
+      return { ...revision, summary: target === undefined ? summary : `rollback to ${target}: ${summary}` }
+    }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(whyNoHistory !== undefined && { whyNoHistory }),
   }

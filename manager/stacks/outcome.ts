@@ -1,6 +1,6 @@
 import { hasActivity } from '#model/activity.js'
 import { defaults } from '#model/defaults.js'
-import type { Service } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import { shortName } from '#model/stack.js'
 import type { RevisionOutcome } from '#model/stack-history.js'
@@ -39,28 +39,40 @@ export function isOpen({ outcome }: StoredRevision): boolean {
 }
 
 /**
- * What all services of a stack show about its newest revision. With `isLastLook`, tasks that run count at once: the next
- * revision leaves no time to watch them.
+ * What the services of a stack show about its newest revision. One that the revision has left alone only gets a remark.
+ * With `isLastLook`, tasks that run count at once: the next revision leaves no time to watch them.
  */
 export function* judge(
   tx: ReadTx,
   stack: string,
-  { timeMs }: Pick<StoredRevision, 'timeMs'>,
+  revision: StoredRevision,
   nowMs: number,
   isLastLook = false,
 ): Steps<Verdict> {
   let worst = completed
+  let remark = ''
   let isTimed = false
   for (const service of membersOf(tx, stack, 'service')) {
-    const verdict = judgeService(tx, stack, service, { sinceMs: timeMs, nowMs, isLastLook })
-    isTimed ||= verdict.isTimed === true
-    if (ranks[verdict.outcome] > ranks[worst.outcome]) {
-      const message = `${shortName(stack, service.spec.name)}: ${verdict.message}`
-      worst = { outcome: verdict.outcome, message: message.slice(0, messageLengthMax) }
-    }
+    const entry = entriesOf(tx, stack, 'service', service.spec.name).at(-1)
+    const verdict = judgeService(tx, service, entry?.service, { sinceMs: revision.timeMs, nowMs, isLastLook })
+    const name = shortName(stack, service.spec.name)
+    const isChanged = !entry || (entry.revision === revision.number && entry.action !== 'unchanged')
+    if (isChanged || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {
+      isTimed ||= verdict.isTimed === true
+      if (ranks[verdict.outcome] > ranks[worst.outcome]) worst = { ...verdict, message: `${name}: ${verdict.message}` }
+    } else if (verdict.outcome !== 'completed' && !verdict.isTimed)
+      remark ||= `${name}, which it has not changed: ${verdict.message}`
     yield
   }
-  return { ...worst, isTimed }
+  return { outcome: worst.outcome, message: (worst.message || remark).slice(0, messageLengthMax), isTimed }
+}
+
+/** Whether an update or a job has gone on since then. A deployment begins both again, also for a spec that it leaves as it is. */
+function hasRolloutSince(service: Service, sinceMs: number): boolean {
+  const { jobStatus, runs, canary, meta } = service
+  if (jobStatus && !runs) return jobStatus.lastExecutionMs >= sinceMs
+  if (hasActivity(service, 'failed')) return meta.updatedAtMs >= sinceMs
+  return canary !== undefined || hasActivity(service, 'update')
 }
 
 /** The revision after a verdict. It is the same object unless its outcome changes, and a failure stands until it is mended. */
@@ -75,7 +87,7 @@ interface Look {
   isLastLook: boolean
 }
 
-function judgeService(tx: ReadTx, stack: string, service: Service, look: Look): Verdict {
+function judgeService(tx: ReadTx, service: Service, recorded: ServiceSpec | undefined, look: Look): Verdict {
   const { spec, updateStatus, startOrder } = service
   const tasks = tx.tasksByService(service.id)
   const failures = tasks.filter((task) => hasFailed(task) && statusTimeMs(task) >= look.sinceMs).sort(byStatusTime)
@@ -83,9 +95,8 @@ function judgeService(tx: ReadTx, stack: string, service: Service, look: Look): 
     const err = failures.at(-1)?.status.err ?? ''
     return err === '' || what.includes(err) ? what : `${what}: ${err}`
   }
-  // A rollback that a user has asked for is a revision, and so has its entry.
-  const recorded = (): Service['spec'] | undefined => entriesOf(tx, stack, 'service', spec.name).at(-1)?.service
-  if (updateStatus?.state.startsWith('rollback') && !isSameRevision(recorded() ?? spec, spec))
+  // Whatever a user changes is recorded.
+  if (recorded && !isSameRevision(recorded, spec))
     return { outcome: 'rolled_back', message: because('its update was rolled back') }
   if (hasActivity(service, 'failed')) {
     const what = updateStatus?.message.replace(/ due to failure or early termination of task \w+/, '')

@@ -146,9 +146,11 @@ function* recordStack(
 
   const revisions = stored ? [...stored.revisions] : yield* beginHistory(tx, name)
   const last = revisions.pop()
+  const isScaling = !deployment && !touched.hasNewContent && changed.every(changesOnlyReplicas)
   if (last && joins) {
     const { endedAtMs: _, ...reopened } = last
-    revisions.push(last.outcome === 'completed' ? { ...reopened, outcome: 'running' } : last)
+    const joined = last.outcome === 'completed' ? { ...reopened, outcome: 'running' as const, message: '' } : last
+    revisions.push({ ...joined, isScaling: isScaling && last.isScaling === true })
   } else {
     if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
     const { commit, rollbackTo } = deployment ?? {}
@@ -161,6 +163,7 @@ function* recordStack(
       ...(rollbackTo !== undefined && { rollbackTo }),
       outcome: 'running',
       message: '',
+      isScaling,
     })
   }
   const { number } = must(revisions.at(-1), 'a revision was just added')
@@ -170,6 +173,12 @@ function* recordStack(
   else tx.create('stack', record)
   dropOldRevisions(tx, must(tx.get('stack', name), 'the stack was just written'))
   return number
+}
+
+function changesOnlyReplicas({ before, after }: ServiceChange): boolean {
+  return (
+    before !== undefined && after !== undefined && isSameRevision({ ...before.spec, mode: after.spec.mode }, after.spec)
+  )
 }
 
 /** Whether a request continues the newest revision: it comes soon, from the same client, and for other objects. */

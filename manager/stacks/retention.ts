@@ -8,24 +8,33 @@ export function historyLimitOf(tx: ReadTx): number {
 }
 
 /**
- * Where a rollback leads by default: the last revision before the newest that has completed. Failing that, the last one
- * that was replaced before it could.
+ * Where a rollback leads by default: the last version that has completed, before the newest one. A version is a revision with
+ * the scalings that have followed it, of which the first that has completed counts.
  */
 export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRevision | undefined {
-  const earlier = revisions.slice(0, -1)
-  return (
-    earlier.findLast(({ outcome }) => outcome === 'completed') ??
-    earlier.findLast(({ outcome }) => outcome === 'superseded')
-  )
+  const versions: StoredRevision[][] = []
+  for (const revision of revisions) {
+    if (!revision.isScaling || versions.length === 0) versions.push([])
+    versions.at(-1)?.push(revision)
+  }
+  const hasCompleted = ({ outcome }: StoredRevision): boolean => outcome === 'completed'
+  const good = versions.slice(0, -1).findLast((version) => version.some(hasCompleted)) ?? revisions.slice(0, -1)
+  // One service that never found a node must not keep a user from the only revision that there is to go back to.
+  const only = revisions.length === 2 && revisions[0]?.outcome === 'superseded' ? revisions[0] : undefined
+  return good.find(hasCompleted) ?? only
 }
 
-/** Drops the revisions beyond the limit with their entries. No row of failures pushes out the last good one. */
+/** Drops the revisions beyond the limit with their entries, scalings first. No row of failures pushes out the last good one. */
 export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
-  const limit = historyLimitOf(tx)
-  if (stack.revisions.length <= limit) return
-  const revisions = stack.revisions.slice(-limit)
+  const excess = stack.revisions.length - historyLimitOf(tx)
+  if (excess <= 0) return
   const good = lastGoodRevision(stack.revisions)
-  if (good && limit > 1 && !revisions.includes(good)) revisions[0] = good
+  const worthOf = (revision: StoredRevision): number => (revision === good ? 2 : revision.isScaling ? 0 : 1)
+  const dropped = stack.revisions
+    .slice(0, -1)
+    .sort((a, b) => worthOf(a) - worthOf(b))
+    .slice(0, excess)
+  const revisions = stack.revisions.filter((revision) => !dropped.includes(revision))
   tx.update('stack', { ...stack, revisions })
 
   const entries = entriesOf(tx, stack.id)

@@ -12,7 +12,7 @@ export type RevisionCause = 'deploy' | 'rollback' | 'requests' | 'found'
 /**
  * How a revision has ended:
  * - `running`: it has not yet.
- * - `completed`: all services of the stack have run with it.
+ * - `completed`: the services that it has changed have run.
  * - `failed`: an update is paused, or tasks fail. The newest revision may still complete.
  * - `rolled_back`: a service went back to its previous spec by itself.
  * - `superseded`: the next revision came while it was running.
@@ -31,7 +31,7 @@ export interface Revision {
   /** The git commit that the client has named. */
   commit?: string
   outcome: RevisionOutcome
-  /** What has failed, or what a running revision waits for. Otherwise empty. */
+  /** What has failed, what a running revision waits for, or what is still wrong after a completed one. May be empty. */
   message: string
   endedAtMs?: number
   /** The changes in one short line. */

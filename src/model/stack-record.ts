@@ -22,7 +22,10 @@ export interface Stack {
   openUntilMs: number
 }
 
-export type StoredRevision = Omit<Revision, 'summary'>
+export interface StoredRevision extends Omit<Revision, 'summary'> {
+  /** Single requests that have changed only replicas. Users do not think of those as a version of their stack. */
+  isScaling?: boolean
+}
 
 /**
  * One object of a stack, from a revision on until the object's next entry. So a revision writes only what it changes:

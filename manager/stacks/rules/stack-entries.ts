@@ -1,6 +1,7 @@
 import { currentNameOf } from '#model/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { StackEntry } from '#model/stack-record.js'
+import { stackLabel } from '#model/stack.js'
 import type { ReadTx } from '../../store/store.js'
 import { configsOf, indexKey, secretsOf, slotKey } from '../../store/tables.js'
 
@@ -32,14 +33,18 @@ export function keptServices(tx: ReadTx): { id: string; spec: ServiceSpec }[] {
   return tx.list('stackEntry').flatMap(({ objectId, service }) => (service ? { id: objectId, spec: service } : []))
 }
 
-/** Ids of the secrets and configs that revisions keep. They keep no version of one that a user has removed. */
+/** Ids of the secrets and configs that revisions keep: their stack's own, except versions of one that a user has removed. */
 export function keptFileIds(tx: ReadTx): Set<string> {
   const needed = { secret: new Set<string>(), config: new Set<string>() }
   const pruned = new Set<string>()
-  for (const { kind, name, objectId, isPruned, service } of tx.list('stackEntry')) {
+  for (const { stack, kind, name, objectId, isPruned, service } of tx.list('stackEntry')) {
     if (service) {
-      for (const id of secretsOf(service.task)) needed.secret.add(id)
-      for (const id of configsOf(service.task)) needed.config.add(id)
+      // After its own rollback, a service has an earlier version than its stack.
+      for (const [table, ids] of [
+        ['secret', secretsOf(service.task)],
+        ['config', configsOf(service.task)],
+      ] as const)
+        for (const id of ids) if (tx.get(table, id)?.spec.labels[stackLabel] === stack) needed[table].add(id)
     } else if (kind === 'secret' || kind === 'config') {
       needed[kind].add(objectId)
       if (isPruned) pruned.add(indexKey(kind, name))

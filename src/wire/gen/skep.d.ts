@@ -17222,6 +17222,9 @@ export namespace skep {
             /** Revision summary. */
             summary?: (string|null);
 
+            /** Revision isScaling. */
+            isScaling?: (boolean|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -17283,6 +17286,9 @@ export namespace skep {
 
                 /** Revision summary */
                 summary?: (string|null);
+
+                /** Revision isScaling */
+                isScaling?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -26210,6 +26210,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.message = "";
             Revision.prototype.endedAtMs = null;
             Revision.prototype.summary = null;
+            Revision.prototype.isScaling = null;
 
             let $oneOfFields;
 
@@ -26234,6 +26235,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Revision.prototype, "_summary", {
                 get: $util.oneOfGetter($oneOfFields = ["summary"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Revision.prototype, "_isScaling", {
+                get: $util.oneOfGetter($oneOfFields = ["isScaling"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -26268,6 +26275,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(73).double(message.endedAtMs);
                 if (message.summary != null)
                     writer.uint32(82).string(message.summary);
+                if (message.isScaling != null)
+                    writer.uint32(88).bool(message.isScaling);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26378,6 +26387,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.summary = reader.stringVerify();
                             message._summary = "summary";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.isScaling = reader.bool();
+                            message._isScaling = "isScaling";
                             continue;
                         }
                     }

@@ -2,7 +2,9 @@ import { strict as assert } from 'node:assert'
 import { serviceNeeds } from '#manager/dispatcher/service-needs.js'
 import { isWanted } from '#manager/orchestrator/slots.js'
 import { scaleService } from '#manager/specs/scale-service.js'
+import { withReplicas } from '#model/autoscale.js'
 import type { ChangeRequest } from '#model/change-plan.js'
+import { defaultUpdateConfig } from '#model/defaults.js'
 import type { ServiceSpec, StartCondition } from '#model/service.js'
 import { networkSpec } from '#test/support/objects.js'
 import { refused } from '../control/fixture.js'
@@ -104,6 +106,67 @@ describe('the rollback of a stack', () => {
     assert.match((await shop.rollBack()).notes?.join() ?? '', /shop_web keeps the replicas that it has/)
     await shop.settle()
     assert.deepEqual(shop.running('web'), ['web:1', 'web:1', 'web:1'])
+  })
+
+  it('goes past scalings, which also push no deployment out of the history', async () => {
+    await using shop = await startShop()
+    for (const tag of [1, 2]) await shop.deploy({ services: [member('db', `db:${tag}`)] })
+    for (let round = 0; round < 10; round++) {
+      await shop.update(withReplicas(shop.service('db').spec, round % 2))
+      await shop.manager.quiet()
+    }
+    assert.equal(shop.outcomes()?.length, 10)
+    assert.equal((await shop.rollBack()).rollbackTo, 1)
+    assert.deepEqual(shop.running('db'), ['db:1'])
+    assert.equal((await shop.control.getStack('shop')).rollbackTo, 2)
+  })
+
+  it('works beside a service that always fails, which revisions only remark on', async () => {
+    await using shop = await startShop()
+    for (const image of ['web:1', 'web:2', 'bad'])
+      await shop.deploy({ services: [member('web', image), member('z', 'bad')] })
+    await shop.rollBack()
+    assert.deepEqual(shop.outcomes(), [
+      '1 deploy failed',
+      '2 deploy completed',
+      '3 deploy failed',
+      '4 rollback completed',
+    ])
+    const { message, summary } = (await shop.control.getRevision('shop', 4)).revision
+    assert.match(message, /^z, which it has not changed: /)
+    assert.equal(summary, 'rollback to 2: web: image bad → web:2')
+  })
+
+  it('leaves an external secret its present content, and keeps no earlier one', async () => {
+    await using shop = await startShop()
+    const { id } = await shop.control.createSecret(file('shared', 'leaked'))
+    const web = (image: string) => member('web', image, {}, { secrets: [reference('shared')] })
+    await shop.deploy({ services: [web('web:1')] })
+    const { version } = (await shop.control.getSecret(id)).meta
+    await shop.control.updateSecret(id, version, file('shared', 'new'), { exceptServices: [] })
+    await shop.settle()
+    await shop.deploy({ services: [web('web:2')] })
+    assert.match((await shop.rollBack(1)).notes?.join() ?? '', /secret shared keeps its present content: it is not/)
+    assert.deepEqual([shop.running('web'), shop.contents()], [['web:1'], ['new']])
+  })
+
+  it('clears the status of a service that has gone back by itself', async () => {
+    await using shop = await startShop()
+    const update = { ...defaultUpdateConfig, failureAction: 'rollback' as const }
+    for (const image of ['web:1', 'bad']) await shop.deploy({ services: [member('web', image, { update })] })
+    assert.equal(shop.service('web').updateStatus?.state, 'rollback_completed')
+    assert.equal((await shop.rollBack()).revision, undefined)
+    assert.equal(shop.service('web').updateStatus, undefined)
+  })
+
+  it('turns off a schedule that a job did not have', async () => {
+    await using shop = await startShop()
+    await shop.deploy({ services: [member('job', 'app:1', job)] })
+    await shop.deploy({ services: [member('job', 'app:2', { ...job, labels: { 'skep.schedule': '* * * * *' } })] })
+    const started = watchJobs(shop)
+    await shop.rollBack()
+    await shop.manager.pass(130_000, 10_000)
+    assert.deepEqual([shop.service('job').spec.task.container?.image, [...started]], ['app:1', []])
   })
 
   it('runs no job and no pre_start, and waits for neither', async () => {
