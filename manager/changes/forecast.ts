@@ -176,7 +176,15 @@ export class Forecast {
     const { parallelism, order } = rolloutConfigOf(service)
     const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
     return {
-      ...{ kind: 'service', name, action, differences, replaced, started, stopped, problem, waitsFor },
+      kind: 'service',
+      name,
+      action,
+      differences,
+      replaced,
+      started,
+      stopped,
+      problem,
+      waitsFor,
       warnings: action === 'remove' ? [] : volumeRisksOf(this.after, service),
       parallelism,
       startFirst: order === UpdateOrder.startFirst,

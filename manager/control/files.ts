@@ -158,7 +158,7 @@ export function changeContent<K extends FileTable>(
 }
 
 /** A refusal throws before anything is written. */
-export function removeFile(tx: WriteTx, table: FileTable, ref: string): void {
+function removeFile(tx: WriteTx, table: FileTable, ref: string): void {
   const file = resolve(tx, table, ref)
   checkRemovable(tx, table, file)
   tx.remove(table, file.id)

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import type { ReadTx } from '../../manager/store/store.js'
+import type { ReadTx } from '#manager/store/store.js'
 
 /** Shorter starts of ids are not looked up, or a mistyped name such as `db` would find a container somewhere. */
 const idPrefixLengthMin = 12

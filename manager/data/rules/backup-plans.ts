@@ -30,7 +30,7 @@ export interface BackupPlan {
 type Described = Pick<Service, 'id' | 'spec'>
 
 /** The settings of a mount, with the full name of its secret: a stack's own comes first. Throws `invalid`. */
-export function backupSettingsOf(tx: ReadTx, { source, volume }: MountSpec): BackupSettings | undefined {
+function backupSettingsOf(tx: ReadTx, { source, volume }: MountSpec): BackupSettings | undefined {
   const labels = volume?.labels ?? {}
   const settings = parseBackupLabels(source, labels, 'service')
   if (!settings || labels[stackLabel] === undefined) return settings
