@@ -8,6 +8,7 @@ import { TaskState } from '#model/task-state.js'
 import type { ControlDeps } from './deps.js'
 import { followAvailability } from '../data/moves/transitions.js'
 import { validateChoice } from '../specs/annotations-validate.js'
+import { changeBytesMax } from '../stacks/record.js'
 import { checkNodeMayManage } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { WriteTx } from '../store/store.js'
@@ -70,7 +71,7 @@ export class NodeControl {
       this.orphanTasks(tx, node)
       this.refuseCertificate(tx, node)
       tx.remove('node', node.id)
-    })
+    }, changeBytesMax)
   }
 
   private checkDemotion(tx: WriteTx, node: Node): void {

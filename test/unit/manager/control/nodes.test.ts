@@ -3,7 +3,7 @@ import { must } from '#base/assert.js'
 import type { NodeId } from '#model/ids.js'
 import type { NodeSpec } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
-import { cluster, node, task } from '#test/support/objects.js'
+import { cluster, containerSpec, node, task, taskSpec } from '#test/support/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 const spec = (over: Partial<NodeSpec> = {}): NodeSpec => ({
@@ -65,6 +65,20 @@ describe('the control API for nodes', () => {
     await refused('invalid', 'the last manager', control.updateNode('m2', version, spec()))
     cluster.release()
     await first
+  })
+
+  it('removes a node whose tasks take more than a usual transaction', async () => {
+    const { control, store } = await threeNodes()
+    for (let at = 0; at < 10; at++) {
+      const large = taskSpec({ container: containerSpec({ env: [`TEXT=${'x'.repeat(200_000)}`] }) })
+      await store.update((tx) => tx.create('task', task(`t${at}`, { nodeId: 'w1' as NodeId, spec: large })))
+    }
+    await control.removeNode('w1', true)
+    const tasks = store.view().list('task')
+    assert.deepEqual(
+      tasks.map(({ status }) => status.state),
+      Array(10).fill(TaskState.orphaned),
+    )
   })
 
   it('removes only workers that are down, unless forced', async () => {
