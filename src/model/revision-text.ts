@@ -27,9 +27,13 @@ export function describeCause({ Cause: cause, RollbackTo: to }: RevisionJson): s
 /** One line for each object, as in a plan: `web: image web:1 → web:2`. Names lose the stack's prefix. */
 export function describeChanges(stack: string, { Changes: changes }: RevisionDetailsJson): string[] {
   return changes.map(({ Kind: kind, Name: name, Action: action, Differences: differences }) => {
-    const what = action === 'update' ? differences : [action === 'create' ? 'new' : 'removed', ...differences]
-    const fallback = kind === 'service' ? 'deployed again' : 'new content'
-    return `${kind === 'service' ? '' : `${kind} `}${withoutStack(stack, name)}: ${what.join(', ') || fallback}`
+    const short = withoutStack(stack, name)
+    const state = { create: 'new', update: 'new content', remove: 'removed' }[action]
+    if (kind !== 'service') return `${kind} ${short}: ${state}`
+    const what = differences.map((text) =>
+      text.replace(/(?<=^content of \w+ ).*/, (object) => withoutStack(stack, object)),
+    )
+    return `${short}: ${(action === 'update' ? what : [state, ...what]).join(', ') || 'deployed again'}`
   })
 }
 

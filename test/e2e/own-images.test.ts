@@ -68,6 +68,74 @@ describe('images that no registry has', function () {
     await builder.skep('service', 'rm', 'Shop_web')
   })
 
+  it('come back with their configs and secrets when a stack is rolled back, which runs no job and keeps the data', async () => {
+    const file = join(folder, 'back.yml')
+    const onBuilder = `placement: {constraints: [node.hostname==${builder.name}]}`
+    writeFileSync(
+      file,
+      `services:
+  web:
+    build: .
+    command: httpd -f -h /
+    ports: ["8090:80"]
+    configs: [site]
+    secrets: [key]
+    volumes: ["data:/data"]
+    deploy: {${onBuilder}, update_config: {monitor: 100ms}}
+  migrate:
+    image: back-web
+    command: sh -c "cat /version >>/data/runs"
+    volumes: ["data:/data"]
+    deploy: {${onBuilder}, mode: replicated-job}
+configs: {site: {file: ./site}}
+secrets: {key: {file: ./key}}
+volumes: {data: {}}
+`,
+    )
+    const served = async (): Promise<string[]> => {
+      const paths = ['version', 'site', 'run/secrets/key', 'data/runs']
+      return Promise.all(paths.map(async (path) => (await lab.outside.http(`http://${other.ipv4}:8090/${path}`)).body))
+    }
+    for (const version of ['1', '2', '3']) {
+      for (const name of ['version', 'site', 'key']) writeFileSync(join(folder, name), `${name}${version}`)
+      await builder.skep('stack', 'deploy', '--build', '-q', '--detach=false', '-c', file, 'back')
+    }
+    const runs = 'version1version2version3'
+    assert.deepEqual(await eventually('the task listens', served), ['version3', 'site3', 'key3', runs])
+    for (const host of lab.hosts) await host.docker('system', 'prune', '-f')
+    const jobTasks = await other.docker('service', 'ps', '-q', 'back_migrate')
+
+    await other.skep('stack', 'rollback', '--to', '1', '-q', '--detach=false', 'back')
+    assert.deepEqual(await eventually('the task listens', served), ['version1', 'site1', 'key1', runs])
+    assert.equal(await other.docker('service', 'ps', '-q', 'back_migrate'), jobTasks)
+    assert.equal(
+      await other.skep('stack', 'history', '--format', '{{.Cause}}', 'back'),
+      'deploy\ndeploy\ndeploy\nrollback',
+    )
+    await builder.skep('stack', 'rm', '--detach=false', 'back')
+  })
+
+  it("have a history and a rollback in a stack of Docker's client", async () => {
+    const file = join(folder, 'docker.yml')
+    const history = (): Promise<string> => builder.skep('stack', 'history', '--format', '{{.Outcome}}', 'theirs')
+    for (const version of [1, 2]) {
+      const service = `{image: "web:${version}", stop_signal: SIGKILL, deploy: {update_config: {monitor: 100ms}}}`
+      writeFileSync(file, `version: "3.8"\nservices: {a: ${service}, b: ${service}}`)
+      await builder.docker('stack', 'deploy', '--detach', '--resolve-image', 'never', '-c', file, 'theirs')
+      const expected = Array(version).fill('completed').join('\n')
+      await eventually(`revision ${version} completes`, async () => (await history()) === expected, {
+        timeoutMs: 60_000,
+      })
+    }
+    assert.match(
+      await builder.skep('stack', 'history', 'theirs', '2'),
+      /a: image web:1 → web:2\n +b: image web:1 → web:2/,
+    )
+    await builder.skep('stack', 'rollback', 'theirs')
+    assert.equal(await builder.docker('stack', 'services', '--format', '{{.Image}}', 'theirs'), 'web:1\nweb:1')
+    await builder.skep('stack', 'rm', '--detach=false', 'theirs')
+  })
+
   it('get a second copy, which stays until no service needs it', async () => {
     const id = await build('spare')
     await builder.skep('service', 'create', '-d', '--name', 'idle', '--replicas', '0', 'app:1')

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { Locator, Page } from 'playwright-core'
+import { connect } from '#library/connect.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { startSwarm } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -85,6 +86,9 @@ describe("the dashboard's services on three hosts", function () {
     await page.getByRole('heading', { name: `Services of ${html}` }).waitFor()
     assert.deepEqual(await page.locator('tbody a').allTextContents(), ['worker'])
     assert.deepEqual(await findAccessibilityFaults(page), [])
+    await page.getByRole('link', { name: 'Open the stack' }).click()
+    await page.getByRole('heading', { name: `Stack ${html}` }).waitFor()
+    await section('Services').getByRole('link', { name: 'worker' }).waitFor()
     await page.goto('/services/absent')
     await section('What is wrong').locator('strong').getByText(html).waitFor()
     assert.equal(await page.locator('main img').count(), 0)
@@ -159,6 +163,51 @@ describe("the dashboard's services on three hosts", function () {
     await page.goto('/services/web')
     await section('Last update').getByText('Variable TOKEN').waitFor()
     assert.equal(await page.getByRole('button', { name: /Scale|Restart|Update image|Roll back/ }).count(), 0)
+  })
+})
+
+describe('the page of a stack', function () {
+  this.timeout(300_000)
+
+  it('shows its history as text, and rolls back by a plan that is still current, unless it is read-only', async () => {
+    await using daemon = await startManagerDaemon(1)
+    const { stacks } = connect({ host: daemon.host })
+    const commit = '<img/src=x/onerror=alert(1)>'
+    const deploy = async (image: string): Promise<void> => {
+      const Services = [{ Name: 'shop_web', TaskTemplate: { ContainerSpec: { Image: image } } }]
+      await stacks.deploy({ Name: 'shop', Services, Networks: [{ Name: 'shop_net' }] }, { commit })
+      await daemon.manager.pass(20_000, 2_000)
+    }
+    for (const image of ['web:1', 'web:2', 'web:3']) await deploy(image)
+    await using session = await openDashboard(daemon.host)
+    const { page } = session
+    page.setDefaultTimeout(timeoutMs)
+    const section = (name: string): Locator => page.getByRole('region', { name, exact: true })
+    await section('Stacks').getByRole('link', { name: 'shop', exact: true }).click()
+    await section('Revision 3').getByText('web: image web:2 → web:3').waitFor()
+    await section('Revision 3').getByText(commit).waitFor()
+    await section('Other objects').getByText('shop_net').waitFor()
+    assert.equal(await page.locator('main img').count(), 0)
+    await checkLooks(page)
+
+    await section('History').getByRole('link', { name: '#1' }).click()
+    await section('Revision 1').getByRole('button', { name: 'Roll back to this revision' }).click()
+    const dialog = page.getByRole('dialog')
+    await dialog.getByText('image web:3 → web:1: replaces 1 task').waitFor()
+    await dialog.getByText('stack rollback --to 1 shop').waitFor()
+    await deploy('web:4')
+    await dialog.locator('[type=submit]').click()
+    await dialog.getByText('Nothing was changed').waitFor()
+    await dialog.getByText('image web:4 → web:1: replaces 1 task').waitFor()
+    await dialog.locator('[type=submit]').click()
+    await section('Revision 5').getByText('a rollback to revision 1').waitFor()
+    await section('Services').getByText('web:1', { exact: true }).waitFor()
+    assert.deepEqual(session.errors, [])
+
+    await using reader = await openDashboard(daemon.host, { flags: ['--read-only'] })
+    await reader.page.goto('/stacks/shop?revision=2')
+    await reader.page.getByText('web: image web:1 → web:2', { exact: true }).last().waitFor()
+    assert.equal(await reader.page.getByRole('button', { name: /Roll back/ }).count(), 0)
   })
 })
 

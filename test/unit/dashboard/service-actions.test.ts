@@ -99,7 +99,7 @@ describe("the dashboard's actions on a service", () => {
     const socket = await PageSocket.open(server)
     const action = { kind: 'restart' } as const
     const request = { id: 'web', action, planId: (await plan(action)).Id }
-    for (const [id, name] of ['service.plan', 'service.apply'].entries())
+    for (const [id, name] of ['service.plan', 'service.apply', 'stack.rollback'].entries())
       assert.match(JSON.stringify(await socket.start(id, name, request)), /read-only/)
   })
 })

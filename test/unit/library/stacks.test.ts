@@ -44,6 +44,24 @@ describe('the stacks of the library', () => {
     assert.match(Buffer.from(registryAuth, 'base64').toString(), /"ann"/)
   })
 
+  it('have a history, and are rolled back by the id of a plan', async () => {
+    await using daemon = await startManagerDaemon(1)
+    const { stacks, services } = connect({ host: daemon.host })
+    for (const version of [1, 2]) {
+      await stacks.deploy(shop(`x:${version}`), { commit: `c${version}` })
+      await daemon.manager.pass(20_000, 2_000)
+    }
+    const { Revisions: revisions, Secrets: secrets } = await stacks.history('shop')
+    assert.deepEqual([revisions.map((one) => one.Commit), secrets], [['c1', 'c2'], ['shop_key']])
+    assert.deepEqual((await stacks.revision('shop', 2)).Changes[0]?.Differences, ['image x:1 → x:2'])
+    const plan = await stacks.planRollback('shop')
+    assert.deepEqual([plan.RollbackTo, lines(plan)], [1, ['update shop_web']])
+    await assert.rejects(stacks.rollback('shop', { ifPlan: 'other' }), { kind: 'conflict' })
+    await assert.rejects(stacks.rollback('shop', { to: 0 }), { kind: 'invalid' })
+    assert.equal((await stacks.rollback('shop', { to: 1, ifPlan: plan.Id })).Revision, 3)
+    assert.equal((await services.inspect('shop_web')).Spec?.TaskTemplate?.ContainerSpec?.Image, 'x:1')
+  })
+
   it('are refused with a kind', async () => {
     await using daemon = await startManagerDaemon(1)
     const { stacks } = connect({ host: daemon.host })

@@ -1,3 +1,4 @@
+import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseRevision } from '#client/stacks.js'
 import { checkStackName } from '#model/stack.js'
@@ -13,12 +14,16 @@ export const rollback = verb({
   summary: 'Return a stack to an earlier revision, with its images, configs and secrets',
   usage: 'STACK',
   minArgs: 1,
+  // A revision in the place where `history` takes it gets a better error than one about the count.
+  maxArgs: 2,
   flags: {
     ...applyFlags,
     to: flag.string('Revision to return to (default: the last earlier one that worked)', { valueName: 'revision' }),
   },
-  async run({ context, args: [stack = ''], flags }) {
+  async run({ context, args: [stack = '', misplaced], flags }) {
     checkStackName(stack)
+    if (misplaced !== undefined)
+      throw invalid(`'skep stack rollback' takes one stack: to name a revision, write --to ${misplaced}`)
     const { api, stdout } = context
     const changes = await api.stacks.prepareRollback(
       stack,

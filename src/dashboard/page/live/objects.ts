@@ -4,6 +4,7 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding, TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
+import { stackLabel } from '#model/stack.js'
 
 /** The colour of a state. `busy` passes by itself, and `idle` is neither good nor bad. */
 export type Tone = 'good' | 'busy' | 'warning' | 'bad' | 'idle'
@@ -24,7 +25,7 @@ export function serviceName(service: SwarmService): string {
 
 /** Empty for a service outside of stacks. */
 export function stackOf(service: SwarmService): string {
-  return service.Spec?.Labels?.['com.docker.stack.namespace'] ?? ''
+  return service.Spec?.Labels?.[stackLabel] ?? ''
 }
 
 /** `web.2`, or `web` for a task of a global service. */

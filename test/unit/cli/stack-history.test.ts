@@ -1,0 +1,159 @@
+import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { TaskState } from '#model/task-state.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { FakeDaemon } from './support/fake-daemon.js'
+import { runLine, type LineOptions } from './support/run-line.js'
+
+const file = (version: number, more = ''): string => `
+services:
+  web: {image: "x:${version}", configs: [site]}
+  db: {image: "db:1"}
+  ${more}
+configs: {site: {content: "v${version}"}}
+`
+
+describe("the commands for a stack's history", () => {
+  let daemon: ManagerDaemon
+  beforeEach(async () => void (daemon = await startManagerDaemon(1)))
+  afterEach(() => daemon[Symbol.asyncDispose]())
+
+  const run = (line: string, options: LineOptions = {}): ReturnType<typeof runLine> =>
+    runLine(line, { host: daemon.host, ...options })
+  const settle = (): Promise<void> => daemon.manager.pass(20_000, 2_000)
+  const service = (name: string) => daemon.manager.store.view().byName('service', `shop_${name}`)
+  const image = (): string | undefined => service('web')?.spec.task.container?.image
+  async function deploy(text: string): Promise<void> {
+    const { code, stderr } = await run('stack deploy --resolve-image never -c - shop', { stdin: text })
+    assert.equal(code, 0, stderr)
+    await settle()
+  }
+  /** Runs a command that waits, while the swarm's time passes. */
+  async function runWaiting(line: string): ReturnType<typeof runLine> {
+    const ended = run(line, { clock: daemon.manager.clock })
+    const isOver = (): Promise<boolean> => Promise.race([ended.then(() => true), delay(5, false)])
+    while (!(await isOver())) await daemon.manager.pass(500, 500)
+    return ended
+  }
+
+  it('list the revisions, and show what one has changed', async () => {
+    await deploy(file(1))
+    await deploy(file(2, 'cache: {image: "c:1"}'))
+    const { stdout } = await run('stack history shop')
+    assert.match(stdout, /^REVISION +CREATED +BY +COMMIT +OUTCOME +SUMMARY\n1 .* socket +completed .*\n2 .*web.*\n$/)
+    assert.equal((await run('stack history -q shop')).stdout, '1\n2\n')
+    assert.equal(
+      (await run('stack history --format {{.Cause}},{{.Outcome}} shop')).stdout,
+      'deploy,completed\n'.repeat(2),
+    )
+    const shown = (await run('stack history shop 2')).stdout
+    for (const line of [
+      'cache: new',
+      'config site: new content',
+      'web: image x:1 → x:2, content of config site',
+      'db: db:1',
+    ])
+      assert.ok(shown.includes(`\n  ${line}`), `${line} in ${shown}`)
+    assert.equal((await run('stack history --format {{.Images.shop_web}} shop 1')).stdout, 'x:1\n')
+  })
+
+  it('name the commit of the Compose file, which is no part of the plan', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'skep-history-'))
+    const identity = ['-c', 'user.name=a', '-c', 'user.email=a@example.com']
+    const git = (...words: string[]): string =>
+      execFileSync('git', ['-C', folder, ...identity, ...words], { stdio: 'pipe' }).toString()
+    try {
+      writeFileSync(join(folder, 'compose.yml'), file(1))
+      for (const words of [['init'], ['add', '.'], ['commit', '-m', 'one']]) git(...words)
+      const line = `stack deploy --resolve-image never -c ${folder}/compose.yml shop`
+      const { stdout: plan } = await run(`${line} --plan`)
+      writeFileSync(join(folder, 'plan.txt'), plan)
+      assert.equal((await run(`${line} ${/--if-plan \w+/.exec(plan)?.[0]}`)).code, 0)
+      const commit = git('rev-parse', 'HEAD').trim()
+      assert.equal((await run('stack history --format {{.Commit}} shop')).stdout, `${commit}-dirty\n`)
+      assert.match((await run('stack history shop')).stdout, new RegExp(` ${commit.slice(0, 7)}-dirty `))
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  })
+
+  it('roll back by a plan, with the exit codes of a deployment', async () => {
+    for (const version of [1, 2, 3]) await deploy(file(version))
+    const plan = await run('stack rollback --plan shop')
+    assert.match(plan.stdout, /^Rollback to revision 2:\n[^]*^web: image x:3 → x:2.*: replaces 1 task/m)
+    const ifPlan = /--if-plan \w+/.exec(plan.stdout)?.[0]
+    const outdated = await run(`stack rollback --to 1 ${ifPlan} shop`)
+    assert.deepEqual([plan.code, outdated.code, image()], [2, 1, 'x:3'])
+    const done = await runWaiting(`stack rollback --detach=false ${ifPlan} shop`)
+    assert.deepEqual([done.code, image()], [0, 'x:2'])
+    assert.match(done.stderr, /revision 2 has no digest/)
+    assert.match(done.stdout, /^Rolling back stack shop to revision 2\n[^]*^Updating service shop_web /m)
+    assert.equal(daemon.manager.running(service('web')!.id)[0]?.spec.container?.image, 'x:2')
+    assert.equal((await run('stack rollback --to 2 --plan shop')).code, 0)
+    assert.match((await run('stack history shop 4')).stdout, /^Revision: +4, a rollback to revision 2$/m)
+  })
+
+  it('ask on a terminal before a rollback removes a service', async () => {
+    await deploy(file(1))
+    await deploy(file(1, 'cache: {image: "c:1"}'))
+    const refused = await run('stack rollback shop', { terminal: true, stdin: 'n\n' })
+    assert.match(refused.stdout, /^cache: removed[^]*Roll back\? \[y\/N\] $/m)
+    assert.deepEqual([refused.code, service('cache') !== undefined], [1, true])
+    const agreed = await run('stack rollback shop', { terminal: true, stdin: 'y\n' })
+    assert.deepEqual([agreed.code, service('cache')], [0, undefined])
+    assert.match(agreed.stderr, /^Removing service shop_cache$/m)
+  })
+
+  it('wait neither for a job that has failed, nor in vain for a service that went back by itself', async () => {
+    const more = (version: number): string =>
+      `api: {image: "a:${version}", deploy: {update_config: {failure_action: rollback}}}`
+    const job = '\n  seed: {image: "s:1", deploy: {mode: replicated-job, restart_policy: {condition: none}}}'
+    const fail = (name: string) =>
+      daemon.manager.agent.end(daemon.manager.running(service(name)!.id)[0]!.id, TaskState.failed)
+    await deploy(file(1, more(1) + job))
+    await run('stack deploy --resolve-image never -c - shop', { stdin: file(2, more(2) + job) })
+    await daemon.manager.pass(2_000, 500)
+    await fail('api')
+    await fail('seed')
+    await settle()
+    assert.equal(service('api')?.spec.task.container?.image, 'a:1')
+    const { code, stderr } = await runWaiting('stack rollback --to 1 --detach=false shop')
+    assert.deepEqual([code, image()], [0, 'x:1'], stderr)
+  })
+
+  it('name a stack or revision that is not there', async () => {
+    await deploy(file(1))
+    for (const [line, message] of [
+      ['history other', /stack other not found/],
+      ['rollback other', /stack other not found/],
+      ['history shop 7', /has no revision 7/],
+      ['rollback --to 7 shop', /has no revision 7/],
+      ['rollback --to 0 shop', /invalid revision "0"/],
+      ['rollback shop 1', /write --to 1/],
+      ['history shop last', /invalid revision "last"/],
+      ['rollback shop', /revision/],
+    ] as const) {
+      const { code, stdout, stderr } = await run(`stack ${line}`)
+      assert.deepEqual([code, stdout], [1, ''], line)
+      assert.match(stderr, message)
+    }
+  })
+
+  it('say what to do about an older daemon, and send it no rollback', async () => {
+    const missing = new Error('page not found')
+    await using old = await FakeDaemon.start({
+      'GET /skep/v1/stacks/shop': missing,
+      'GET /skep/v1/stacks/shop/revisions/1': missing,
+    })
+    for (const line of ['history shop', 'history shop 1', 'rollback shop', 'rollback --plan shop']) {
+      const { code, stderr } = await run(`stack ${line}`, { host: old.host })
+      assert.equal(code, 1)
+      assert.match(stderr, /keeps no history of stacks: upgrade the managers/)
+    }
+    assert.ok(old.calls.every(({ method }) => method === 'GET'))
+  })
+})
