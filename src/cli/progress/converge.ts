@@ -39,6 +39,7 @@ export async function followConvergence(
   })
   let converged = false
   const leave = (): void => {
+    rounds.isInterrupted = true
     if (converged) return
     lines.show({ text: 'Operation continuing in background.' })
     lines.show({ text: `Use \`skep service ps ${serviceId}\` to check progress.` })
@@ -177,7 +178,7 @@ export async function warnAndFollow(
   if (!detach) await followConvergence(context, serviceId, quiet, rollback)
 }
 
-/** Follows services one after another, and continues after a failure. Returns the exit code: 1 if one failed. */
+/** Follows services one after another until Ctrl-C, and continues after a failure. Returns the exit code: 1 if one failed. */
 export async function followAll(context: Context, serviceIds: readonly string[], quiet: boolean): Promise<number> {
   const rounds = new Rounds(context, serviceIds)
   let failed = 0
@@ -189,6 +190,7 @@ export async function followAll(context: Context, serviceIds: readonly string[],
       failed++
       context.stderr.write(`${messageOf(thrown)}\n`)
     }
+    if (rounds.isInterrupted) break
   }
   return failed > 0 ? 1 : 0
 }

@@ -22,6 +22,8 @@ interface Round {
 export class Rounds {
   /** When the command began to wait. */
   readonly beganMs: number
+  /** Ctrl-C has ended the wait for one service, and so for those after it. */
+  isInterrupted = false
   /** The id for each name that the user gave, once it is known. */
   private readonly ids: Map<string, string | undefined>
   /** When each task was first seen in its state. */

@@ -1,24 +1,30 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import type { Context } from '#cli/context.js'
-import { followConvergence } from '#cli/progress/converge.js'
+import { followAll, followConvergence } from '#cli/progress/converge.js'
 import { systemClock } from '#sys/system-clock.js'
 import { bufferedText } from '../../support/buffered-text.js'
 
 describe('Ctrl-C while a service converges', () => {
-  it('ends the command but not the operation, even if the daemon does not answer', async () => {
-    const stdout = new PassThrough()
+  let stdout: PassThrough
+  let handler: ((signal: NodeJS.Signals) => void) | undefined
+  let context: Context
+
+  beforeEach(() => {
+    stdout = new PassThrough()
     const silent = (): Promise<never> => new Promise(() => undefined)
-    let handler: ((signal: NodeJS.Signals) => void) | undefined
-    const context = {
+    context = {
       stdout,
       clock: systemClock,
-      api: { services: { inspect: silent } },
+      api: { services: { inspect: silent, list: silent } },
       takeSignals: (given: (signal: NodeJS.Signals) => void) => {
         handler = given
         return { [Symbol.dispose]: () => (handler = undefined) }
       },
     } as unknown as Context
+  })
+
+  it('ends the command but not the operation, even if the daemon does not answer', async () => {
     const followed = followConvergence(context, 'web', false)
     handler?.('SIGWINCH')
     handler?.('SIGINT')
@@ -28,5 +34,12 @@ describe('Ctrl-C while a service converges', () => {
       bufferedText(stdout),
       /Operation continuing in background\.\nUse `skep service ps web` to check progress\./,
     )
+  })
+
+  it('ends the wait for all services of a stack', async () => {
+    const followed = followAll(context, ['web', 'db'], false)
+    handler?.('SIGINT')
+    assert.equal(await followed, 0)
+    assert.deepEqual(bufferedText(stdout).match(/service ps \w+/g), ['service ps web'])
   })
 })

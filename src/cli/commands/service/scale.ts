@@ -37,6 +37,7 @@ export const scale = verb({
           failed++
           context.stderr.write(`${ref}: ${messageOf(thrown)}\n`)
         }
+        if (rounds.isInterrupted) break
       }
     }
     return failed > 0 ? 1 : 0
