@@ -31,6 +31,7 @@ export class Forecast {
     private readonly before: ReadTx,
     private readonly after: ReadTx,
     private readonly deps: { ids: IdSource; clock: Clock },
+    private readonly isRollback = false,
   ) {
     this.homes = new VolumeHomes(after)
     this.addresses = new AddressForecast(before, after, deps.clock)
@@ -83,7 +84,7 @@ export class Forecast {
       (this.after.get('network', id) ?? this.before.get('network', id))?.spec.name ?? id
     const change = this.change(service, old ? 'update' : 'create', {
       differences: old
-        ? [...specDifferences(old.spec, service.spec, networkName), ...otherCauses(old, tasks)]
+        ? [...specDifferences(old.spec, service.spec, networkName, this.isRollback), ...otherCauses(old, tasks)]
         : routeDifferences(undefined, service.spec),
       replaced: replaced.length,
       // The other tasks of a job follow when the first ones have completed.

@@ -38,7 +38,7 @@ export async function planDeployment(
   }
   const { changes: applied, errors, bases, revision: _, ...remarks } = outcome
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
-  const steps = new Forecast(before, copy.view(), deps).changes()
+  const steps = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined).changes()
   const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
     warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],

@@ -10,13 +10,18 @@ type Fields = Record<string, unknown>
 const namedMax = 10
 
 /** Names the differences of two specs for a person: `image web:1 → web:2`, `replicas 2 → 3`, `restart policy`. */
-export function specDifferences(old: ServiceSpec, next: ServiceSpec, networkName: (id: string) => string): string[] {
+export function specDifferences(
+  old: ServiceSpec,
+  next: ServiceSpec,
+  networkName: (id: string) => string,
+  isRollback: boolean,
+): string[] {
   const found: string[] = []
   const image = ({ task }: ServiceSpec): string => task.container?.image ?? ''
   const tag = (name: string): string => name.split('@', 1)[0] ?? name
   if (tag(image(old)) !== tag(image(next))) found.push(`image ${tag(image(old))} → ${tag(image(next))}`)
   else if (image(old) !== image(next) || !deepEqual(pinnedIdsOf(old.task), pinnedIdsOf(next.task)))
-    found.push(`new build of image ${tag(image(next))}`)
+    found.push(`${isRollback ? 'other' : 'new'} build of image ${tag(image(next))}`)
   if (old.mode.kind === 'replicated' && next.mode.kind === 'replicated' && old.mode.replicas !== next.mode.replicas)
     found.push(`replicas ${old.mode.replicas} → ${next.mode.replicas}`)
   for (const kind of ['secrets', 'configs'] as const) {

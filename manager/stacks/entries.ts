@@ -19,12 +19,17 @@ interface NewEntries {
   changed: readonly ServiceChange[]
   /** Also looks at the other services, which may have rolled back by themselves since the last revision. */
   isWhole: boolean
+  isRollback?: boolean
 }
 
 type EntryFields = Pick<StackEntry, 'kind' | 'name' | 'action'> & Partial<StackEntry>
 
 /** Writes the entries with which a revision has the objects of `state`. */
-export function* writeEntries(tx: WriteTx, state: ReadTx, { stack, revision, changed, isWhole }: NewEntries): Steps {
+export function* writeEntries(
+  tx: WriteTx,
+  state: ReadTx,
+  { stack, revision, changed, isWhole, isRollback = false }: NewEntries,
+): Steps {
   const put = (fields: EntryFields): void => {
     const id = entryId(stack, fields.kind, fields.name, revision)
     const entry = { id, stack, revision, differences: [], objectId: '', isPruned: false, networkNames: {}, ...fields }
@@ -67,7 +72,7 @@ export function* writeEntries(tx: WriteTx, state: ReadTx, { stack, revision, cha
     const action = !after ? 'remove' : before ? 'update' : 'create'
     const differences =
       before && after
-        ? specDifferences(toComparable(before.spec), toComparable(after.spec), networkName)
+        ? specDifferences(toComparable(before.spec), toComparable(after.spec), networkName, isRollback)
         : routeDifferences(before?.spec, after?.spec)
     put({ kind: 'service', name, action, differences, ...stateOf(after) })
     yield

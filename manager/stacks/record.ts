@@ -167,7 +167,13 @@ function* recordStack(
     })
   }
   const { number } = must(revisions.at(-1), 'a revision was just added')
-  yield* writeEntries(tx, tx, { stack: name, revision: number, changed, isWhole: !joins })
+  yield* writeEntries(tx, tx, {
+    stack: name,
+    revision: number,
+    changed,
+    isWhole: !joins,
+    isRollback: deployment?.rollbackTo !== undefined,
+  })
   const record = { id: name, revisions, openUntilMs: deployment ? 0 : nowMs + burstPauseMs }
   if (stored) tx.update('stack', { ...stored, ...record })
   else tx.create('stack', record)

@@ -19,6 +19,12 @@ describe('the images that a node keeps for the swarm', () => {
     assert.deepEqual([...(await kept.listKept())], [['b', 'web']])
   })
 
+  it('are safe from a prune but not from their removal, if only a revision of a stack has them', async () => {
+    const kept = open(new MemoryKeyValue(), async () => ({ volumes: [], images: ['a'] }))
+    await kept.keep({ ...request('a'), service: '' }, fetchImage)
+    assert.deepEqual([(await kept.listNeeds([])).images, [...(await kept.listKept())]], [['a'], []])
+  })
+
   it('are not released by an answer that is older than the request to keep them', async () => {
     const kept: KeptImages = open(new MemoryKeyValue(), async () => {
       await kept.keep(request('a'), fetchImage)

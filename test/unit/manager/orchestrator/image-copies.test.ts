@@ -8,6 +8,8 @@ import type { StoreLoop } from '#manager/store/store-loop.js'
 import { nodesAnswering } from '#test/support/asked-nodes.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, taskSpec } from '#test/support/objects.js'
+import { controlFixture } from '../control/fixture.js'
+import { member, request } from '../stacks/fixture.js'
 
 describe('the copies of an image that no registry has', () => {
   let manager: TestManager
@@ -69,6 +71,21 @@ describe('the copies of an image that no registry has', () => {
     await manager.updateSpec('web', (spec) => spec)
     await manager.store.update((tx) => tx.remove('node', 'n2'))
     assert.deepEqual(await keptAfterAWhile(), ['n4 b'])
+  })
+
+  it('are also made of the image that only a revision of a stack has', async () => {
+    const { control } = controlFixture({
+      store: manager.store,
+      cluster: manager.raft,
+      clock: manager.clock,
+      ids: manager.ids,
+    })
+    for (const id of ['a', 'b', 'c']) {
+      const spec = member('web', '', { task: taskOf(id), mode: { kind: 'replicated', replicas: 0 } })
+      await control.apply(request({ services: [spec] }))
+    }
+    held.add('n1 a')
+    assert.deepEqual(await keptAfterAWhile(), ['n1 a', 'n2 a'])
   })
 
   it('are taken from the nodes that have the image anyway', async () => {

@@ -221,6 +221,7 @@ describe('the rollback of a stack', () => {
     assert.match(await refusalOf(shop, 1), /revision 1 needs build aa of image web, which no node has: bring back/)
     shop.manager.imageHolders.set('sha256:aa', ['n1'])
     await shop.rollBack(1)
+    assert.deepEqual(await shop.changesOf(4), ['update service shop_web, other build of image web'])
     const [task] = shop.manager.running(shop.service('web').id)
     assert.equal(task?.spec.container?.fixedImage?.builds[0]?.id, 'sha256:aa')
   })

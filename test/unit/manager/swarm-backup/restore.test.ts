@@ -26,6 +26,8 @@ import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { testNode } from '#test/support/manager-loops.js'
 import { task, taskSpec } from '#test/support/objects.js'
+import { controlFixture } from '../control/fixture.js'
+import { member, request } from '../stacks/fixture.js'
 
 describe('the state of a restored swarm', function () {
   this.timeout(60_000)
@@ -92,6 +94,17 @@ describe('the state of a restored swarm', function () {
         description: { ...description, dataPathAddress: '192.0.2.9', dataPathProbePort: 7946 },
       })
     })
+  })
+
+  it('has the history of its stacks', async () => {
+    const { control } = controlFixture(undefined, { store })
+    await store.update((tx) => {
+      for (const node of tx.list('node')) tx.update('node', { ...node, description })
+    })
+    for (const image of ['web:1', 'web:2']) await control.apply(request({ services: [member('web', image)] }))
+    const { view } = await restore()
+    assert.equal(view.get('stack', 'shop')?.revisions.length, 2)
+    assert.deepEqual(view.list('stackEntry'), store.view().list('stackEntry'))
   })
 
   it('has no address of an old node, and the new one as it was asked for', async () => {
