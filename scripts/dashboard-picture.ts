@@ -4,6 +4,7 @@
  *     node --import tsx scripts/dashboard-picture.ts
  */
 import { join } from 'node:path'
+import { stackLabel } from '#model/stack.js'
 import { startSwarm } from '#test/e2e/support.js'
 import { repositoryRoot } from '#test/lab/lab-paths.js'
 import { openDashboard } from '#test/support/dashboard.js'
@@ -28,7 +29,7 @@ const lab = await startSwarm({ hosts: 3, managers: 3 })
 try {
   const manager = lab.host(1)
   for (const [name, flags, script] of services) {
-    const stack = `--label=com.docker.stack.namespace=${name.split('_')[0]}`
+    const stack = `--label=${stackLabel}=${name.split('_')[0]}`
     await manager.skep(
       'service',
       'create',

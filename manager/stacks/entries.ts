@@ -1,4 +1,4 @@
-import type { Service } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import type { StackEntry } from '#model/stack-record.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
 import { entryId, objectsAt } from './rules/stack-entries.js'
@@ -21,6 +21,9 @@ interface NewEntries {
   isWhole: boolean
   isRollback?: boolean
 }
+
+/** Restarts and logins are no news, but replicas are if this change has set them. */
+const shownOf = ({ spec }: Service): ServiceSpec => ({ ...toComparable(spec), mode: spec.mode })
 
 type EntryFields = Pick<StackEntry, 'kind' | 'name' | 'action'> & Partial<StackEntry>
 
@@ -72,7 +75,7 @@ export function* writeEntries(
     const action = !after ? 'remove' : before ? 'update' : 'create'
     const differences =
       before && after
-        ? specDifferences(toComparable(before.spec), toComparable(after.spec), networkName, isRollback)
+        ? specDifferences(shownOf(before), shownOf(after), networkName, isRollback)
         : routeDifferences(before?.spec, after?.spec)
     put({ kind: 'service', name, action, differences, ...stateOf(after) })
     yield

@@ -7,6 +7,7 @@ import { checkHttpConfig } from '#model/http-settings.js'
 import { rebalanceSince } from '#model/rebalance.js'
 import { schedulesSince } from '#model/job-runs.js'
 import { checkZone } from '#model/job-schedule.js'
+import { stacksSince } from '#model/stack-record.js'
 import { createCsr } from '#pki/csr.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { issueNodeCertificate, roleUnits } from '#pki/node-certificate.js'
@@ -70,6 +71,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
       ...(spec.swarmCronjob && { managerReleaseMin: schedulesSince }),
       ...(spec.rebalance === 'auto' && { managerReleaseMin: rebalanceSince }),
       ...(spec.http && { managerReleaseMin: httpRoutesSince }),
+      ...(spec.stackHistoryLimit !== undefined && { managerReleaseMin: stacksSince }),
       rootCa: {
         ...root,
         digest,

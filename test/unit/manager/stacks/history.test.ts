@@ -152,6 +152,8 @@ describe('the history of a stack', () => {
       'update secret shop_key, content',
       'update service shop_web, content of secret shop_key',
     ])
+    await shop.deploy({ services: [{ ...auto, labels: { 'skep.autoscale': 'min=2,max=5,cpu=70%' } }] })
+    assert.doesNotMatch((await shop.changesOf(4)).join(), /replicas/)
   })
 
   it('keeps as many revisions as the swarm says, the last good one among them, and their secrets', async () => {
