@@ -1,0 +1,89 @@
+import { strict as assert } from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { allWell, leaderOf } from '../e2e/faults.js'
+import { converged, printLogs, startSwarm } from '../e2e/support.js'
+import type { Lab } from '../lab/lab.js'
+import type { LabHost } from '../lab/lab-host.js'
+import { earlierDaemon, isInHistory } from '../support/earlier-release.js'
+import { eventually } from '../support/eventually.js'
+import { skipBecause } from '../support/skip.js'
+
+/** Each test goes on with the swarm of the one before. */
+describe('a stack on two managers and a worker that are upgraded from 0.2.0', function () {
+  this.timeout(180_000)
+  let lab: Lab
+  let first: LabHost
+  let second: LabHost
+
+  before(async function () {
+    if (!isInHistory('0.2.0')) skipBecause(this, 'the upgrade from 0.2.0 needs the git history: git fetch --unshallow')
+    this.timeout(600_000)
+    lab = await startSwarm({ hosts: 3, managers: 2, daemon: await earlierDaemon('0.2.0') })
+    first = await leaderOf(lab, lab.host(1))
+    second = lab.host(first === lab.host(1) ? 2 : 1)
+    writeFileSync(
+      join(lab.folder, 'shop.yml'),
+      `services:
+  web:
+    image: busybox
+    command: httpd -f -h /
+    stop_signal: SIGKILL
+    ports: ["8090:80"]
+    secrets: [key]
+    deploy: {mode: global, update_config: {parallelism: 0, monitor: 100ms}}
+secrets: {key: {file: ./key}}
+`,
+    )
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  const deploy = async (host: LabHost, key: string): Promise<void> => {
+    writeFileSync(join(lab.folder, 'key'), key)
+    const file = join(lab.folder, 'shop.yml')
+    await host.skep('stack', 'deploy', '-q', '--detach=false', '--resolve-image', 'never', '-c', file, 'shop')
+    await waitForKey(key)
+  }
+  const waitForKey = async (key: string): Promise<void> => {
+    for (const host of lab.hosts) {
+      const isServed = async (): Promise<boolean> =>
+        (await lab.outside.http(`http://${host.ipv4}:8090/run/secrets/key`)).body === key
+      await eventually(`${host.name} serves ${key}`, isServed)
+    }
+  }
+  const taskIds = async (): Promise<string[]> => (await converged(second, 'shop_web', 3)).map(({ ID }) => ID).sort()
+  const causes = (): Promise<string> => second.skep('stack', 'history', '--format', '{{.Cause}}', 'shop')
+
+  it('is deployed by the new client', async () => {
+    await deploy(first, 'old')
+    assert.match((await first.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0/)
+  })
+
+  it('is deployed through either manager while only one is upgraded, and says why it has no history', async () => {
+    await second.upgrade()
+    await allWell(second, 60_000)
+    await deploy(second, 'through the new')
+    await deploy(first, 'through the old')
+    assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0/)
+  })
+
+  it('keeps its tasks, and gets a history that begins with what 0.2.0 stored', async () => {
+    const before = await taskIds()
+    await first.upgrade()
+    await allWell(second, 60_000)
+    await eventually('the stack has a history', async () => (await causes()) === 'found')
+    assert.deepEqual(await taskIds(), before)
+  })
+
+  it('is rolled back to that revision after a restart of the managers, also on the old worker', async () => {
+    await deploy(first, 'new')
+    await Promise.all([first.restart(), second.restart()])
+    await allWell(second, 60_000)
+    await second.skep('stack', 'rollback', '-q', '--detach=false', 'shop')
+    await waitForKey('through the old')
+    assert.equal(await causes(), 'found\ndeploy\nrollback')
+  })
+})
