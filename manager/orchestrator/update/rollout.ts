@@ -199,7 +199,9 @@ export class Rollout {
     for (const task of wanted)
       if (task.status.message === waitsForStartOrder)
         actions.push({ kind: 'shutdown', task, cause: 'waits for its turn, and is out of date' })
-    return [...actions, { kind: 'create', task: view.make(key, like), cause: `task ${like.id} is out of date` }]
+    const [task, cause] = [view.make(key, like), `task ${like.id} is out of date`]
+    // If it is alone in its slot by the time that it may start, no rollout enters that slot.
+    return [...actions, { kind: 'create', task, cause }, { kind: 'start', taskId: task.id, cause }]
   }
 
   private get monitorMs(): number {

@@ -78,6 +78,15 @@ describe('the order in which services start', () => {
     assert.equal(manager.service('web').updateStatus?.state, 'completed')
   })
 
+  it('starts all tasks of a service that was updated before its first ones could start', async () => {
+    await using manager = await TestManager.lead(1)
+    await manager.create('web', { ...after('db'), update, mode: { kind: 'replicated', replicas: 2 } })
+    await manager.updateSpec('web', toImage('web:2'))
+    await manager.create('db')
+    await manager.pass(5_000, 500)
+    assert.deepEqual(images(manager), ['web:2', 'web:2'])
+  })
+
   it('knows services that have started or completed, and those that are not there', async () => {
     await using manager = await TestManager.lead(1)
     manager.agent.behave = (task) => (task.serviceId === 'job' ? 'fail' : 'run')
