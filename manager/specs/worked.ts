@@ -97,7 +97,9 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
   const monitorMs = (spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
   // A task that has only just started may be about to crash, so it displaces no version that has worked.
   const trialMs = wasMonitored || workedOf(service).previous ? monitorMs : -Infinity
-  const lastingMs = isSuspect && !wasMonitored ? Math.max(monitorMs, steadyAfterMs) : trialMs
+  // One that has lasted for the usual monitor time is better than one that is not known to have run.
+  const doubtMs = workedOf(service).previous ? steadyAfterMs : defaults.monitorNs / 1e6
+  const lastingMs = isSuspect && !wasMonitored ? Math.max(monitorMs, doubtMs) : trialMs
   const works = ({ jobIteration, status }: Task): boolean =>
     jobIteration === undefined
       ? status.state === TaskState.running && nowMs - (status.appliedAtMs ?? status.timestampMs) >= lastingMs

@@ -269,6 +269,19 @@ describe('the last version that worked', () => {
     assert.deepEqual([swarm.web.updateStatus?.state, swarm.running], ['paused', ['v1']])
   })
 
+  it('is one that runs after a bad start, rather than one that never ran', async () => {
+    await using swarm = await Swarm.with(withImage('bad'))
+    const { agent } = swarm.manager
+    const { behave } = agent
+    agent.behave = () => 'fail'
+    await swarm.update({ ...withImage('v2'), ...onFailure('continue') })
+    agent.behave = behave
+    await swarm.pass(20)
+    await swarm.update(withImage('bad-too'))
+    await swarm.rollBack()
+    assert.deepEqual(swarm.running, ['v2'])
+  })
+
   it('is taken from the previous spec if a manager of 0.2.0 has dropped the record', async () => {
     await using swarm = await Swarm.with({ ...sleeps, ...afterApi })
     await swarm.deployWithBadApi(withImage('v2'))
