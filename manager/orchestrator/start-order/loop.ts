@@ -8,6 +8,7 @@ import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { isWanted } from '../slots.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
 import { hookOf, jobName, jobSpec, outcomeOf } from './pre-start.js'
 
@@ -20,12 +21,15 @@ class StartOrderLoop implements LoopHandler {
   readonly name = 'start order'
   /** The services that depend on others or have something to run first, by id. */
   private readonly followers = new Map<ServiceId, Service>()
+  /** The ids of the services that have a `pre_start` job, by the job's id. */
+  private readonly owners = new Map<string, ServiceId>()
   private readonly dirty = new Set<ServiceId>()
 
   constructor(private readonly deps: LoopDeps) {}
 
   reset(tx: ReadTx): void {
     this.followers.clear()
+    this.owners.clear()
     this.dirty.clear()
     for (const service of tx.list('service')) this.noteService(service, false)
   }
@@ -35,6 +39,8 @@ class StartOrderLoop implements LoopHandler {
       this.noteService(change.object, change.action === 'remove')
       this.touch(change.object.spec.name)
     } else if (change.table === 'task' && change.object.serviceId !== '') {
+      const owner = this.owners.get(change.object.serviceId)
+      if (owner !== undefined) this.dirty.add(owner)
       this.touch(change.object.serviceAnnotations.name)
     }
   }
@@ -50,6 +56,9 @@ class StartOrderLoop implements LoopHandler {
   private noteService(service: Service, removed: boolean): void {
     const owner = preStartOwnerOf(service) as ServiceId | undefined
     if (owner !== undefined) this.dirty.add(owner)
+    if (owner !== undefined && !removed) this.owners.set(service.id, owner)
+    else this.owners.delete(service.id)
+    if (this.followers.has(service.id)) this.dirty.add(service.id)
     const { dependsOn = [], preStart = [] } = service.spec.before ?? {}
     if (!removed && dependsOn.length + preStart.length > 0) this.followers.set(service.id, service)
     else this.followers.delete(service.id)
@@ -70,8 +79,10 @@ class StartOrderLoop implements LoopHandler {
   private advance(tx: WriteTx, id: ServiceId): void {
     const service = tx.get('service', id)
     if (!service) return this.removeJobOf(tx, id)
-    if (!this.followers.has(id)) return
-    if (mayStart(service, service.specVersion)) return this.followUpdates(tx, service)
+    if (mayStart(service, service.specVersion)) {
+      removeAbandonedJob(tx, service)
+      return this.followers.has(id) ? this.followUpdates(tx, service) : undefined
+    }
     const order = this.orderOf(tx, service)
     const ready = (followed: StartOrder['followed']): void => {
       this.removeJobOf(tx, id)
@@ -184,6 +195,13 @@ class StartOrderLoop implements LoopHandler {
   private write(tx: WriteTx, service: Service, startOrder: StartOrder): void {
     if (!deepEqual(service.startOrder, startOrder)) tx.update('service', { ...service, startOrder })
   }
+}
+
+/** Removes the job of a version that a rollback or an update has replaced. A migration that has begun runs to its end. */
+function removeAbandonedJob(tx: WriteTx, service: Service): void {
+  const job = tx.byName('service', jobName(service))
+  if (!job || preStartOwnerOf(job) !== service.id) return
+  if (!tx.tasksByService(job.id).some((task) => isWanted(task) && isPlaced(task))) tx.remove('service', job.id)
 }
 
 function viewOf(tx: ReadTx): DependencyView {

@@ -167,6 +167,25 @@ describe('the order in which services start', () => {
     assert.deepEqual([ran.length, images(manager)], [2, ['web:3', 'web:3']])
   })
 
+  for (const [behaviour, when] of [
+    ['fail', 'at once if it has failed'],
+    ['run', 'when it has ended'],
+  ] as const)
+    it(`removes the job of a \`pre_start\` that the service no longer has, ${when}`, async () => {
+      await using manager = await TestManager.lead(1)
+      manager.agent.behave = ({ jobIteration }) => (jobIteration === undefined ? 'run' : behaviour)
+      const hook = { command: ['migrate'], image: '', env: [], user: '', dir: '', privileged: false, perReplica: false }
+      const findJob = () => manager.store.view().byName('service', 'web_pre-start')
+      await manager.create('web', { before: { dependsOn: [], preStart: [hook] } })
+      const job = findJob()
+      assert.ok(job)
+      await manager.updateSpec('web', ({ before: _, ...spec }) => spec)
+      assert.equal(findJob() !== undefined, behaviour === 'run')
+      for (const { id } of manager.running(job.id)) await manager.agent.end(id, TaskState.complete)
+      await manager.quiet()
+      assert.equal(findJob(), undefined)
+    })
+
   it('lets `pre_start` use a device that the old task has reserved', async () => {
     await using manager = await TestManager.lead(0)
     const device = { kind: 'vendor.com/nic', value: 'vendor.com/nic=a' }
