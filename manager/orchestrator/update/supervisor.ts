@@ -101,7 +101,9 @@ export class UpdateSupervisor {
     const tasks = tx.tasksByService(service.id)
     const { kept, added } = chooseCanarySlots(service, tasks, slots, isDirty)
     if (paused) {
-      if (service.canary?.isWaiting && added.length > 0) resumeCanary(tx, service)
+      // A new task that has lost its node is replaced beside the old one, which only a rollout stops.
+      const isUnfinished = added.length > 0 || kept.some((slot) => slot.tasks.length > 1)
+      if (service.canary?.isWaiting && isUnfinished) resumeCanary(tx, service)
       return
     }
     if (kept.length === 0 && awaitsStableTask(service, tasks, added)) return

@@ -156,6 +156,20 @@ describe('an update with a canary', () => {
     })
   }
 
+  it('starts although the node of its first task goes away before that is ready', async () => {
+    await using swarm = await Swarm.start('1')
+    await swarm.addNode('n4')
+    swarm.manager.agent.behave = ({ nodeId }) => (nodeId === 'n4' ? 'hang' : 'run')
+    const constraints = ['n1', 'n2', 'n3'].map((id) => `node.id!=${id}`)
+    const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] }
+    await swarm.update({ task: { ...taskOf('v2'), placement } })
+    assert.equal(swarm.state, 'v1 v1 v1 updating')
+    await swarm.addNode('n5')
+    await swarm.drain('n4')
+    await swarm.pass(8)
+    assert.equal(swarm.state, 'v1 v1 v2 waiting')
+  })
+
   it('keeps its number through changes of leader while it starts', async () => {
     const update = { ...defaultUpdateConfig, delayNs: 3e9 }
     await using swarm = await Swarm.start('2', { ...replicas(4), update })
