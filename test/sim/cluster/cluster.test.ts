@@ -2,12 +2,36 @@ import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
 import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
 import { servesAfterFailedChanges } from './failed-changes.js'
+import { allFeatures, type Feature } from './features.js'
+import { fillsNode } from './full-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
-import { arrivesAfterRefusal, arrivesInLaterTerm, arrivesInSameTerm, repeatsAfterRemoval } from './repeated-writes.js'
+import {
+  arrivesAfterRefusal,
+  arrivesInLaterTerm,
+  arrivesInSameTerm,
+  deploysAfterRemoval,
+  repeatsAfterRemoval,
+} from './repeated-writes.js'
 import { pausesAtTakenPort } from './refused-rollback.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
 import { allocatesAtNewLeader } from './reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from './slow-stops.js'
+
+/** A line of the events for each step that a feature takes. */
+const steps: Record<Feature, RegExp[]> = {
+  routes: [/ skep\.http=/],
+  autoscaling: [/: scale-up: /, /: scale-down: /],
+  sleep: [/: sleep: /, /: wake: /],
+  canaries: [/: canary-promoted: /, /: canary-failed: /],
+  balance: [/: Moved /],
+  dependencies: [/waits until \w+ has started/, /_pre-start\S* ends with 0/],
+  schedules: [/: run-complete: /],
+  moves: [/from n\d to n\d: done $/],
+  promotions: [/from n\d to n\d: done \(.*promote\)/],
+  oneOffs: [/_run-\S* runs/],
+  stacks: [/deployment \d+ is made/, /rollback \d+ is made/],
+  mistakes: [/rollback_completed/],
+}
 
 describe('a simulated swarm', () => {
   for (const seed of shortSeeds)
@@ -19,43 +43,29 @@ describe('a simulated swarm', () => {
     await live(1002, { turns: 10, managers: 3 })
   })
 
-  it('loses no write while volumes move in trouble', async () => {
-    let moved = 0
-    const print = (line: string): void => void (moved += Number(/from n\d to n\d: done/.test(line)))
-    for (let seed = 1; seed <= 10 && moved < 4; seed++)
-      await live(seed, { turns: 20, managers: 1, moves: true, promotions: false, print })
-    assert.ok(moved >= 4)
-  })
+  it('keeps every promise while all features meet, and each takes its steps', async () => {
+    const unseen = new Set(Object.values(steps).flat())
+    const print = (line: string): void => unseen.forEach((step) => step.test(line) && unseen.delete(step))
+    for (let seed = 3; seed <= 40 && unseen.size > 0; seed++) {
+      const features = allFeatures.filter((feature) => steps[feature].some((step) => unseen.has(step)))
+      await live(seed, { turns: 20, managers: 1, features, print })
+    }
+    assert.deepEqual([...unseen], [])
+  }).timeout(600_000)
 
-  it('has one writer in reach, and loses only what it has stated, when standby copies are promoted', async () => {
-    let promoted = 0
-    const print = (line: string): void => void (promoted += Number(/: done \(.*promote\)/.test(line)))
-    for (let seed = 1; seed <= 10 && promoted === 0; seed++)
-      await live(seed, { turns: 6, managers: 1, promotions: true, print })
-    assert.ok(promoted > 0)
-  })
-
-  it('runs each time of a schedule once while leaders die', async () => {
-    await live(2, { turns: 8, managers: 3, schedules: true })
-  })
-
-  it('scales a service by its load, and never down too soon, while leaders die', async () => {
-    await live(3, { turns: 8, managers: 3, autoscaling: true })
-  })
-
-  it('puts only idle services to sleep, and wakes them, while leaders die', async () => {
-    await live(2, { turns: 10, managers: 3, sleeps: true })
-  })
-
-  it('moves tasks one at a time, the new one first, while leaders die', async () => {
-    let moved = 0
-    const print = (line: string): void => void (moved += Number(line.includes('Moved ')))
-    await live(4, { turns: 8, managers: 3, balance: true, print })
-    assert.ok(moved > 0)
-  })
-
-  it('decides once and rightly about each canary, while leaders die', async () => {
-    await live(1, { turns: 8, managers: 3, canaries: true })
+  it('runs every loop of a leader, except for ACME', async () => {
+    const cluster = new SimCluster(1)
+    try {
+      await cluster.found(1, 0)
+      await cluster.run(1_000)
+      const idle = cluster.leader?.loopReports().filter(({ figures }) => !figures?.runs)
+      assert.deepEqual(
+        idle?.map(({ name }) => name),
+        ['dispatcher', 'log broker'],
+      )
+    } finally {
+      cluster.end()
+    }
   })
 
   it('serves again after any row of failed changes and a rollback', () => servesAfterFailedChanges())
@@ -72,11 +82,15 @@ describe('a simulated swarm', () => {
 
   it('does not repeat a write that somebody has undone meanwhile', repeatsAfterRemoval)
 
+  it('does not repeat a deployment that somebody has undone meanwhile', deploysAfterRemoval)
+
   it('starts a task that follows a label only after the old one has stopped', followsLabel)
 
   it('fills a slot again only after its last task has stopped on another node', scalesDownAndUp)
 
   it('pauses an update whose rollback needs a port that is taken', pausesAtTakenPort)
+
+  it('gives a node no more tasks than it has room for', fillsNode)
 
   it('lets released addresses rest under the next leader', allocatesAtNewLeader)
 

@@ -2,12 +2,13 @@ import { seededRng, type Rng } from '#base/rng.js'
 import type { Manager } from '#manager/manager.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { NodeRole } from '#model/node.js'
+import type { Service } from '#model/service.js'
 import { cluster as clusterObject, node as nodeObject } from '#test/support/objects.js'
-import { fixAbortOrder } from '../abort-order.js'
+import { replaceAbortSignals } from '../abort-signals.js'
 import { EventTurns } from '../event-turns.js'
 import { SimClock } from '../sim-clock.js'
 import { SimAuthority } from './certificates.js'
-import { CanaryStaysSmall, CanaryTrials } from './canaries.js'
+import { CanaryStaysSmall } from './canaries.js'
 import { CommittedState } from './committed-state.js'
 import { EventLog } from './event-log.js'
 import { hostResources, SimHost, type HostWorld } from './host.js'
@@ -20,7 +21,11 @@ import { isInZoneA } from './specs.js'
 import { SleepsWhenIdle } from './sleep.js'
 import { stateReport } from './state-report.js'
 import { StaysWithVolume } from './volume-homes.js'
-import { ElasticService } from './autoscaling.js'
+import { ScalesByLoad } from './autoscaling.js'
+import { DeploymentsAreWhole } from './deployments.js'
+import { OneOffRunsOnce } from './one-offs.js'
+import { Traffic } from './traffic.js'
+import { KeepsWorkingVersion } from './worked-versions.js'
 import { RunsOnce } from './schedules.js'
 import { MovesAreSafe } from './task-moves.js'
 import { NoWriteIsLost } from './volume-writes.js'
@@ -36,14 +41,18 @@ export class Violation extends Error {
  * is checked after every event.
  */
 export class SimCluster {
-  readonly elastic: ElasticService = new ElasticService(this)
   private readonly turns = new EventTurns()
-  private readonly abortOrder = fixAbortOrder()
+  private readonly abortSignals = replaceAbortSignals()
   readonly clock = new SimClock(() => this.turns.quiet())
   readonly rng: Rng
   readonly wire: SimWire
   readonly sleep: SleepsWhenIdle
-  readonly trials = new CanaryTrials(this)
+  readonly traffic: Traffic = new Traffic(this)
+  readonly deployments: DeploymentsAreWhole = new DeploymentsAreWhole(this)
+  readonly versions = new KeepsWorkingVersion(
+    () => this.clock.nowMs(),
+    (what) => this.violate(what),
+  )
   readonly requests = new TakesEffectOnce((what) => this.violate(what))
   readonly hosts: SimHost[] = []
   readonly log: EventLog
@@ -88,9 +97,11 @@ export class SimCluster {
       isReachable: (name) => this.isReachable(name),
     })
     this.sleep = new SleepsWhenIdle(this.clock, violation)
-    const taskMoves = new MovesAreSafe(violation, (line) => this.log.note(line))
-    const canaries = new CanaryStaysSmall(violation)
-    const runsOnce = new RunsOnce(violation)
+    const checks = [
+      ...[oneWriter, staysWithVolume, writes, promotions, this.sleep, this.requests, this.deployments, this.versions],
+      ...[MovesAreSafe, RunsOnce, CanaryStaysSmall, OneOffRunsOnce].map((Check) => new Check(violation)),
+      new ScalesByLoad(this),
+    ]
     const note = (line: string): void => this.log.note(line)
     this.state = new CommittedState({
       nowMs: () => this.clock.nowMs(),
@@ -98,10 +109,7 @@ export class SimCluster {
       note,
       violation,
       observe: (event, view) => {
-        for (const check of [oneWriter, staysWithVolume, writes, promotions, taskMoves, this.sleep, runsOnce, canaries])
-          check.observe(event, view)
-        this.elastic.observe(event)
-        this.requests.observe(event)
+        for (const check of checks) check.observe(event, view)
       },
     })
     this.world = {
@@ -146,6 +154,11 @@ export class SimCluster {
 
   get leader(): Manager | undefined {
     return this.managers.filter((one) => one.isLeader).sort((a, b) => b.raft.status().term - a.raft.status().term)[0]
+  }
+
+  /** As the leader has them. None without a leader. */
+  get services(): Service[] {
+    return this.leader?.store.view().list('service') ?? []
   }
 
   pick<T>(items: readonly T[]): T | undefined {
@@ -256,6 +269,6 @@ export class SimCluster {
   end(): void {
     for (const host of this.hosts) if (host.process) host.process.dead = true
     this.turns[Symbol.dispose]()
-    this.abortOrder[Symbol.dispose]()
+    this.abortSignals[Symbol.dispose]()
   }
 }

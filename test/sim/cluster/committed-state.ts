@@ -2,6 +2,7 @@ import { takenAttachments } from '#manager/allocator/stranded-addresses.js'
 import { movesConcerning } from '#manager/data/rules/moving-volumes.js'
 import { faultsOf } from '#manager/specs/admit.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
+import { decisionsSince } from '#model/decision.js'
 import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
@@ -26,6 +27,8 @@ export class CommittedState {
   private readonly freedMs = new Map<string, number>()
   /** Commits that changed something that users see. */
   changes = 0
+  /** Steps that the leader's loops have taken for a service by themselves. */
+  steps = 0
 
   constructor(
     private readonly deps: {
@@ -82,6 +85,9 @@ export class CommittedState {
 
   private serviceChanged(view: ReadTx, service: Service, old: Service | undefined): void {
     if (!old || describeService(old) !== describeService(service)) this.deps.note(describeService(service))
+    const decisions = decisionsSince(old?.decisions, service.decisions)
+    for (const { kind, reason } of decisions) this.deps.note(`service ${service.spec.name}: ${kind}: ${reason}`)
+    if (decisions.length > 0 || old?.sleep?.kind !== service.sleep?.kind) this.steps++
     this.claimForService(service)
     if (!deepEqual(old?.spec, service.spec)) this.checkSpecs(view)
   }
@@ -217,7 +223,15 @@ export class CommittedState {
 }
 
 /** Summarises a service in one line: `service web: spec 7, 3 replicas, app:1, restart any, stop-first, updating`. */
-export function describeService({ spec, specVersion, updateStatus }: Service): string {
+export function describeService({
+  spec,
+  specVersion,
+  updateStatus,
+  canary,
+  sleep,
+  startOrder,
+  worked,
+}: Service): string {
   const { mode, task } = spec
   return [
     `service ${spec.name}: spec ${specVersion}`,
@@ -226,7 +240,14 @@ export function describeService({ spec, specVersion, updateStatus }: Service): s
     `restart ${String(task.restart?.condition)}`,
     spec.update?.order,
     updateStatus?.state ?? 'no update',
-  ].join(', ')
+    ...Object.entries(spec.labels).flatMap(([label, text]) => (label.startsWith('skep.') ? `${label}=${text}` : [])),
+    worked?.current && 'has worked',
+    canary && 'canary',
+    sleep?.kind,
+    startOrder?.waitsFor,
+  ]
+    .filter(Boolean)
+    .join(', ')
 }
 
 /** `web.2.x7f3k` */

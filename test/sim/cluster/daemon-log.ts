@@ -11,6 +11,8 @@ export function daemonLog(note: (line: string) => void, defect: (what: string) =
       note(`${level}: ${message}${err instanceof Error ? `: ${err.message}` : ''}`)
       const cause = causeOf(err)
       if (cause) defect(`${message}: ${String(cause.stack)}`)
+      // The next term goes on without a loop that hangs, so nothing else would show it.
+      if (message.endsWith('has not stopped properly')) defect(message)
     }
   const log: Logger = {
     debug: () => undefined,

@@ -44,7 +44,7 @@ export interface ContainerWatcher {
 /**
  * A container engine that fails as real ones do. The first part of an image's name says how its containers behave:
  * `app` runs until it is stopped, `once` exits with 0, `crash` exits with 1, `stubborn` ignores the stop signal, `sick`
- * fails its health check, and `missing` is in no registry.
+ * fails its health check, and `missing` is in no registry. `buggy` runs like `app`. A command takes the place of that part.
  */
 export class SimEngine {
   luck: EngineLuck = goodLuck
@@ -183,7 +183,7 @@ export class SimEngine {
   /** Lets a started container exit or become healthy, as its image says. */
   private live(container: SimContainer): void {
     const { state, body } = container
-    const kind = (body.Image ?? '').split(':', 1)[0]
+    const kind = body.Cmd?.[0] ?? (body.Image ?? '').split(':', 1)[0]
     const exitLater = (code: number, afterMs: number, when: () => boolean = () => true): void => {
       this.clock.setTimer(afterMs, () => {
         if (container.state.Pid === state.Pid && container.state.Running && when()) this.exit(container, code)

@@ -4,31 +4,17 @@ import { isAsleep } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import { SimCluster } from './cluster.js'
-import { ask } from './settle.js'
+import { failingChanges } from './mistakes.js'
+import { ask } from './operator.js'
+import { ingressPort, one } from './specs.js'
 
 const name = 'shop'
 const good = 'app:0'
 
-const withImage = (spec: ServiceSpec, image: string): ServiceSpec => ({
-  ...spec,
-  task: { ...spec.task, container: containerSpec({ image, stopGracePeriodNs: 1e9 }) },
-})
-
-/** Each makes a version that cannot serve out of the one that can. */
-const mistakes: ((spec: ServiceSpec, tag: number) => ServiceSpec)[] = [
-  (spec, tag) => withImage(spec, `crash:${tag}`),
-  (spec, tag) => withImage(spec, `missing:${tag}`),
-  (spec, tag) => {
-    const placement = { constraints: [`node.hostname==gone${tag}`], preferences: [], maxReplicas: 0, platforms: [] }
-    return { ...spec, task: { ...spec.task, placement } }
-  },
-  (spec, tag) => {
-    const dependsOn = [{ service: 'absent', condition: 'service_started', restart: false, optional: false } as const]
-    return { ...withImage(spec, `app:${tag}`), before: { dependsOn, preStart: [] } }
-  },
-]
-
-/** Throws unless a service that once worked serves after a row of failed changes and a rollback, for each seed. */
+/**
+ * Throws unless a service that once worked serves after a row of failed changes and a rollback, for each seed. Here each
+ * version has time to show that it crashes. In a random life, one that has run at all may count as working.
+ */
 export async function servesAfterFailedChanges(seeds: readonly number[] = [1, 3, 12, 16]): Promise<void> {
   for (const seed of seeds) {
     const cluster = new SimCluster(seed)
@@ -57,19 +43,15 @@ async function failAndRollBack(cluster: SimCluster, sleeps: boolean): Promise<vo
         spec.container?.image === good && status.state === TaskState.running && desiredState === TaskState.running,
     )
 
-  const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 7_070, publishMode: 'ingress' } as const
   const failureAction = cluster.pick(['pause', 'continue', 'rollback'] as const) ?? 'pause'
   const order = cluster.pick(['stop-first', 'start-first'] as const) ?? 'stop-first'
-  const first = withImage(
-    serviceSpec(name, {
-      // A program that crashes does so before it is idle.
-      labels: sleeps ? { 'skep.autoscale': 'min=0,idle=6s' } : {},
-      task: taskSpec(),
-      update: { ...defaultUpdateConfig, failureAction, order },
-      endpoint: { mode: 'vip', ports: [port] },
-    }),
-    good,
-  )
+  const first = serviceSpec(name, {
+    // A program that crashes does so before it is idle.
+    labels: sleeps ? { 'skep.autoscale': 'min=0,idle=6s' } : {},
+    task: taskSpec({ container: containerSpec({ image: good, stopGracePeriodNs: 1e9 }) }),
+    update: { ...defaultUpdateConfig, failureAction, order },
+    endpoint: ingressPort(7_070),
+  })
   await ask(cluster, 'the creation of the service', async (control) => {
     await control.createService(first)
   })
@@ -77,7 +59,7 @@ async function failAndRollBack(cluster: SimCluster, sleeps: boolean): Promise<vo
   if (sleeps) await cluster.until('the service sleeps', 30_000, () => isAsleep(find()?.spec ?? first))
 
   for (let tag = 1, count = 2 + rng.below(3); tag <= count; tag++) {
-    await write(cluster.pick(mistakes)?.(first, tag) ?? first, false)
+    await write(one(rng, Object.values(failingChanges))(first, tag, rng), false)
     if (sleeps && rng.below(2) === 0) wake()
     // Long enough for a program that crashes to have done so.
     await cluster.run(15_000 + rng.below(10_000))

@@ -1,10 +1,10 @@
 import type { Control } from '#model/control.js'
 import type { FileReference } from '#model/container-spec.js'
-import type { Config, Secret } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { SimCluster } from './cluster.js'
+import { withContainer } from './specs.js'
 
-const files = [
+export const files = [
   { kind: 'secret', name: 'key' },
   { kind: 'secret', name: 'token' },
   { kind: 'config', name: 'settings' },
@@ -66,13 +66,20 @@ export class FileUsers {
 
 /** The spec with references to all secrets and configs, if the service reads them. */
 export async function withFiles(control: Control, spec: ServiceSpec): Promise<ServiceSpec> {
-  const { container } = spec.task
-  if (!container || !readers.has(spec.name)) return spec
-  const secrets = (await control.listSecrets()).map(referenceTo)
-  const configs = (await control.listConfigs()).map(referenceTo)
-  return { ...spec, task: { ...spec.task, container: { ...container, secrets, configs } } }
+  if (!readers.has(spec.name)) return spec
+  const referencesTo = (found: readonly { id: string; spec: { name: string } }[]): FileReference[] =>
+    found.flatMap(({ id, spec: { name } }) => (files.some((file) => file.name === name) ? referenceTo(name, id) : []))
+  const secrets = referencesTo(await control.listSecrets())
+  return withContainer(spec, { secrets, configs: referencesTo(await control.listConfigs()) })
 }
 
-function referenceTo({ id, spec: { name } }: Secret | Config): FileReference {
+/** As `withFiles`, for a deployment, whose specs name the files. */
+export function withFileNames(spec: ServiceSpec): ServiceSpec {
+  const named = (wanted: File['kind']): FileReference[] =>
+    files.flatMap(({ kind, name }) => (kind === wanted ? referenceTo(name, '') : []))
+  return readers.has(spec.name) ? withContainer(spec, { secrets: named('secret'), configs: named('config') }) : spec
+}
+
+function referenceTo(name: string, id: string): FileReference {
   return { id, name, file: { name, uid: '0', gid: '0', mode: 0o444 } }
 }

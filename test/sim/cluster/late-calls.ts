@@ -2,10 +2,15 @@ import { kindOf } from '#base/errors.js'
 import type { StoreEvent } from '#manager/store/store.js'
 import type { Control } from '#model/control.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { isUsersService, withLabels } from './specs.js'
 
 const requestLabel = 'request'
 
-/** No request to create a service takes effect twice, and none that was refused takes effect at all. */
+/** Whether a request that ends with this error may have taken effect. */
+export const hasUnknownOutcome = (thrown: unknown): boolean =>
+  kindOf(thrown) === 'unavailable' || kindOf(thrown) === 'deadline'
+
+/** No creation of a service and no deployment takes effect twice, and none that was refused takes effect at all. */
 export class TakesEffectOnce {
   private count = 0
   private readonly outcomes = new Map<string, 'made' | 'refused'>()
@@ -16,24 +21,23 @@ export class TakesEffectOnce {
   async createService(control: Control, spec: ServiceSpec): Promise<Service> {
     const number = String(++this.count)
     try {
-      return await control.createService({ ...spec, labels: { ...spec.labels, [requestLabel]: number } })
+      return await control.createService(withLabels(spec, { [requestLabel]: number }))
     } catch (thrown) {
-      const isUnknown = kindOf(thrown) === 'unavailable' || kindOf(thrown) === 'deadline'
-      if (!isUnknown) this.record(number, 'refused', spec.name)
+      if (!hasUnknownOutcome(thrown)) this.record(`request ${number} to create ${spec.name}`, 'refused')
       throw thrown
     }
   }
 
   observe(event: StoreEvent): void {
-    if (event.table !== 'service' || event.action !== 'create') return
+    if (event.table !== 'service' || event.action !== 'create' || !isUsersService(event.object.spec)) return
     const { labels, name } = event.object.spec
     const number = labels[requestLabel]
-    if (number !== undefined) this.record(number, 'made', name)
+    if (number !== undefined) this.record(`request ${number} to create ${name}`, 'made')
   }
 
-  private record(number: string, outcome: 'made' | 'refused', name: string): void {
-    const earlier = this.outcomes.get(number)
-    if (earlier) this.violation(`request ${number} to create ${name} was ${earlier}, and then ${outcome}`)
-    this.outcomes.set(number, outcome)
+  record(request: string, outcome: 'made' | 'refused'): void {
+    const earlier = this.outcomes.get(request)
+    if (earlier) this.violation(`${request} was ${earlier}, and then ${outcome}`)
+    this.outcomes.set(request, outcome)
   }
 }

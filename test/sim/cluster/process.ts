@@ -15,7 +15,7 @@ export interface Process extends Life {
 }
 
 /** The wall clock of a simulated host at the start. */
-const epochMs = Date.UTC(2026, 0, 1)
+export const epochMs = Date.UTC(2026, 0, 1)
 
 /**
  * The clock of one process. Its timers end with the process, and `skewMs` is how far the host's wall clock is ahead.

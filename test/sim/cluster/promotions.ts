@@ -1,8 +1,5 @@
 import type { StoreEvent } from '#manager/store/store.js'
-import { CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
 import { hasEnded, type VolumeMove } from '#model/data/volume-move.js'
-import type { ServiceSpec } from '#model/service.js'
-import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import type { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
 import { volumesOf } from './one-writer.js'
@@ -13,19 +10,6 @@ import type { SimClock } from '../sim-clock.js'
 /** Enough for a node that has returned to connect again, and to stop a container. */
 const returnMs = 60_000
 const checkPeriodMs = 1_000
-
-/** Asks for standby copies of the volumes of `db`, and with `--stop-on-disconnect` for their automatic promotion. 1 ends that. */
-export function withCopies(spec: ServiceSpec, copies: 1 | 2 = 2): ServiceSpec {
-  const { container } = spec.task
-  if (spec.name !== 'db' || !container) return spec
-  if (copies === 1 && mountsWithCopies(spec.task).length === 0) return spec
-  const promote = stopOnDisconnectMs(spec.task) === undefined ? 'manual' : 'auto'
-  const labels = { [CopyLabel.copies]: String(copies), [CopyLabel.every]: '3s', [CopyLabel.promote]: promote }
-  const mounts = container.mounts.map((mount) => ({ ...mount, volume: { noCopy: false, subpath: '', labels } }))
-  // These labels alone replace no task, and the check at the end wants all tasks to have the service's spec.
-  const forceUpdate = spec.task.forceUpdate + Number(copies === 1)
-  return { ...spec, task: { ...spec.task, forceUpdate, container: { ...container, mounts } } }
-}
 
 /** The node of a volume with a standby copy loses power or its network. Then a user promotes the copy, or waits. */
 export async function losePrimary(cluster: SimCluster, users: Users): Promise<void> {

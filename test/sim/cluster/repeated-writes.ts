@@ -25,14 +25,20 @@ class LateWrites implements Disposable {
   }
 
   /** Begins to create the service. Only the first attempt is late, and its sender gives it up after `breakMs`. */
-  async beginCreation(arrivalMs: number, breakMs: number): Promise<{ creation: Promise<unknown> }> {
-    const { wire, requests } = this.cluster
+  async beginCreation(
+    arrivalMs: number,
+    breakMs: number,
+    isDeployment = false,
+  ): Promise<{ creation: Promise<unknown> }> {
+    const { wire, requests, deployments } = this.cluster
     wire.latePercent = 100
     wire.pickLateTimes = () => {
       wire.latePercent = 0
       return { arrivalMs, breakMs }
     }
-    const creation = requests.createService(this.manager(2).control, ghost)
+    const { control } = this.manager(2)
+    const request = { secrets: [], configs: [], networks: [], services: [ghost], removedServices: [] }
+    const creation = isDeployment ? deployments.deploy(control, request) : requests.createService(control, ghost)
     creation.catch(() => undefined)
     await this.cluster.run(500)
     return { creation }
@@ -94,10 +100,15 @@ export async function arrivesInSameTerm(): Promise<void> {
 }
 
 /** The answer to a creation is lost, and somebody removes the service before it is repeated at the next leader. */
-export async function repeatsAfterRemoval(): Promise<void> {
+export const repeatsAfterRemoval = (): Promise<void> => losesAnswer(false)
+
+/** As `repeatsAfterRemoval`, for a deployment. */
+export const deploysAfterRemoval = (): Promise<void> => losesAnswer(true)
+
+async function losesAnswer(isDeployment: boolean): Promise<void> {
   using swarm = new LateWrites()
   await swarm.cluster.found(3, 0)
-  const { creation } = await swarm.beginCreation(1, muchLaterMs)
+  const { creation } = await swarm.beginCreation(1, muchLaterMs, isDeployment)
   await swarm.remove()
   await swarm.elect(1)
   assert.match(await swarm.outcomeOf(creation), /the change was stored, but the leader's answer was lost/)

@@ -1,19 +1,13 @@
-import { messageOf } from '#base/errors.js'
-import type { Control } from '#model/control.js'
-import { volumePolicyLabel } from '#model/data/volume-policy.js'
-import type { Service, ServiceSpec } from '#model/service.js'
-import { TaskState, taskStateName } from '#model/task-state.js'
+import { autoscaleOf } from '#model/autoscale.js'
+import { taskStateName } from '#model/task-state.js'
 import type { SimCluster } from './cluster.js'
 import { nameOf } from './committed-state.js'
 import { goodLuck } from './engine.js'
+import { ask, Operator, removeNode } from './operator.js'
+import { deployAsPlanned } from './planned-tasks.js'
 import { freeze } from './process.js'
-import { withCopies } from './promotions.js'
-import { awaitCompleteRuns } from './schedules.js'
-import { settleSleeper } from './sleep.js'
-import { isInZoneA, isInZoneOf } from './specs.js'
-import { awaitEndOfMoves } from './task-moves.js'
 import { unsettledReason, wrongRole } from './unsettled.js'
-import { withImage, type Users } from './users.js'
+import type { Users } from './users.js'
 
 const answersMs = 30_000
 
@@ -26,30 +20,27 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
   // A late request would change what is put right next. Requests to a manager that was killed have no answer.
   await cluster.run(answersMs, () => users.waiting === 0)
   await settleRoles(cluster)
-  const corrected = new Set<string>()
-  await makeServicesRunnable(cluster, corrected)
-  // Jobs with a schedule never come to rest, and each correction of a service with a canary would stop at it.
-  for (const id of [...(await awaitCompleteRuns(cluster)), ...(await cluster.trials.end())])
-    await ask(cluster, 'the removal of a service', async (control) => {
-      if ((await control.listServices()).some((service) => service.id === id)) await control.removeService(id)
-    })
-  await cluster.elastic.awaitFollowing()
-  await settleSleeper(cluster)
-  const missing = users.lost(cluster.leader?.store.view().list('service') ?? [])
+  const missing = users.lost(cluster.services)
   if (missing.length > 0) cluster.violate(`acknowledged services are lost: ${missing.join(', ')}`)
-  // A failure from the time of trouble may be reported only now, and end an update that was under way.
-  const needsUser = (): boolean =>
-    (cluster.leader?.store.view().list('service') ?? []).some(
-      (service) =>
-        waitsForVolumeInVain(cluster, service) ||
-        (!corrected.has(service.id) && correctionOf(cluster, service) !== undefined),
-    )
+  const operator = new Operator(cluster)
+  await operator.act()
+  const rest = (): Promise<void> => comeToRest(cluster, operator, settleMs)
+  cluster.traffic.setPeak(true)
+  await rest()
+  cluster.traffic.setPeak(false)
+  if (cluster.services.some(({ spec }) => autoscaleOf(spec))) await rest()
+  cluster.log.add('everything runs as it should')
+  if (users.features.has('stacks')) await deployAsPlanned(cluster, rest)
+  await removeAll(cluster, settleMs)
+}
+
+async function comeToRest(cluster: SimCluster, operator: Operator, settleMs: number): Promise<void> {
   // Looking at everything takes longer than most events, so it is done only once a second.
-  let nextMs = 0
+  let nextMs = cluster.clock.nowMs() + 500
   const isOver = (): boolean => {
     if (cluster.clock.nowMs() < nextMs) return false
     nextMs = cluster.clock.nowMs() + 1_000
-    return unsettledReason(cluster) === undefined || needsUser()
+    return operator.isNeeded || unsettledReason(cluster) === undefined
   }
   for (;;) {
     await cluster.until(
@@ -58,56 +49,9 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
       isOver,
       () => `: ${String(unsettledReason(cluster))}`,
     )
-    if (unsettledReason(cluster) === undefined) break
-    await makeServicesRunnable(cluster, corrected)
+    if (!operator.isNeeded) return
+    await operator.act()
   }
-  await awaitEndOfMoves(cluster)
-  cluster.log.add('everything runs as it should')
-  await removeAll(cluster, settleMs)
-}
-
-/** Does what an operator would, so that everything can run. Adds the ids of the services that it changes. */
-function makeServicesRunnable(cluster: SimCluster, corrected: Set<string>): Promise<void> {
-  return ask(cluster, 'the wishes of the users can be met', async (control) => {
-    for (const { name } of cluster.hosts.filter(({ gone }) => gone)) await removeNode(control, name)
-    for (const { id, meta, spec } of await control.listNodes()) {
-      const zone = isInZoneA(id) ? 'a' : 'b'
-      if (spec.availability !== 'active' || spec.labels['zone'] !== zone)
-        await control.updateNode(id, meta.version, { ...spec, availability: 'active', labels: { zone } })
-    }
-    for (const service of await control.listServices()) {
-      const spec = corrected.has(service.id) ? undefined : correctionOf(cluster, service)
-      if (!spec && waitsForVolumeInVain(cluster, service)) {
-        const labels = { ...service.spec.labels, [volumePolicyLabel]: 'fresh' }
-        await control.updateService(service.id, service.meta.version, { ...withCopies(service.spec, 1), labels }, false)
-      }
-      if (!spec) continue
-      await control.updateService(service.id, service.meta.version, spec, false)
-      corrected.add(service.id)
-    }
-  })
-}
-
-/** Whether a task waits for a node that is gone for good, or that has no room for it or fails its constraints. */
-function waitsForVolumeInVain(cluster: SimCluster, { id, spec }: Service): boolean {
-  if (spec.labels[volumePolicyLabel] === 'fresh') return false
-  return (cluster.leader?.store.view().tasksByService(id) ?? []).some(({ status, desiredState }) => {
-    const [, target] = /^waits for .* (?:to|on) (\S+): \S+ is down/.exec(status.err) ?? []
-    if (cluster.hosts.some(({ name, lost }) => name === target && lost)) return desiredState <= TaskState.complete
-    const [, holder, problem] = /\((\S+) holds its volume \S+ but (.*)/.exec(status.err) ?? []
-    if (problem === undefined || desiredState > TaskState.complete) return false
-    return (
-      /^(was removed|cannot take it)/.test(problem) || cluster.hosts.some(({ name, lost }) => name === holder && lost)
-    )
-  })
-}
-
-function correctionOf(cluster: SimCluster, service: Service): ServiceSpec | undefined {
-  const hosts = cluster.members.flatMap(({ name, lost }) => (lost ? [] : name))
-  const lacksNode =
-    cluster.hosts.some(({ lost, stranded }) => lost || stranded) ||
-    !hosts.some((name) => isInZoneOf(service.spec, name))
-  return feasible(service, lacksNode, hosts.length)
 }
 
 async function endTroubles(cluster: SimCluster): Promise<void> {
@@ -151,68 +95,6 @@ async function settleRoles(cluster: SimCluster): Promise<void> {
   )
 }
 
-/** Repeats what an operator does until it succeeds, with the newest state each time. */
-export async function ask(cluster: SimCluster, what: string, work: (control: Control) => Promise<void>): Promise<void> {
-  let done = false
-  let failure = ''
-  const attempt = (): void => {
-    const control = cluster.leader?.control
-    const again = (thrown?: unknown): void => {
-      failure = messageOf(thrown)
-      cluster.clock.setTimer(1_000, attempt)
-    }
-    if (control) work(control).then(() => (done = true), again)
-    else again()
-  }
-  attempt()
-  await cluster.until(
-    what,
-    90_000,
-    () => done,
-    () => `: ${failure}`,
-  )
-}
-
-async function removeNode(control: Control, name: string): Promise<void> {
-  const node = (await control.listNodes()).find(({ id }) => id === name)
-  if (!node) return
-  // It left before its promotion was complete.
-  if (node.spec.role === 'manager') await control.updateNode(name, node.meta.version, { ...node.spec, role: 'worker' })
-  await control.removeNode(name, true)
-}
-
-/**
- * The spec that a sensible user gives a service that cannot run as it is: an image that works, and no more than there is
- * room for. Undefined if nothing has to change. A paused update and a slot that was given up need a user too.
- */
-function feasible({ spec, updateStatus }: Service, lacksNode: boolean, hosts: number): ServiceSpec | undefined {
-  const isJob = spec.mode.kind === 'replicatedJob' || spec.mode.kind === 'globalJob'
-  const image = spec.task.container?.image ?? ''
-  const works = image.startsWith(isJob ? 'once' : 'app') || (image.startsWith('stubborn') && !isJob)
-  const isPaused = updateStatus?.state === 'paused' || updateStatus?.state === 'rollback_paused'
-  const { restart, resources } = spec.task
-  const givesUp = restart?.condition !== 'any' || restart.maxAttempts > 0
-  const reserves = (resources?.reservations?.nanoCpus ?? 0) > 0
-  const hasHostPort = spec.endpoint?.ports.some((port) => port.publishMode === 'host') === true
-  const isHungry = reserves || hasHostPort
-  const replicas = spec.mode.kind === 'replicated' ? spec.mode.replicas : 0
-  // A constraint may leave a single node, and hosts have room for two hungry tasks. Three services may be hungry.
-  const isBound = (spec.task.placement?.constraints.length ?? 0) > 0
-  // The two others may fill two hosts, and the scheduler moves no running task. A host's port is for one task only.
-  const hasOneNode = isBound || (reserves && hasHostPort && hosts < 4)
-  const replicasMax = Math.min(hasOneNode ? 1 : 2, Math.floor((2 * hosts) / 3))
-  const isTooBig = replicas > replicasMax && (isHungry || (spec.task.placement?.maxReplicas ?? 0) > 0)
-  if (works && !isPaused && !givesUp && !isTooBig && !(isBound && (lacksNode || isHungry))) return undefined
-  const task = {
-    ...spec.task,
-    forceUpdate: spec.task.forceUpdate + 1,
-    ...((lacksNode || isHungry) && spec.task.placement && { placement: { ...spec.task.placement, constraints: [] } }),
-    ...(restart && !isJob && { restart: { ...restart, condition: 'any' as const, maxAttempts: 0 } }),
-  }
-  const mode = isTooBig ? { kind: 'replicated' as const, replicas: replicasMax } : spec.mode
-  return withImage({ ...spec, task, mode }, isJob ? 'once:9' : 'app:9')
-}
-
 async function removeAll(cluster: SimCluster, removeMs: number): Promise<void> {
   const lost = cluster.members.filter((host) => host.lost)
   for (const host of lost) host.gone = true
@@ -230,6 +112,7 @@ async function removeAll(cluster: SimCluster, removeMs: number): Promise<void> {
     const networks = view?.list('network').filter(({ pendingDelete }) => pendingDelete) ?? []
     return [
       ...tasks.map((task) => `${nameOf(task)} (${taskStateName(task.status.state)})`),
+      ...[...(view?.list('stack') ?? []), ...(view?.list('stackEntry') ?? [])].map(({ id }) => `history of ${id}`),
       ...networks.map(({ spec }) => `network ${spec.name}`),
       ...[...(view?.list('secret') ?? []), ...(view?.list('config') ?? [])].map(({ spec }) => spec.name),
       ...cluster.members.flatMap(({ engine }) => [...engine.containers.keys()]),

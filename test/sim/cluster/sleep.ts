@@ -1,83 +1,11 @@
-import { HeldRequests, type HoldOutcome } from '#agent/network/tables/held-requests.js'
-import { nullLogger } from '#base/log.js'
 import { isServing } from '#manager/activities/sleep/decide-sleep.js'
 import type { ReadTx, StoreEvent } from '#manager/store/store.js'
 import { decisionsSince } from '#model/decision.js'
 import type { Service } from '#model/service.js'
-import { isAsleep, sleepStateOf } from '#model/sleep.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
-import type { SimCluster } from './cluster.js'
-import type { SimHost } from './host.js'
+import { isAsleep, maySleep, sleepStateOf } from '#model/sleep.js'
+import { idleMs } from './features.js'
+import type { Traffic } from './traffic.js'
 import type { SimClock } from '../sim-clock.js'
-
-const name = 'nap'
-const idleMs = 2_000
-
-const findSleeper = (cluster: SimCluster): Service | undefined => cluster.leader?.store.view().byName('service', name)
-
-/** Creates a service that sleeps. Nobody changes it. */
-export async function createSleeper(cluster: SimCluster): Promise<void> {
-  const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 7_070, publishMode: 'ingress' } as const
-  const spec = serviceSpec(name, {
-    labels: { 'skep.autoscale': `min=0,idle=${idleMs}ms` },
-    task: taskSpec({ container: containerSpec({ image: 'app:0' }) }),
-    endpoint: { mode: 'vip', ports: [port] },
-  })
-  let isAnswered = false
-  const answer = (): void => void (isAnswered = true)
-  cluster.leader?.control.createService(spec).then(answer, answer)
-  await cluster.run(5_000, () => isAnswered)
-}
-
-/** A client connects through a host, which holds the connection until its tables have a task. */
-export async function visitSleeper(cluster: SimCluster, host: SimHost | undefined): Promise<HoldOutcome | undefined> {
-  const { clock } = cluster
-  const serviceId = findSleeper(cluster)?.id
-  if (!host || serviceId === undefined) return undefined
-  const stateOf = () => {
-    const { sleep, taskIds } = host.tables.serviceOf(serviceId)
-    return sleep !== 'asleep' && taskIds.length > 0 ? undefined : (sleep ?? 'awake')
-  }
-  const held = new HeldRequests({ stateOf, wake: (id) => host.wakeService(id), clock, log: nullLogger })
-  let isHeld = true
-  const review = (): void => {
-    held.review()
-    if (isHeld) clock.setTimer(50, review)
-  }
-  review()
-  const outcome = await held.hold(serviceId, new AbortController().signal)
-  isHeld = false
-  const [taskId] = host.tables.serviceOf(serviceId).taskIds
-  if (outcome === 'passed' && taskId)
-    cluster.sleep.connect(taskId, cluster.rng.below(cluster.rng.below(3) ? 100 : 6_000))
-  return outcome
-}
-
-/** Kills the leader while the service dozes or wakes, if it soon does. */
-export async function killLeaderAtSleep(cluster: SimCluster): Promise<void> {
-  await cluster.run(3 * idleMs, () => findSleeper(cluster)?.sleep !== undefined)
-  const host = cluster.hosts.find(({ manager }) => manager !== undefined && manager === cluster.leader)
-  await cluster.run(cluster.rng.below(20))
-  host?.kill()
-}
-
-/** After the troubles, the service has to wake for a client and sleep again. */
-export async function settleSleeper(cluster: SimCluster): Promise<void> {
-  if (!findSleeper(cluster)) return
-  let outcome: HoldOutcome | 'held' | undefined
-  await cluster.until('an answer from the sleeping service', 400_000, () => {
-    if (outcome === 'passed' || outcome === 'held') return outcome === 'passed'
-    outcome = 'held'
-    void visitSleeper(cluster, cluster.pick(cluster.members.filter(({ process }) => process))).then((result) => {
-      cluster.clock.setTimer(1_000, () => (outcome = result))
-    })
-    return false
-  })
-  await cluster.until('the idle service sleeps', 400_000, () => {
-    const service = findSleeper(cluster)
-    return service !== undefined && isAsleep(service.spec) && !service.sleep
-  })
-}
 
 /** A service sleeps only after its idle time without a connection, and wakes only from sleep. */
 export class SleepsWhenIdle {
@@ -85,15 +13,16 @@ export class SleepsWhenIdle {
   private readonly busyUntilMs = new Map<string, number>()
   /** Without the connections of hosts that were too far behind to hold them. */
   private readonly protectedUntilMs = new Map<string, number>()
-  private isAwake = true
+  /** The ids of the services that doze or sleep. */
+  private readonly resting = new Set<string>()
 
   constructor(
     private readonly clock: SimClock,
     private readonly violation: (what: string) => void,
   ) {}
 
-  connect(taskId: string, forMs: number): void {
-    for (const ends of this.isAwake ? [this.busyUntilMs, this.protectedUntilMs] : [this.busyUntilMs])
+  connect(serviceId: string, taskId: string, forMs: number): void {
+    for (const ends of this.resting.has(serviceId) ? [this.busyUntilMs] : [this.busyUntilMs, this.protectedUntilMs])
       ends.set(taskId, Math.max(ends.get(taskId) ?? 0, this.clock.nowMs() + forMs))
   }
 
@@ -104,16 +33,35 @@ export class SleepsWhenIdle {
   }
 
   observe(event: StoreEvent, view: ReadTx): void {
-    if (event.table !== 'service' || event.action !== 'update' || event.object.spec.name !== name) return
+    if (event.table !== 'service' || event.action !== 'update') return
     const { old, object: service } = event
-    this.isAwake = sleepStateOf(service) === 'awake'
-    const kinds = decisionsSince(old.decisions, service.decisions).map(({ kind }) => kind)
-    if (kinds.includes('wake') !== (isAsleep(old.spec) && !isAsleep(service.spec)))
+    const { name } = service.spec
+    if ((sleepStateOf(service) ?? 'awake') === 'awake') this.resting.delete(service.id)
+    else this.resting.add(service.id)
+    if (service.specVersion !== old.specVersion) return
+    const decisions = decisionsSince(old.decisions, service.decisions)
+    const has = (...kinds: string[]): boolean => decisions.some(({ kind }) => kinds.includes(kind))
+    if (has('wake') !== (isAsleep(old.spec) && !isAsleep(service.spec)))
       this.violation(`the wakes of ${name} do not match its decisions`)
-    if (!kinds.includes('sleep')) return
-    if (old.sleep?.kind !== 'dozing') this.violation(`${name} went to sleep without dozing`)
-    for (const { id } of view.tasksByService(service.id).filter(isServing))
-      if ((this.protectedUntilMs.get(id) ?? -Infinity) + idleMs > this.clock.nowMs())
-        this.violation(`${name} went to sleep while it was busy`)
+    if (has('sleep', 'wake-failed') !== (!isAsleep(old.spec) && isAsleep(service.spec)))
+      this.violation(`the sleep of ${name} does not match its decisions`)
+    if (!has('sleep')) return
+    const serving = view.tasksByService(service.id).filter(isServing)
+    if (serving.length > 0 && old.sleep?.kind !== 'dozing') this.violation(`${name} went to sleep without dozing`)
+    if (serving.some(({ id }) => (this.protectedUntilMs.get(id) ?? -Infinity) + idleMs > this.clock.nowMs()))
+      this.violation(`${name} went to sleep while it was busy`)
   }
+}
+
+/** A service that may sleep answers clients in a peak. After it, it sleeps unless a service that runs depends on it. */
+export function wrongSleep(view: ReadTx, { id, spec, sleep }: Service, traffic: Traffic): string | undefined {
+  if (!maySleep(spec)) return undefined
+  if (sleep) return `is ${sleep.kind}`
+  if (traffic.isPeak) return traffic.served.has(id) ? undefined : 'has answered no client'
+  const user = view
+    .list('service')
+    .filter((other) => other.spec.before?.dependsOn.some(({ service }) => service === spec.name))
+    .find((other) => view.tasksByService(other.id).some(isServing))
+  if (user) return isAsleep(spec) ? `sleeps, although ${user.spec.name} depends on it` : undefined
+  return isAsleep(spec) ? undefined : 'is idle, and does not sleep'
 }

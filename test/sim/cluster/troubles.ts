@@ -1,6 +1,6 @@
 import { goodLuck } from './engine.js'
 import type { SimCluster } from './cluster.js'
-import { freeze } from './process.js'
+import { epochMs, freeze } from './process.js'
 
 /** Causes one fault in a swarm: a failure, or an operator's action. */
 export function trouble(cluster: SimCluster): void {
@@ -58,4 +58,19 @@ export function trouble(cluster: SimCluster): void {
   else if (dice < 95) cluster.leader?.raft.transferLeadership().catch(() => undefined)
   else if (dice < 98 && cluster.hosts.length < 7) cluster.join()
   else if (host.role === 'worker' && host.process && cluster.members.length > 3) void host.leave()
+}
+
+/** Kills the leader at or soon after a step of one of its loops, such as a wake, a move or a scheduled run, if one comes. */
+export async function killLeaderAtStep(cluster: SimCluster): Promise<void> {
+  const { rng, clock, state } = cluster
+  const { leader } = cluster
+  const host = cluster.hosts.find(({ manager }) => manager === leader)
+  if (!leader || !host) return
+  const { steps } = state
+  const runAtMs = Math.min(...cluster.services.map(({ runs }) => runs?.cursor.nextMs ?? Infinity))
+  const hasCome = (): boolean => state.steps > steps || epochMs + clock.nowMs() + host.skewMs >= runAtMs
+  await cluster.run(5_000, hasCome)
+  if (!hasCome()) return
+  await cluster.run(rng.below(rng.below(2) === 0 ? 20 : 4_000))
+  host.kill()
 }

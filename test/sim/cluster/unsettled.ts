@@ -1,12 +1,16 @@
 import type { ReadTx } from '#manager/store/store.js'
+import { hasActivity } from '#model/activity.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/equality.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import { wrongScale } from './autoscaling.js'
 import type { SimCluster } from './cluster.js'
 import { nameOf } from './committed-state.js'
+import { wrongSleep } from './sleep.js'
+import { isUsersService } from './specs.js'
 import { filesOf } from './task-files.js'
 
 /** Why the swarm is not yet at rest, or undefined if everything is as the specs say. */
@@ -16,6 +20,7 @@ export function unsettledReason(cluster: SimCluster): string | undefined {
   const lost = new Set(cluster.members.flatMap((host) => (host.lost ? host.name : [])))
   return (
     wrongObject(view, lost) ??
+    unfinishedActivity(cluster, view) ??
     wrongRole(cluster, view) ??
     unfinishedMove(cluster, view, lost) ??
     differentContainers(cluster, view) ??
@@ -50,6 +55,26 @@ function wrongObject(view: ReadTx, lost: ReadonlySet<string>): string | undefine
   return undefined
 }
 
+/** Canaries are decided, replicas follow the load, and the jobs that managers have made are gone. */
+function unfinishedActivity({ traffic }: SimCluster, view: ReadTx): string | undefined {
+  if (view.list('cluster')[0]?.rebalanceRequest?.isRunning) return 'the rebalance goes on'
+  for (const service of view.list('service')) {
+    const { spec, runs, canary, move, startOrder } = service
+    const reasons = [
+      !isUsersService(spec) && 'is left over',
+      runs && 'has completed no run',
+      canary && `has the canary ${JSON.stringify(canary)}`,
+      move && 'moves a task',
+      hasActivity(service, 'held') && `is held: ${startOrder?.waitsFor}`,
+      wrongScale(service, traffic.isPeak),
+      wrongSleep(view, service, traffic),
+    ]
+    const reason = reasons.find(Boolean)
+    if (reason) return `service ${spec.name} ${reason}`
+  }
+  return undefined
+}
+
 /** Every move ends, and leaves no volume locked. Only a lost node may keep one waiting. */
 function unfinishedMove(cluster: SimCluster, view: ReadTx, lost: ReadonlySet<string>): string | undefined {
   const open = view.list('volumeMove').filter((move) => !hasEnded(move))
@@ -76,11 +101,15 @@ function serviceReason(
   const right = tasks.filter(isRight)
   const places = right.map((task) => (task.slot > 0 ? String(task.slot) : task.nodeId)).sort()
   const zone = /zone==(\w)/.exec(spec.task.placement?.constraints[0] ?? '')?.[1]
-  const suitable = nodes.filter((node) => zone === undefined || node.spec.labels['zone'] === zone).map(({ id }) => id)
+  const suitable = nodes
+    .filter((node) => zone === undefined || node.spec.labels['zone'] === zone)
+    .map(({ id }): string => id)
   const why = tasks.find((task) => task.desiredState <= TaskState.running && task.status.err !== '')?.status.err ?? ''
   const { mode } = spec
   if (mode.kind === 'global' || mode.kind === 'globalJob') {
-    if (!deepEqual(places, suitable.sort()))
+    // A job stays complete on a node that has gone since.
+    const present = mode.kind === 'global' ? places : places.filter((id) => suitable.includes(id))
+    if (!deepEqual(present, suitable.sort()))
       return `runs on ${places.join(' ')} instead of ${suitable.join(' ')} (${why})`
   } else {
     const wanted = mode.kind === 'replicated' ? mode.replicas : mode.totalCompletions

@@ -1,12 +1,27 @@
+import { delay } from '#base/clock.js'
 import { kindOf, messageOf } from '#base/errors.js'
-import type { Control } from '#model/control.js'
-import type { Availability } from '#model/node.js'
+import type { Control, WrittenService } from '#model/control.js'
+import type { Availability, NodeSpec } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { networkSpec } from '#test/support/objects.js'
+import { stackLabel } from '#model/stack.js'
 import type { SimCluster } from './cluster.js'
+import { stackName, withFeatures, type Feature, type Features } from './features.js'
 import { FileUsers, withFiles } from './file-users.js'
-import { withCopies } from './promotions.js'
-import { imageFor, networkNames, randomSpec, serviceNames } from './specs.js'
+import { failingChanges, misplacedLabels, mistakes } from './mistakes.js'
+import { runOneOff } from './one-offs.js'
+import {
+  imageFor,
+  networkNames,
+  one,
+  randomSpec,
+  serviceNames,
+  smallNetwork,
+  withImage,
+  withoutDemands,
+} from './specs.js'
+import { StackUsers } from './stack-users.js'
+
+type Change = (spec: ServiceSpec) => ServiceSpec | Promise<ServiceSpec>
 
 /**
  * Users who change the swarm through any manager, and do not wait for one another. What a manager acknowledged must be
@@ -29,75 +44,95 @@ export class Users {
   /** Each additional manager costs time, so few runs have promotions. */
   private readonly changesRoles: boolean
 
-  /** `wantsCopies`: whether `db` always asks for standby copies. */
+  private readonly stack: StackUsers
+  /** The service that gets half of all changes, so that they meet. */
+  private readonly favourite: string
+  /** Each service costs time, so a life has only some. */
+  private readonly names: readonly string[]
+  /** For images that no earlier version had. */
+  private tag = 10
+
   constructor(
     private readonly cluster: SimCluster,
-    private readonly wantsCopies = false,
+    readonly features: Features,
   ) {
     this.files = new FileUsers(cluster, (what, work) => this.attempt(what, work))
+    this.stack = new StackUsers(cluster)
     this.changesRoles = cluster.rng.below(4) === 0
+    this.favourite = one(cluster.rng, ['web', 'web', 'web', 'db', 'db', 'api', 'agent'])
+    this.names = serviceNames.filter((name) => this.mustRun(name) || cluster.rng.below(5) < 2)
   }
 
   /** The first networks and services. */
   async begin(): Promise<void> {
-    const control = this.cluster.leader?.control
+    const { cluster, features } = this
+    const { rng } = cluster
+    const control = cluster.leader?.control
     if (!control) return
-    for (const name of networkNames)
-      this.attempt(`create network ${name}`, () => control.createNetwork(smallNetwork(name)))
-    this.files.begin(control)
-    await this.cluster.run(100)
-    for (const name of serviceNames)
-      if (this.cluster.rng.below(6) > 0)
-        this.attempt(`create ${name}`, () => this.create(control, randomSpec(this.cluster.rng, name)))
+    const specs = this.names.map((name) => {
+      if (!this.mustRun(name)) return this.newSpec(name)
+      const { mode, ...spec } = withoutDemands(withImage(randomSpec(rng, name), name === 'batch' ? 'once:0' : 'app:0'))
+      const { before: _, ...ready } = withFeatures({ ...spec, mode: scaled(mode, 2 + rng.below(2)) }, rng, features)
+      return ready
+    })
+    if (features.has('stacks')) this.attempt('deploy the stack', () => this.stack.deploy(control, specs))
+    else {
+      for (const name of networkNames) this.createNetwork(control, name)
+      this.files.begin(control)
+      await cluster.run(100)
+      for (const spec of specs) this.attempt(`create ${spec.name}`, () => this.create(control, spec))
+    }
+    await cluster.run(1_000 + rng.below(5_000))
   }
 
   /** One user does something. The outcome follows later. */
   act(): void {
     const { rng } = this.cluster
     const control = this.cluster.pick(this.cluster.managers)?.control
-    const name = this.cluster.pick(serviceNames) as string
-    const network = this.cluster.pick(networkNames) as string
+    const name = rng.below(2) === 0 ? this.favourite : one(rng, this.names)
+    const network = one(rng, networkNames)
     if (!control) return
+    const isMissing = this.cluster.leader && !this.cluster.services.some(({ spec }) => spec.name === name)
+    if (isMissing && rng.below(2) === 0)
+      return this.attempt(`create ${name}`, () => this.create(control, this.newSpec(name)))
+    if (rng.below(24) < this.features.size + 4 && this.useFeature(control, name)) return
     if (rng.below(6) === 0) return this.files.act(control)
     if (this.changesRoles && rng.below(5) === 0) return this.changeRole(control)
-    if (rng.below(8) === 0) return this.hurry(control, rng.below(3) === 0 ? name : 'db')
+    if (rng.below(8) === 0) return this.hurry(control, rng.below(2) === 0 && this.names.includes('db') ? 'db' : name)
     const dice = rng.below(100)
-    if (dice < 15) this.attempt(`create ${name}`, () => this.create(control, randomSpec(rng, name)))
-    else if (dice < 40)
+    if (dice < 5) this.attempt(`create ${name}`, () => this.create(control, this.newSpec(name)))
+    else if (dice < 27)
       this.change(control, name, 'scale', ({ mode, ...spec }) => ({ ...spec, mode: scaled(mode, rng.below(6)) }))
-    else if (dice < 55) {
-      const image = imageFor(rng, name)
-      this.change(control, name, `use ${image} for`, (spec) => withImage(spec, image))
-    } else if (dice < 62) {
-      const spec = randomSpec(rng, name)
-      this.change(control, name, 'change', () => this.complete(control, spec))
-    } else if (dice < 67) this.attempt(`roll ${name} back`, () => this.rollBack(control, name))
+    else if (dice < 48) this.useImage(control, name, imageFor(rng, name))
+    else if (dice < 62) this.change(control, name, 'change', () => withFiles(control, this.newSpec(name)))
+    else if (dice < 69) this.attempt(`roll ${name} back`, () => this.rollBack(control, name))
     else if (dice < 74) this.attempt(`remove ${name}`, () => this.remove(control, name))
-    else if (dice < 82) this.attempt(`create network ${network}`, () => control.createNetwork(smallNetwork(network)))
-    else if (dice < 87) this.attempt(`remove network ${network}`, () => control.removeNetwork(network))
+    else if (dice < 82) this.createNetwork(control, network)
+    else if (dice < 86) this.attempt(`remove network ${network}`, () => control.removeNetwork(network))
     else if (dice < 92) this.attempt(`look at ${name}`, () => this.checkRead(control, name))
     else if (dice < 95) this.changeZone(control)
-    else {
-      const node = this.cluster.pick(this.cluster.members)?.name ?? ''
-      const availability = this.cluster.pick(['active', 'drain', 'pause', 'active'] as const) ?? 'active'
-      this.setAvailability(control, node, availability)
-    }
+    else this.setAvailability(control, this.pickNode(), one(rng, ['active', 'drain', 'pause', 'active'] as const))
   }
 
-  /** Gives `db` a spec with which it runs anywhere, so that there are volumes to move. */
-  async runDatabase(): Promise<void> {
-    const control = this.cluster.leader?.control
-    const { task, ...spec } = withImage(randomSpec(this.cluster.rng, 'db'), 'app:0')
-    const placement = { constraints: [], preferences: [], maxReplicas: 0, platforms: [] }
-    const { resources: _, ...modest } = task
-    const database = { ...spec, mode: scaled(spec.mode, 2), task: { ...modest, placement } }
-    await this.cluster.run(500)
-    if (control)
-      this.attempt('run db', async () => {
-        await this.remove(control, 'db').catch(() => undefined)
-        await this.create(control, database)
-      })
-    await this.cluster.run(4_000)
+  /** Returns whether the life has a feature that needs users. */
+  private useFeature(control: Control, name: string): boolean {
+    const { cluster } = this
+    const { rng } = cluster
+    const actions: [Feature, () => void][] = [
+      ['canaries', () => this.useImage(control, name, `${one(rng, ['app', 'buggy'])}:${this.tag++}`)],
+      ['canaries', () => this.attempt(`promote ${name}`, () => control.promoteService(name))],
+      ['balance', () => this.rebalance(control)],
+      ['schedules', () => this.attempt('run batch now', () => control.runService('batch'))],
+      ['oneOffs', () => this.attempt(`run a command of ${name}`, () => runOneOff(cluster, control, name))],
+      ['stacks', () => this.deploy(control, name)],
+      ['stacks', () => this.deploy(control, name)],
+      ['stacks', () => this.attempt('roll the stack back', () => this.stack.rollBack(control))],
+      ['mistakes', () => this.change(control, name, ...this.pickMistake(mistakes))],
+      ['mistakes', () => this.failAndRollBack(control, name)],
+    ]
+    const [, action] = cluster.pick(actions.filter(([feature]) => this.features.has(feature))) ?? []
+    action?.()
+    return action !== undefined
   }
 
   /** Often a user moves a volume, or drains its node. Sometimes one cancels the newest move. */
@@ -126,19 +161,86 @@ export class Users {
   /** Acknowledged services that nobody removed must be there. */
   lost(services: readonly Service[]): string[] {
     const present = new Set<string>(services.map(({ id }) => id))
-    return [...this.created].flatMap(([id, name]) => (present.has(id) || this.doomed.has(id) ? [] : name))
+    return [...this.created].flatMap(([id, name]) =>
+      present.has(id) || this.doomed.has(id) || this.cluster.deployments.pruned.has(id) ? [] : name,
+    )
+  }
+
+  /** These begin with a spec that can run anywhere. */
+  private mustRun(name: string): boolean {
+    const { features } = this
+    if (name === 'db' && (features.has('moves') || features.has('promotions'))) return true
+    return name === this.favourite || (name === 'batch' && features.has('schedules'))
+  }
+
+  private newSpec(name: string): ServiceSpec {
+    const { rng } = this.cluster
+    return withFeatures(randomSpec(rng, name), rng, this.features)
+  }
+
+  private pickNode(): string {
+    return this.cluster.pick(this.cluster.members)?.name ?? ''
+  }
+
+  private pickMistake(known: typeof mistakes): [what: string, change: (spec: ServiceSpec) => ServiceSpec] {
+    const { rng } = this.cluster
+    const [what, mistake] = one(rng, Object.entries(known))
+    return [`use ${what} for`, (spec) => mistake(spec, this.tag++, rng)]
+  }
+
+  /** Changes one or two services in the stack's file, or takes one out of it. */
+  private deploy(control: Control, name: string): void {
+    const { rng } = this.cluster
+    const edit = (edited: string): ServiceSpec => {
+      const spec = this.stack.specOf(edited)
+      const dice = rng.below(10)
+      if (!spec || dice < 2) return this.newSpec(edited)
+      if (dice < 5 && this.features.has('mistakes')) return this.pickMistake(mistakes)[1](spec)
+      return dice < 8 ? withImage(spec, imageFor(rng, edited)) : { ...spec, mode: scaled(spec.mode, rng.below(5)) }
+    }
+    const other = one(rng, this.names)
+    const dropped = other !== name && rng.below(4) === 0 ? other : undefined
+    const names = [...new Set([name, other])].filter((edited) => edited !== dropped)
+    const specs = names.map(edit)
+    this.attempt(
+      `deploy the stack with another ${names.join(' and ')}${dropped ? `, without ${dropped}` : ''}`,
+      async () => {
+        const warnings = await this.stack.deploy(control, specs, dropped)
+        for (const spec of specs) this.checkWarnings(spec, warnings)
+      },
+    )
+  }
+
+  /** Each attempt to mend a service is another mistake, until the user gives up. */
+  private failAndRollBack(control: Control, name: string): void {
+    const { rng, clock } = this.cluster
+    const row = Array.from({ length: 2 + rng.below(2) }, () => this.pickMistake(failingChanges)[1])
+    this.attempt(`make ${row.length} changes of ${name} that fail, and roll it back`, async () => {
+      const { spec } = await control.getService(name)
+      for (const mistake of row) {
+        await this.update(control, name, () => mistake(spec))
+        await delay(clock, rng.below(4_000))
+      }
+      await this.rollBack(control, name)
+    })
+  }
+
+  /** Empties a node, so that there is something to even out. */
+  private rebalance(control: Control): void {
+    const node = this.pickNode()
+    this.attempt(`drain ${node}, activate it and rebalance`, async () => {
+      for (const availability of ['drain', 'active'] as const) {
+        await changeNode(control, node, (spec) => ({ ...spec, availability }))
+        await delay(this.cluster.clock, 2_000)
+      }
+      await control.rebalance()
+    })
   }
 
   /** Changes that follow each other faster than containers stop. */
   private hurry(control: Control, name: string): void {
     const { rng, clock } = this.cluster
-    const [kind, pauseMs, spec] = [rng.below(3), rng.below(1_500), randomSpec(rng, name)]
-    const pause = (): Promise<void> => new Promise((resolve) => void clock.setTimer(pauseMs, resolve))
-    const update = async (change: (spec: ServiceSpec) => ServiceSpec): Promise<ServiceSpec> => {
-      const { id, meta, spec: old } = await control.getService(name)
-      this.acknowledge(await control.updateService(id, meta.version, change(old), false), meta.version)
-      return old
-    }
+    const [kind, pauseMs, spec] = [rng.below(3), rng.below(1_500), this.newSpec(name)]
     const force = ({ task, ...rest }: ServiceSpec): ServiceSpec => ({
       ...rest,
       task: { ...task, forceUpdate: task.forceUpdate + 1 },
@@ -150,59 +252,60 @@ export class Users {
       })
     else if (kind === 1)
       this.attempt(`scale ${name} to 0 and back`, async () => {
-        const { mode } = await update((old) => ({ ...old, mode: scaled(old.mode, 0) }))
-        await pause()
-        await update((old) => ({ ...old, mode }))
+        const { mode } = await this.update(control, name, (old) => ({ ...old, mode: scaled(old.mode, 0) }))
+        await delay(clock, pauseMs)
+        await this.update(control, name, (old) => ({ ...old, mode }))
       })
     else
       this.attempt(`update ${name} twice`, async () => {
-        await update(force)
-        await pause()
-        await update(force)
+        await this.update(control, name, force)
+        await delay(clock, pauseMs)
+        await this.update(control, name, force)
       })
   }
 
   private setAvailability(control: Control, node: string, availability: Availability): void {
-    this.attempt(`set ${node} to ${availability}`, async () => {
-      const { id, meta, spec } = await control.getNode(node)
-      await control.updateNode(id, meta.version, { ...spec, availability })
-    })
+    this.attempt(`set ${node} to ${availability}`, () =>
+      changeNode(control, node, (spec) => ({ ...spec, availability })),
+    )
   }
 
   private changeZone(control: Control): void {
-    const node = this.cluster.pick(this.cluster.members)?.name ?? ''
-    this.attempt(`move ${node} to the other zone`, async () => {
-      const { id, meta, spec } = await control.getNode(node)
-      await control.updateNode(id, meta.version, { ...spec, labels: { zone: spec.labels['zone'] === 'a' ? 'b' : 'a' } })
-    })
+    const node = this.pickNode()
+    this.attempt(`move ${node} to the other zone`, () =>
+      changeNode(control, node, (spec) => ({ ...spec, labels: { zone: spec.labels['zone'] === 'a' ? 'b' : 'a' } })),
+    )
   }
 
   private changeRole(control: Control): void {
-    const node = this.cluster.pick(this.cluster.members)?.name ?? ''
-    this.attempt(`change the role of ${node}`, async () => {
-      const { id, meta, spec } = await control.getNode(node)
-      await control.updateNode(id, meta.version, { ...spec, role: spec.role === 'manager' ? 'worker' : 'manager' })
-    })
+    const node = this.pickNode()
+    this.attempt(`change the role of ${node}`, () =>
+      changeNode(control, node, (spec) => ({ ...spec, role: spec.role === 'manager' ? 'worker' : 'manager' })),
+    )
   }
 
-  private change(
-    control: Control,
-    name: string,
-    what: string,
-    change: (spec: ServiceSpec) => ServiceSpec | Promise<ServiceSpec>,
-  ): void {
-    this.attempt(`${what} ${name}`, async () => {
-      const { id, meta, spec } = await control.getService(name)
-      this.acknowledge(await control.updateService(id, meta.version, await change(spec), false), meta.version)
-    })
+  private createNetwork(control: Control, name: string): void {
+    const labels: Record<string, string> = this.features.has('stacks') ? { [stackLabel]: stackName } : {}
+    this.attempt(`create network ${name}`, () => control.createNetwork(smallNetwork(name, labels)))
   }
 
-  private complete(control: Control, spec: ServiceSpec): Promise<ServiceSpec> {
-    return withFiles(control, this.wantsCopies ? withCopies(spec) : spec)
+  private useImage(control: Control, name: string, image: string): void {
+    this.change(control, name, `use ${image} for`, (spec) => withImage(spec, image))
+  }
+
+  private change(control: Control, name: string, what: string, change: Change): void {
+    this.attempt(`${what} ${name}`, () => this.update(control, name, change))
+  }
+
+  /** Returns the spec from before. */
+  private async update(control: Control, name: string, change: Change): Promise<ServiceSpec> {
+    const { id, meta, spec } = await control.getService(name)
+    this.acknowledge(await control.updateService(id, meta.version, await change(spec), false), meta.version)
+    return spec
   }
 
   private async create(control: Control, spec: ServiceSpec): Promise<void> {
-    const service = await this.cluster.requests.createService(control, await this.complete(control, spec))
+    const service = await this.cluster.requests.createService(control, await withFiles(control, spec))
     this.created.set(service.id, spec.name)
     this.acknowledge(service)
   }
@@ -231,11 +334,18 @@ export class Users {
   }
 
   /** `base` is the version that the user changed. */
-  private acknowledge({ id, meta, spec }: Service, base = 0): void {
+  private acknowledge({ id, meta, spec, warnings = [] }: WrittenService, base = 0): void {
+    this.checkWarnings(spec, warnings)
     const change = `${id}@${base}`
     if (this.changed.has(change)) this.cluster.violate(`two changes of version ${base} of ${spec.name} were accepted`)
     if (base > 0) this.changed.add(change)
     this.seen.set(id, Math.max(this.seen.get(id) ?? 0, meta.version))
+  }
+
+  private checkWarnings({ name, labels }: ServiceSpec, warnings: readonly string[]): void {
+    for (const label of misplacedLabels)
+      if (label in labels && !warnings.some((warning) => warning.includes(label)))
+        this.cluster.violate(`the answer does not say that the label ${label} of ${name} has no effect`)
   }
 
   private attempt(what: string, work: () => Promise<unknown>): void {
@@ -262,18 +372,7 @@ function scaled(mode: ServiceSpec['mode'], count: number): ServiceSpec['mode'] {
   return mode.kind === 'replicatedJob' ? { ...mode, totalCompletions: mode.maxConcurrent + count } : mode
 }
 
-export function withImage(spec: ServiceSpec, image: string): ServiceSpec {
-  const { container } = spec.task
-  return container ? { ...spec, task: { ...spec.task, container: { ...container, image } } } : spec
-}
-
-/** Few addresses, so that they are used again soon. */
-function smallNetwork(name: string): ReturnType<typeof networkSpec> {
-  const subnet = name === 'front' ? '10.90.0.0/27' : '10.90.1.0/27'
-  return networkSpec(name, {
-    ipam: {
-      driver: { name: 'default', options: {} },
-      configs: [{ subnet, range: '', gateway: '', auxAddresses: {} }],
-    },
-  })
+async function changeNode(control: Control, name: string, change: (spec: NodeSpec) => NodeSpec): Promise<void> {
+  const { id, meta, spec } = await control.getNode(name)
+  await control.updateNode(id, meta.version, change(spec))
 }

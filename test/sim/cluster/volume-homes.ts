@@ -25,7 +25,8 @@ export class StaysWithVolume {
     if (event.table !== 'task' || event.action !== 'update' || event.object.serviceAnnotations.name !== 'db') return
     const { old, object: task } = event
     const service = view.get('service', task.serviceId)
-    if (!service || task.desiredState > TaskState.running || !task.spec.container?.mounts.length) return
+    if (service?.spec.name !== 'db' || task.desiredState > TaskState.running || !task.spec.container?.mounts.length)
+      return
     const last = this.lastRun.get(task.slot)
     if (task.status.state === TaskState.running) this.lastRun.set(task.slot, task)
     if (!last || old.nodeId !== '' || task.nodeId === '' || task.nodeId === last.nodeId) return

@@ -13,6 +13,7 @@ import { PortSpace } from '#manager/allocator/ports.js'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
 import { VniPool } from '#manager/allocator/vni.js'
 import { VolumeHomes } from '#manager/data/rules/volume-homes.js'
+import { Forecast } from '#manager/changes/forecast.js'
 import { AssignmentSet } from '#manager/dispatcher/assignment-set.js'
 import { BatchWriter } from '#manager/dispatcher/batch-writer.js'
 import { Heartbeats } from '#manager/dispatcher/heartbeats.js'
@@ -43,10 +44,11 @@ import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { replaceMethod, type PlantedFault } from './fault.js'
 import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
-import { servesAfterFailedChanges } from '../cluster/failed-changes.js'
+import type { Feature } from '../cluster/features.js'
+import { fillsNode } from '../cluster/full-node.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { pausesAtTakenPort } from '../cluster/refused-rollback.js'
-import { arrivesAfterRefusal, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
+import { arrivesAfterRefusal, deploysAfterRemoval, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { allocatesAtNewLeader } from '../cluster/reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
@@ -55,9 +57,11 @@ import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
  * Begins with the seed that finds the fault soonest. The others follow, because the events of a seed change with the
  * program. `cluster.test.ts` has most of these lives without a fault.
  */
-const life = (first: number) => async (): Promise<void> => {
-  for (const seed of new Set([first, ...shortSeeds, ...spareSeeds])) await live(seed, shortLife)
-}
+const life =
+  (first: number, ...features: Feature[]) =>
+  async (): Promise<void> => {
+    for (const seed of new Set([first, ...shortSeeds, ...spareSeeds])) await live(seed, { ...shortLife, features })
+  }
 
 /** Two users change what both have read. The second one has to be refused. */
 async function changesTwice(): Promise<void> {
@@ -98,12 +102,12 @@ export const clusterFaults: readonly PlantedFault[] = [
             if (this.owners.delete(address)) this.cursor = address
           },
       ),
-    check: life(3),
+    check: life(5),
   },
   {
     name: 'a new leader forgets which addresses tasks have',
     plant: () => replaceMethod(Allocations.prototype, 'restoreAttachment', nothing),
-    check: life(5),
+    check: life(11),
   },
   {
     name: 'a port is published by two services',
@@ -137,8 +141,9 @@ export const clusterFaults: readonly PlantedFault[] = [
         BatchWriter.prototype,
         'add',
         (original) =>
-          function (this: { pending: Map<string, unknown> }, key: string, item: unknown) {
-            return original.call(this, key, this.pending.get(key) ?? item)
+          function (this: { merge: (waiting: unknown) => unknown }, key: string, item: unknown) {
+            this.merge = (waiting) => waiting
+            return original.call(this, key, item)
           },
       ),
     check: reportsTwice,
@@ -155,22 +160,22 @@ export const clusterFaults: readonly PlantedFault[] = [
             if (sign < 0) original.call(this, task, sign)
           },
       ),
-    check: life(19),
+    check: fillsNode,
   },
   {
     name: 'what tasks reserve is not counted',
     plant: () => replaceMethod(NodeInfo.prototype, 'reserve', nothing),
-    check: life(5),
+    check: fillsNode,
   },
   {
     name: 'a device is given to two tasks',
     plant: () => replaceMethod(GenericPool.prototype, 'take', nothing),
-    check: life(6),
+    check: life(3),
   },
   {
     name: 'a drained node gets new tasks',
     plant: () => replaceMethod(readyFilter, 'prepare', nothing),
-    check: life(15),
+    check: life(7),
   },
   {
     name: 'constraints are ignored',
@@ -180,7 +185,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'two tasks publish one port of a host',
     plant: () => replaceMethod(hostPortFilter, 'prepare', nothing),
-    check: life(3),
+    check: life(15),
   },
   {
     name: 'a replacement that waits is never started',
@@ -200,7 +205,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a silent node is taken for a living one',
     plant: () => replaceMethod(Heartbeats.prototype, 'sweep', nothing),
-    check: life(11),
+    check: life(3),
   },
   {
     name: 'a report that was lost with its session is not repeated',
@@ -218,7 +223,7 @@ export const clusterFaults: readonly PlantedFault[] = [
       ]
       return () => removals.forEach((remove) => remove())
     },
-    check: life(115),
+    check: life(11),
   },
   {
     name: 'an agent does not come back after its session broke',
@@ -242,7 +247,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a container is not stopped with its task',
     plant: () => replaceMethod(ContainerController.prototype, 'stop', () => () => Promise.resolve()),
-    check: life(10),
+    check: life(3),
   },
   {
     name: 'a container is not removed with its task',
@@ -405,11 +410,47 @@ export const clusterFaults: readonly PlantedFault[] = [
             )
           },
       ),
-    check: servesAfterFailedChanges,
+    check: life(1, 'mistakes'),
+  },
+  {
+    name: 'a leader does not recognise a repeated deployment',
+    plant: () => replaceMethod(WriteOnce.prototype, 'admit', nothing),
+    check: deploysAfterRemoval,
+  },
+  {
+    name: 'a deployment updates only its first service',
+    plant: () => {
+      const updates = new WeakMap<Transaction, number>()
+      return replaceMethod(
+        Transaction.prototype,
+        'update',
+        (original) =>
+          function (this: Transaction, table: string, object: object) {
+            // Its configs come before its services.
+            const count = table === 'config' ? 0 : (updates.get(this) ?? -Infinity) + Number(table === 'service')
+            updates.set(this, count)
+            if (count < 2 || table !== 'service') original.call(this, table, object)
+          },
+      )
+    },
+    check: life(5, 'stacks'),
+  },
+  {
+    name: 'a plan leaves out the tasks that are replaced',
+    plant: () =>
+      replaceMethod(
+        Forecast.prototype,
+        'change',
+        (original) =>
+          function (this: Forecast, ...args: unknown[]) {
+            return { ...(original.apply(this, args) as object), replaced: 0 }
+          },
+      ),
+    check: life(5, 'stacks'),
   },
   {
     name: 'a promoted node does not become a manager',
     plant: () => replaceMethod(ManagerRole.prototype, 'change', nothing),
-    check: life(20),
+    check: life(30),
   },
 ]

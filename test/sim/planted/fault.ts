@@ -29,6 +29,8 @@ export async function findingOf({ plant, check }: PlantedFault): Promise<string 
     await check()
     return undefined
   } catch (thrown) {
+    // The fault no longer fits the code that it is planted in.
+    if (thrown instanceof TypeError) throw thrown
     return (thrown instanceof Error ? thrown.message : String(thrown)).split('\n', 1)[0]
   } finally {
     remove()

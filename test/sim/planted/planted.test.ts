@@ -6,5 +6,5 @@ describe('planted faults', () => {
   for (const fault of plantedFaults)
     it(`are found: ${fault.name}`, async () => {
       assert.notEqual(await findingOf(fault), undefined)
-    })
+    }).timeout(300_000)
 })
