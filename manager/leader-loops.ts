@@ -46,11 +46,13 @@ export interface LeaderLoopDeps extends LoopDeps {
   identity: IdentitySource
   raft: RaftMembership
   /** Serves the agents' sessions. */
-  dispatcher: Dispatcher
+  dispatcher: Pick<Dispatcher, 'start' | 'stop' | 'ask' | 'waitForTables'> & {
+    images: Pick<Dispatcher['images'], 'isComplete' | 'holdersOf' | 'allow'>
+  }
   /** Collects the logs of services. */
-  logBroker: LogBroker
+  logBroker: Pick<LogBroker, 'start' | 'stop'>
   /** The figures of tasks and requests. */
-  usage: ClusterUsage
+  usage: Pick<ClusterUsage, 'current' | 'requests'>
   /** Addresses that may not be given away yet. */
   released: ReleasedAddresses
   /** The network plugins of this host. */

@@ -1,34 +1,26 @@
+import { unlessAborted } from '#base/abort.js'
+import { assert } from '#base/assert.js'
 import type { IdSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { balanceLoop } from '#manager/activities/balance/balance-loop.js'
-import { oneOffLoop } from '#manager/activities/one-offs/loop.js'
-import { scheduleLoop } from '#manager/activities/schedules/schedule-loop.js'
-import { allocatorLoop, type AllocatorDeps } from '#manager/allocator/allocator.js'
+import type { AllocatorDeps } from '#manager/allocator/allocator.js'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
-import { locationRecorderLoop } from '#manager/data/locations/location-recorder.js'
-import { constraintEnforcerLoop } from '#manager/orchestrator/constraint-enforcer.js'
-import { cutOffTasksLoop } from '#manager/orchestrator/cut-off-tasks.js'
-import { fileVersionReaperLoop } from '#manager/orchestrator/file-version-reaper.js'
-import { globalLoop } from '#manager/orchestrator/global/loop.js'
-import { jobLoops } from '#manager/orchestrator/jobs/loop.js'
-import { replicatedLoop } from '#manager/orchestrator/replicated/loop.js'
-import { startOrderLoop } from '#manager/orchestrator/start-order/loop.js'
-import { taskReaperLoop } from '#manager/orchestrator/task-reaper.js'
-import { schedulerLoop } from '#manager/scheduler/scheduler.js'
-import { stackOutcomeLoop } from '#manager/stacks/outcome-loop.js'
+import { leaderLoops, type LeaderLoopDeps } from '#manager/leader-loops.js'
+import type { LeaderLoop } from '#manager/leadership/leader.js'
+import { CurrentUsage } from '#manager/monitoring/usage/current-usage.js'
+import { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
 import type { MemoryStore } from '#manager/store/memory-store.js'
-import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Node } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { FakeAgent } from './fake-agent.js'
+import { fakeHttpSigner } from './fake-http-signer.js'
 import type { ManualClock } from './manual-clock.js'
 import { createTestStore, type MemoryCluster } from './memory-cluster.js'
 import { cluster, node, service, serviceSpec } from './objects.js'
 
-/** All loops of a leader with a store in memory, fake agents and a manual clock. */
+/** The loops of a leader, except for ACME and roles, with a store in memory, fake agents and a manual clock. */
 export class TestManager implements AsyncDisposable {
   readonly store: MemoryStore
   readonly raft: MemoryCluster
@@ -40,7 +32,9 @@ export class TestManager implements AsyncDisposable {
   readonly imageHolders = new Map<string, string[]>()
   /** Every manager has it, whether it leads or not. */
   private readonly released: ReleasedAddresses
-  private loops: StoreLoop[] = []
+  private loops: LeaderLoop[] = []
+  /** There is no Raft group, so the role manager would take the status of a manager from the nodes that tests give it to. */
+  private readonly leftOut = new Set(['role manager'])
 
   constructor(seed = 1) {
     const made = createTestStore({ seed })
@@ -66,25 +60,59 @@ export class TestManager implements AsyncDisposable {
   }
 
   start(): void {
-    const { deps } = this
-    this.loops = [
-      allocatorLoop(deps, this.released),
-      locationRecorderLoop(deps),
-      schedulerLoop({ ...deps, holdersOf: (digest) => this.imageHolders.get(digest) ?? [] }),
-      constraintEnforcerLoop(deps),
-      cutOffTasksLoop(deps),
-      taskReaperLoop(deps),
-      fileVersionReaperLoop(deps),
-      startOrderLoop(deps),
-      replicatedLoop(deps),
-      globalLoop(deps),
-      ...jobLoops(deps),
-      oneOffLoop(deps),
-      scheduleLoop(deps),
-      balanceLoop(deps),
-      stackOutcomeLoop(deps),
-    ]
-    for (const loop of this.loops) loop.start()
+    const all = leaderLoops({
+      ...this.deps,
+      ...this.surroundings(),
+      released: this.released,
+      httpSigner: fakeHttpSigner,
+    })
+    this.loops = all.filter(({ name }) => !this.leftOut.has(name))
+    for (const loop of this.loops) void loop.start()
+  }
+
+  /** Stops these loops, also for later terms, because the test runs them itself with its own nodes or figures. */
+  leaveOut(...names: string[]): void {
+    for (const name of names) {
+      const loop = this.loops.find((one) => one.name === name)
+      assert(loop !== undefined || this.leftOut.has(name), `a leader has the loop "${name}"`)
+      this.leftOut.add(name)
+      void loop?.[Symbol.asyncDispose]()
+    }
+    this.loops = this.loops.filter(({ name }) => !this.leftOut.has(name))
+  }
+
+  /** This is the only manager, and its nodes neither answer questions nor report figures. */
+  private surroundings(): Pick<LeaderLoopDeps, 'identity' | 'raft' | 'dispatcher' | 'logBroker' | 'usage'> {
+    const done = (): Promise<void> => Promise.resolve()
+    const current = new CurrentUsage(this.deps)
+    const requests = new RequestFigures({ ...this.deps, oldestFreshMs: () => current.oldestFreshMs() })
+    return {
+      identity: {
+        current: () => ({ nodeId: 'm1', clusterId: 'cluster', certPem: '', keyPem: '', rootsPem: '' }),
+        onChange: () => () => undefined,
+      },
+      raft: {
+        selfRaftId: 1,
+        members: () => [],
+        canRemove: () => false,
+        removeMember: done,
+        transferLeadership: done,
+        subscribe: () => () => undefined,
+      },
+      dispatcher: {
+        start: done,
+        stop: done,
+        waitForTables: done,
+        ask: (_nodeId, _kind, _body, signal) => unlessAborted(new Promise(() => undefined), signal),
+        images: {
+          isComplete: false,
+          holdersOf: (digest) => this.imageHolders.get(digest) ?? [],
+          allow: () => ({ [Symbol.dispose]: () => undefined }),
+        },
+      },
+      logBroker: { start: () => undefined, stop: done },
+      usage: { current, requests },
+    }
   }
 
   async stop(): Promise<void> {

@@ -3,25 +3,12 @@ import { kindOf, notFound, unavailable } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import { CertificateState, type NodeCertificate, type NodeRole } from '#model/node.js'
 import type { Manager } from '#manager/manager.js'
-import type { HttpSigner } from '#pki/http-authority.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import type { SimClock } from '../sim-clock.js'
 import { updateAt } from './leader-update.js'
 import type { Process } from './process.js'
 
 const retryMs = 1_000
-
-/** The text of a certificate for HTTPS is the list of its names. */
-export const simHttpSigner: HttpSigner = {
-  createHttpRoot: async ({ extraDomains }) => ({ certPem: JSON.stringify(extraDomains), keyPem: 'key' }),
-  extraDomainsIn: (rootPem) => JSON.parse(rootPem) as string[],
-  issueHttpCertificate: async (_root, names, nowMs) => ({
-    chainPem: JSON.stringify(names),
-    keyPem: 'key',
-    notBeforeMs: nowMs - 3600_000,
-    notAfterMs: nowMs + 90 * 24 * 3600_000,
-  }),
-}
 
 /**
  * Takes the place of the managers' certificate authority, whose cryptography does not wait for virtual time. The text

@@ -23,10 +23,11 @@ import type { HostPort } from '#model/unreachable-host.js'
 import type { ManagerDisk } from '#node/manager-disk.js'
 import { ManagerRole } from '#node/manager-role.js'
 import { noAnswers } from '#test/support/asked-nodes.js'
+import { fakeHttpSigner } from '#test/support/fake-http-signer.js'
 import { FakeMoveNode } from '#test/support/fake-move-node.js'
 import { FakeStandbyNode } from '#test/support/fake-standby-node.js'
 import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
-import { simHttpSigner, SimIdentity, type HeldCertificate, type SimAuthority } from './certificates.js'
+import { SimIdentity, type HeldCertificate, type SimAuthority } from './certificates.js'
 import { daemonLog } from './daemon-log.js'
 import { SimEngine, type ContainerWatcher } from './engine.js'
 import { HostTables } from './host-tables.js'
@@ -346,7 +347,11 @@ export class SimHost {
         manager.raft.onLeadership(session.followOwnManager(this.address))
         this.watchManager(process, manager)
       },
-      host: { network: wire.networkOf(process), storage: { disk, segmentBytes: 32 * 1024 }, httpSigner: simHttpSigner },
+      host: {
+        network: wire.networkOf(process),
+        storage: { disk, segmentBytes: 32 * 1024 },
+        httpSigner: fakeHttpSigner,
+      },
       clock: processClock(this.world.clock, process, () => this.skewMs),
       rng: seededRng(rng.below(2 ** 31)),
       ids: idSource(seededRng(rng.below(2 ** 31))),

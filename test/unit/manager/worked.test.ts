@@ -43,6 +43,7 @@ class Swarm implements AsyncDisposable {
   private loop: StoreLoop
 
   private constructor(readonly manager: TestManager) {
+    manager.leaveOut('sleep')
     const { store, clock, ids, raft: cluster } = manager
     this.control = controlFixture({ store, clock, ids, cluster }).control
     this.loop = this.startLoop()

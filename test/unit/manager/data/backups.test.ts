@@ -61,6 +61,7 @@ describe("the scheduled backups of a service's volume", () => {
 
   beforeEach(async () => {
     swarm = await MoveFixture.start()
+    swarm.manager.leaveOut('backup loop')
     hosts = new Map(['n1', 'n2', 'n3'].map((id) => [id, new ScheduledHost(swarm.manager.clock)]))
     trusted = new Set()
     await swarm.control.createSecret(secretSpec('first'))

@@ -53,6 +53,7 @@ describe('a service with a local volume', () => {
   let control: Control
   beforeEach(async () => {
     manager = await TestManager.lead(3)
+    manager.leaveOut('volume location checker')
     control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
   })
   afterEach(() => manager[Symbol.asyncDispose]())

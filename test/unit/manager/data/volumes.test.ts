@@ -57,6 +57,7 @@ describe('cluster volumes', () => {
     calls = []
     driver = () => undefined
     manager = await TestManager.lead(3)
+    manager.leaveOut('cluster volumes')
     for (const n of [1, 2, 3])
       await manager.setNode(`n${n}`, (node) => ({
         ...node,

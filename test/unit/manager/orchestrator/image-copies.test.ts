@@ -22,6 +22,7 @@ describe('the copies of an image that no registry has', () => {
 
   beforeEach(async () => {
     manager = await TestManager.lead(4)
+    manager.leaveOut('image copies')
     ;[held, kept, failures] = [new Set(), [], new Map()]
     const allowed = new Set<string>()
     const images = {

@@ -29,6 +29,7 @@ class Swarm implements AsyncDisposable {
   private seen: Decisions | undefined
 
   private constructor(readonly manager: TestManager) {
+    manager.leaveOut('autoscaler')
     const { store, clock, ids, raft: cluster } = manager
     this.control = controlFixture({ store, clock, ids, cluster }).control
     const current = new CurrentUsage({ store, clock })

@@ -27,6 +27,7 @@ class Swarm implements AsyncDisposable {
   private readonly startMs: number
 
   private constructor(readonly manager: TestManager) {
+    manager.leaveOut('sleep')
     this.startMs = manager.clock.monotonicMs()
   }
 

@@ -55,6 +55,7 @@ export class MoveFixture implements AsyncDisposable {
   private loops: StoreLoop[] = []
 
   private constructor(readonly manager: TestManager) {
+    manager.leaveOut('volume mover', 'automatic promotion')
     for (const id of ['n1', 'n2', 'n3']) {
       const peer = (other: string) => (this.away.has(other) ? undefined : this.nodes.get(other))
       this.nodes.set(id, new FakeMoveNode({ peer, isInUse: (name) => this.writersOf(name).includes(id) }))

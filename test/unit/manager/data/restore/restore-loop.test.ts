@@ -90,6 +90,7 @@ describe('the volumes of a swarm that was restored', () => {
 
   beforeEach(async () => {
     manager = await TestManager.lead(3)
+    manager.leaveOut('volume restorer', 'volume mover')
     control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
     loops = []
     orders = []

@@ -56,6 +56,7 @@ export class StandbyFixture implements AsyncDisposable {
       this.events.push(...standbyEventsOf(event.old, event.object).map(({ result = '' }) => result))
       return false
     })
+    swarm.manager.leaveOut('standby copies')
     this.startLoop()
   }
 

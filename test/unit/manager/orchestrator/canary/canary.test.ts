@@ -27,6 +27,7 @@ class Swarm implements AsyncDisposable {
   private loop: StoreLoop
 
   private constructor(readonly manager: TestManager) {
+    manager.leaveOut('canaries')
     const { store, clock, ids, raft: cluster } = manager
     this.control = controlFixture({ store, clock, ids, cluster }).control
     this.loop = this.startLoop()
