@@ -92,7 +92,8 @@ function serviceReason(
   nodes: readonly Node[],
 ): string | undefined {
   const state = updateStatus?.state
-  if (state === 'updating' || state === 'rollback_started') return state
+  // A job has no rollout that could end its rollback, as in Swarm.
+  if (state === 'updating' || (state === 'rollback_started' && !jobStatus)) return state
   const iteration = jobStatus?.jobIteration
   const isRight = (task: Task): boolean =>
     iteration === undefined
