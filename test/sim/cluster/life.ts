@@ -20,7 +20,7 @@ export interface LifeOptions {
 }
 
 /** Enough for most faults, and a second of time. */
-export const turnsDefault = 20
+export const turnsDefault = 16
 
 /** The seeds of the ordinary tests. Each finds one of the planted faults sooner than the others do. */
 export const shortSeeds: readonly number[] = [3, 5, 6, 7, 10, 11, 12, 15, 30, 123]

@@ -1,6 +1,6 @@
 /**
  * Simulates swarms, and prints what breaks a promise. See `docs/internals/reliability.md`.
- *     npm run sim -- [--seeds 100] [--seed 1] [--turns 20] [--jobs 2]
+ *     npm run sim -- [--seeds 100] [--seed 1] [--turns 16] [--jobs 2]
  *     npm run sim -- --seed 17 --events
  *     npm run sim -- --planted
  */
