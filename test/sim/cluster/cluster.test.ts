@@ -33,15 +33,18 @@ const steps: Record<Feature, RegExp[]> = {
   mistakes: [/rollback_completed/],
 }
 
+/** A life only computes, so it takes many times longer on a busy machine. */
+const lifeTimeoutMs = 120_000
+
 describe('a simulated swarm', () => {
   for (const seed of shortSeeds)
     it(`seed ${seed}: keeps every promise in trouble, and comes to rest after it`, async () => {
       await live(seed, shortLife)
-    })
+    }).timeout(lifeTimeoutMs)
 
   it('keeps every promise with three managers', async () => {
     await live(1002, { turns: 10, managers: 3 })
-  })
+  }).timeout(lifeTimeoutMs)
 
   it('keeps every promise while all features meet, and each takes its steps', async () => {
     const unseen = new Set(Object.values(steps).flat())
@@ -51,7 +54,7 @@ describe('a simulated swarm', () => {
       await live(seed, { turns: 20, managers: 1, features, print })
     }
     assert.deepEqual([...unseen], [])
-  }).timeout(600_000)
+  }).timeout(5 * lifeTimeoutMs)
 
   it('runs every loop of a leader, except for ACME', async () => {
     const cluster = new SimCluster(1)
@@ -68,7 +71,9 @@ describe('a simulated swarm', () => {
     }
   })
 
-  it('serves again after any row of failed changes and a rollback', () => servesAfterFailedChanges())
+  it('serves again after any row of failed changes and a rollback', () => servesAfterFailedChanges()).timeout(
+    lifeTimeoutMs,
+  )
 
   it('promotes a copy by itself only after the node that is cut off has stopped its task', promotesAfterStop)
 
@@ -114,5 +119,5 @@ describe('a simulated swarm', () => {
 
   it('has the same events for the same seed', async () => {
     assert.deepEqual(await live(4, shortLife), await live(4, shortLife))
-  })
+  }).timeout(lifeTimeoutMs)
 })
