@@ -74,12 +74,17 @@ export class HttpClient {
 
   /** Sends a request and returns the answer once its headers arrive. Throws for 4xx and 5xx. */
   async send(method: string, path: string, options: CallOptions = {}, agent?: Agent): Promise<IncomingMessage> {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const response = await new Promise<IncomingMessage | undefined>((resolve, reject) => {
       const request = this.open(method, path, options, agent)
       request.once('response', resolve)
-      request.once('error', (cause) => reject(this.connectionError(cause)))
+      request.once('error', (cause) => {
+        if (request.reusedSocket && !options.signal?.aborted) resolve(undefined)
+        else reject(this.connectionError(cause))
+      })
       this.writeBody(request, options, reject)
     })
+    // The connection may have broken while it was idle.
+    if (!response) return this.send(method, path, options)
     if ((response.statusCode ?? 0) >= 400) throw await errorOf(response)
     return response
   }

@@ -1,4 +1,4 @@
-import { Agent, type ClientRequestArgs } from 'node:http'
+import { Agent, type ClientRequest, type ClientRequestArgs } from 'node:http'
 import type { Duplex } from 'node:stream'
 
 /** A command that polls has this many requests under way. Each idle connection takes one of a login's few sessions. */
@@ -33,7 +33,8 @@ export class ReusedSessions extends Agent {
     return !connection.readableEnded
   }
 
-  override reuseSocket(connection: Duplex): void {
+  override reuseSocket(connection: Duplex, request: ClientRequest): void {
     connection.removeAllListeners('error')
+    request.reusedSocket = true
   }
 }
