@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { printLogs, startSwarm } from '../e2e/support.js'
+import { printLogs, startSwarm, tasks } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'
 import type { Lab } from '../lab/lab.js'
 import { busyboxArchive } from '../support/busybox-image.js'
@@ -37,6 +37,14 @@ describe('canaries on three managers', function () {
   async function awaitShare(key: string, percent: number): Promise<void> {
     const hasShare = async (): Promise<boolean> => Math.abs(((await countAnswers(60))[key] ?? 0) - 0.6 * percent) <= 1
     await eventually(`${key} gets ${percent}% of the requests`, hasShare, patience)
+  }
+
+  /** An update is complete before the tasks that it has replaced have left each proxy and stopped. */
+  async function assertOnlyAnswers(version: string): Promise<void> {
+    const haveStopped = async (): Promise<boolean> =>
+      (await tasks(manager, 'shop_web')).filter(({ Status }) => Status.State === 'running').length === 3
+    await eventually('the replaced tasks have stopped', haveStopped, patience)
+    assert.deepEqual(await countAnswers(12), { [version]: 12 })
   }
 
   async function awaitState(state: string, requestsEachTime = 0): Promise<void> {
@@ -84,13 +92,13 @@ describe('canaries on three managers', function () {
     await awaitState('waiting')
     await manager.docker('service', 'rollback', '-d', 'shop_web')
     await awaitState('rollback_completed')
-    assert.deepEqual(await countAnswers(12), { 'version 2': 12 })
+    await assertOnlyAnswers('version 2')
   })
 
   it('rolls back a canary that answers with 500, and says why', async () => {
     await update('--image', 'web:failing', '--update-canary', '1,time=10m,max-failures=2%')
     await awaitState('rollback_completed', 6)
-    assert.deepEqual(await countAnswers(12), { 'version 2': 12 })
+    await assertOnlyAnswers('version 2')
     const reason = /rolled back the canary: (\d+) of its \1 requests failed, more than 2%/
     assert.match((await manager.trySkep('service', 'ps', 'shop_web')).stderr, reason)
     assert.match(await manager.skep('service', 'inspect', '--pretty', 'shop_web'), reason)
@@ -105,7 +113,7 @@ describe('canaries on three managers', function () {
     await lab.host(1).kill9()
     await lab.host(1).restart()
     await awaitState('completed', 6)
-    assert.deepEqual(await countAnswers(12), { 'version 1': 12 })
+    await assertOnlyAnswers('version 1')
     const kinds = await decisionsOf(manager, 'shop_web')
     assert.deepEqual(kinds.slice(kinds.lastIndexOf('canary-undecided') + 1), ['canary-promoted'])
   })

@@ -36,6 +36,9 @@ export async function lookUpOverTcp(netns: string, name: string): Promise<string
   return answers.flatMap((one) => (one.type === 'A' ? [one.data] : []))
 }
 
+/** However long a server takes to start, its socket's buffer holds these, and as many that were excused. */
+const unansweredMax = 64
+
 /** Looks names up from a container's namespace all the time, from one port, and never asks twice. */
 export class NameLookups implements Disposable {
   /** Each name with each answer that it got: `web 10.0.0.2`, or `web NXDOMAIN`. */
@@ -57,8 +60,9 @@ export class NameLookups implements Disposable {
       this.answers.add(`${response.questions?.[0]?.name} ${addresses.sort().join() || rcode}`)
       this.unanswered.delete(response.id ?? 0)
     })
-    // Slowly enough that the queries of several seconds fit into the buffer of the server's socket.
-    this.timer = setInterval(() => this.askNext(), 25)
+    this.timer = setInterval(() => {
+      if (this.unanswered.size < unansweredMax) this.askNext()
+    }, 25)
   }
 
   /** Waits until each name was asked once more, and all queries until then are answered. */
