@@ -87,7 +87,7 @@ function stillFollowedBy(old: Service, service: Service): string[] {
   return followedBy(service).filter((name) => earlier.has(name))
 }
 
-/** A rollback ends like an update, also if it replaces no task. Jobs have no rollout that could end. */
+/** A rollback ends like an update, also if it replaces no task. That of a job restarts nobody. */
 function isUnfollowedRollback(service: Service, followers: Followers): boolean {
   const { id, spec, specVersion, updateStatus } = service
   if (isJob(service) || updateStatus?.state !== UpdateState.rollbackStarted) return false

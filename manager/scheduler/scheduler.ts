@@ -1,6 +1,6 @@
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
-import { mayStart } from '#model/service.js'
+import { isAbandoned, mayStart } from '#model/service.js'
 import {
   clusterMounts,
   isPlaced,
@@ -235,6 +235,7 @@ export class Scheduler implements LoopHandler {
     // The task of a job would run, whatever it has waited for.
     const needsService = task.jobIteration !== undefined || localVolumeMounts(task.spec).length > 0
     if (!service && task.serviceId !== '' && needsService) return 'its service was removed'
+    if (service && isAbandoned(service, task.specVersion)) return 'its job was rolled back'
     if (service && !mayStart(service, task.specVersion))
       return service.startOrder?.waitsFor || 'waits for other services'
     return (service && waitForWake(view, service)) ?? waitForMove(view, task) ?? this.oneOffs.obstacle(view, task)

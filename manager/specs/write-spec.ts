@@ -116,15 +116,15 @@ function changed(
       return { ...service, spec }
     case 'rollback': {
       const isUnproven = service.canary !== undefined || service.updateStatus?.state === UpdateState.paused
+      const status = { startedAtMs: nowMs, message: 'manually requested rollback' }
       return {
         ...rolledBack(service, spec),
         // A second rollback must not lead to a spec whose tasks failed, or that was never promoted.
         ...(!isUnproven && { previousSpec: service.spec }),
-        updateStatus: {
-          state: UpdateState.rollbackStarted,
-          startedAtMs: nowMs,
-          message: 'manually requested rollback',
-        },
+        // A job has nothing to roll out.
+        updateStatus: isJobMode(spec.mode)
+          ? { ...status, state: UpdateState.rollbackCompleted, completedAtMs: nowMs }
+          : { ...status, state: UpdateState.rollbackStarted },
       }
     }
     case 'failed-update': {

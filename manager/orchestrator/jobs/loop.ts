@@ -1,5 +1,6 @@
 import { Availability } from '#model/node.js'
 import { isOneOff } from '#model/one-off.js'
+import { isAbandoned } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'
 import { exclusionReason } from '../global/reconcile.js'
@@ -15,6 +16,7 @@ const replicatedJobKind: ServiceKind = {
   reconcile: reconcileReplicatedJob,
   verdict(service, task, node) {
     if (task.jobIteration !== service.jobStatus?.jobIteration || task.status.state === TaskState.complete) return 'keep'
+    if (isAbandoned(service, task.specVersion)) return 'shutdown'
     return task.status.state > TaskState.running || (task.nodeId !== '' && isInvalidNode(node)) ? 'restart' : 'keep'
   },
   followsNodes: false,
@@ -29,6 +31,7 @@ const globalJobKind: ServiceKind = {
   reconcile: reconcileGlobalJob,
   verdict(service, task, node) {
     if (task.jobIteration !== service.jobStatus?.jobIteration || task.status.state === TaskState.complete) return 'keep'
+    if (isAbandoned(service, task.specVersion)) return 'shutdown'
     if (exclusionReason({ service }, node) !== undefined) return 'shutdown'
     if (task.status.state <= TaskState.running) return 'keep'
     return node?.spec.availability === Availability.pause ? 'shutdown' : 'restart'

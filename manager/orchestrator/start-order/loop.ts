@@ -1,6 +1,6 @@
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
-import { isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
+import { isRolledBackJob, isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isPlaced } from '#model/task.js'
 import { fallbackOf } from '#model/worked.js'
@@ -170,8 +170,11 @@ class StartOrderLoop implements LoopHandler {
     const isBusy = status !== undefined && !isUpdateOver(status.state)
     // The version of a write that is under way is not known yet. Its end is a change too.
     if (!order || isBusy || meta.version < 0) return
+    // A restart would clear the status that keeps the job from running, and others from taking it for completed.
+    if (isRolledBackJob(service)) return
     const changed = Object.entries(this.versions(tx, service)).filter(([id, version]) => {
-      const state = tx.get('service', id)?.updateStatus?.state
+      const other = tx.get('service', id)
+      const state = other && !isRolledBackJob(other) ? other.updateStatus?.state : undefined
       return state !== undefined && isUpdateOver(state) && order.followed[id] !== version
     })
     if (changed.length === 0) return

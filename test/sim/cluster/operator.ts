@@ -113,10 +113,7 @@ function waitsForVolumeInVain(cluster: SimCluster, { id, spec }: Service): boole
 function correctionOf(cluster: SimCluster, service: Service): ServiceSpec | undefined {
   const { spec, updateStatus } = service
   const isJob = isJobMode(spec.mode)
-  // The rollback of a job leaves its tasks in their version, which may never end.
-  const kept = isJob ? (cluster.leader?.store.view().tasksByService(service.id) ?? []) : []
-  const versions = [spec.task, ...kept.flatMap((task) => (task.desiredState <= TaskState.complete ? task.spec : []))]
-  const works = versions.every((task) => (isJob ? ['once'] : ['app', 'stubborn', 'buggy']).includes(kindOfImage(task)))
+  const works = (isJob ? ['once'] : ['app', 'stubborn', 'buggy']).includes(kindOfImage(spec.task))
   const { restart } = spec.task
   const givesUp = restart?.condition !== 'any' || restart.maxAttempts > 0
   const isAwaited = (other: Service): boolean =>

@@ -92,8 +92,14 @@ function serviceReason(
   nodes: readonly Node[],
 ): string | undefined {
   const state = updateStatus?.state
-  // A job has no rollout that could end its rollback, as in Swarm.
-  if (state === 'updating' || (state === 'rollback_started' && !jobStatus)) return state
+  if (state === 'updating' || state === 'rollback_started') return state
+  if (jobStatus && state === 'rollback_completed') {
+    // The rollback has ended the job's run.
+    const left = tasks.find(
+      (task) => task.desiredState <= TaskState.complete && task.status.state !== TaskState.complete,
+    )
+    return left && `${nameOf(left)} is ${taskStateName(left.status.state)} after the rollback`
+  }
   const iteration = jobStatus?.jobIteration
   const isRight = (task: Task): boolean =>
     iteration === undefined
