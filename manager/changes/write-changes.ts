@@ -33,7 +33,7 @@ import { planRollback } from './rollback.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
 export interface Outcome extends ApplyResult {
-  /** The state before the request, by keys such as `service web`: a service's spec, or another object's id. */
+  /** The state before the request, by keys such as `service web`: a service's spec, another object's id, or '' if it is new. */
   bases: Record<string, ServiceSpec | string>
 }
 
@@ -204,7 +204,8 @@ class ChangeWriter {
 
   private record(change: AppliedChange, base: ServiceSpec | string | undefined): void {
     this.outcome.changes.push(change)
-    if (base !== undefined) this.outcome.bases[`${change.kind} ${change.name}`] = base
+    const key = `${change.kind} ${change.name}`
+    this.outcome.bases[key] = base ?? this.outcome.bases[key] ?? ''
   }
 
   private attemptOnce(object: string, work: () => void): void {

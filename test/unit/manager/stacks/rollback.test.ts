@@ -7,7 +7,7 @@ import type { ChangeRequest } from '#model/change-plan.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { ServiceSpec, StartCondition } from '#model/service.js'
 import { networkSpec } from '#test/support/objects.js'
-import { refused } from '../control/fixture.js'
+import { controlFixture, refused } from '../control/fixture.js'
 import { autoscaled, file, member, reference, request, startShop } from './fixture.js'
 
 type Shop = Awaited<ReturnType<typeof startShop>>
@@ -43,6 +43,20 @@ function watchJobs({ manager: { agent } }: Shop): Set<string> {
 }
 
 describe('the rollback of a stack', () => {
+  it('refuses the id of a plan if a service that the plan leaves alone is being removed', async () => {
+    const { control, cluster, store } = controlFixture()
+    for (const image of ['web:1', 'web:2'])
+      await control.apply(request({ services: [member('web', image), member('db', 'db:1')] }))
+    const plan = await control.plan(request({ rollbackTo: 1 }))
+    cluster.hold()
+    const removed = control.removeService('shop_db')
+    const applied = refused('conflict', 'no longer plan', control.apply(request({ rollbackTo: 1 }), plan.id))
+    await new Promise((resolve) => setImmediate(resolve))
+    cluster.release()
+    await Promise.all([removed, applied])
+    assert.equal(store.view().byName('service', 'shop_db'), undefined)
+  })
+
   it('goes past failed revisions to the last that worked, with its secrets, as its plan says', async () => {
     await using shop = await startShop()
     const version = (image: string, key: string): Partial<ChangeRequest> => ({
