@@ -111,11 +111,14 @@ function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
   const { mode } = service.spec
   const job = isJobMode(mode) || service.runs !== undefined
   const countsWanted = mode.kind === 'globalJob' || (job && !isJobMode(mode))
+  const isGlobal = mode.kind === 'global' || mode.kind === 'globalJob'
   const iteration = service.jobStatus?.jobIteration ?? 0
-  const counts = { running: 0, desired: 0, completed: 0 }
+  const counts = { running: 0, desired: 0 }
+  // A job's task may complete on a node that is down, and its replacement too.
+  const completed = new Set<string | number>()
   for (const task of view.tasksByService(service.id)) {
     if (job && (task.jobIteration ?? 0) !== iteration) continue
-    if (task.status.state === TaskState.complete) counts.completed++
+    if (task.status.state === TaskState.complete) completed.add(job ? (isGlobal ? task.nodeId : task.slot) : task.id)
     const wanted = task.desiredState <= (job ? TaskState.complete : TaskState.running)
     if (wanted && (countsWanted ? task.status.state !== TaskState.complete : mode.kind === 'global')) counts.desired++
     const down = task.nodeId !== '' && view.get('node', task.nodeId)?.status.state === 'down'
@@ -125,5 +128,5 @@ function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
   // Swarm mode shows the number that may run at once, also when all are done.
   if (mode.kind === 'replicatedJob')
     counts.desired = Math.min(mode.maxConcurrent || mode.totalCompletions, mode.totalCompletions)
-  return counts
+  return { ...counts, completed: completed.size }
 }

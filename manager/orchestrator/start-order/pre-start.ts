@@ -6,6 +6,7 @@ import { PreStartLabel, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isInherited } from '#model/settings/settings.js'
 import type { Task } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
+import { groupBySlot } from '../slots.js'
 
 const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
 
@@ -98,7 +99,11 @@ const noHealthCheck = {
 /** Whether a job has ended, and the task that failed if one did. */
 export function outcomeOf(job: Service, tasks: readonly Task[]): { done: boolean; failed?: Task } {
   const failed = tasks.find(({ status }) => isFailure(status.state))
-  const completed = tasks.filter(({ status }) => status.state === TaskState.complete).length
+  // A task may complete on a node that is down, and its replacement too.
+  const completed = groupBySlot(
+    job,
+    tasks.filter(({ status }) => status.state === TaskState.complete),
+  ).size
   const wanted = job.spec.mode.kind === 'replicatedJob' ? job.spec.mode.totalCompletions : 1
   return { done: completed >= wanted, ...(failed && { failed }) }
 }

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { newestContainerField } from '#model/container-spec.js'
+import type { TaskId } from '#model/ids.js'
 import type { ServiceDependency, ServiceSpec, StartCondition, UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
@@ -185,6 +186,22 @@ describe('the order in which services start', () => {
       await manager.quiet()
       assert.equal(findJob(), undefined)
     })
+
+  it('counts a replica of `pre_start` once, if its replaced task has completed too', async () => {
+    await using manager = await TestManager.lead(1)
+    const hook = { command: ['migrate'], image: '', env: [], user: '', dir: '', privileged: false, perReplica: true }
+    manager.agent.behave = () => 'run'
+    const mode = { kind: 'replicated', replicas: 2 } as const
+    await manager.create('web', { mode, before: { dependsOn: [], preStart: [hook] } })
+    const job = manager.store.view().byName('service', 'web_pre-start') ?? assert.fail('no job')
+    const first = manager.running(job.id)[0] ?? assert.fail('no task')
+    const status = { ...first.status, state: TaskState.complete }
+    const replaced = { ...first, id: 'replaced' as TaskId, desiredState: TaskState.shutdown, status }
+    await manager.store.update((tx) => tx.create('task', replaced))
+    await manager.agent.end(first.id, TaskState.complete)
+    await manager.quiet()
+    assert.deepEqual([manager.running('web').length, manager.running(job.id).length], [0, 1])
+  })
 
   it('lets `pre_start` use a device that the old task has reserved', async () => {
     await using manager = await TestManager.lead(0)
