@@ -7,6 +7,7 @@ import { slotCountOf } from '#model/data/local-volumes.js'
 import { volumePolicyLabel } from '#model/data/volume-policy.js'
 import { deepEqual } from '#model/equality.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { TaskState } from '#model/task-state.js'
 import type { SimCluster } from './cluster.js'
 import { dependenciesOf, withCopies } from './features.js'
@@ -94,7 +95,10 @@ async function rollBackIfAdmitted(control: Control, { id, meta, spec }: Service)
 /** Whether a task waits for a node that is gone for good, or that has no room for it or fails its constraints. */
 function waitsForVolumeInVain(cluster: SimCluster, { id, spec }: Service): boolean {
   if (spec.labels[volumePolicyLabel] === 'fresh') return false
-  return (cluster.leader?.store.view().tasksByService(id) ?? []).some(({ status, desiredState }) => {
+  // The job of a `pre_start` has the volumes and the policy of its service.
+  const ids = [id, ...cluster.services.flatMap((job) => (preStartOwnerOf(job) === id ? job.id : []))]
+  const tasks = ids.flatMap((one) => cluster.leader?.store.view().tasksByService(one) ?? [])
+  return tasks.some(({ status, desiredState }) => {
     const [, target] = /^waits for .* (?:to|on) (\S+): \S+ is down/.exec(status.err) ?? []
     if (cluster.hosts.some(({ name, lost }) => name === target && lost)) return desiredState <= TaskState.complete
     const [, holder, problem] = /\((\S+) holds its volume \S+ but (.*)/.exec(status.err) ?? []

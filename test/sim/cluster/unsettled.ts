@@ -1,3 +1,4 @@
+import { byCreation, statusTimeMs } from '#manager/orchestrator/slots.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { hasActivity } from '#model/activity.js'
 import { hasEnded } from '#model/data/volume-move.js'
@@ -105,8 +106,16 @@ function serviceReason(
     iteration === undefined
       ? task.status.state === TaskState.running && task.desiredState === TaskState.running
       : task.status.state === TaskState.complete && task.jobIteration === iteration
-  const right = tasks.filter(isRight)
-  const places = right.map((task) => (task.slot > 0 ? String(task.slot) : task.nodeId)).sort()
+  const placeOf = (task: Task): string => (task.slot > 0 ? String(task.slot) : task.nodeId)
+  const successorsOf = (task: Task): Task[] =>
+    tasks.filter((next) => placeOf(next) === placeOf(task) && byCreation(task, next) < 0)
+  // A job's task may complete out of reach, which the managers learn after they have replaced it.
+  const isReplaced = (task: Task): boolean =>
+    task.desiredState === TaskState.shutdown &&
+    successorsOf(task).some(isRight) &&
+    successorsOf(task).some(({ meta }) => meta.createdAtMs <= statusTimeMs(task))
+  const right = tasks.filter((task) => isRight(task) && !isReplaced(task))
+  const places = right.map(placeOf).sort()
   const zone = /zone==(\w)/.exec(spec.task.placement?.constraints[0] ?? '')?.[1]
   const suitable = nodes
     .filter((node) => zone === undefined || node.spec.labels['zone'] === zone)
