@@ -1,6 +1,6 @@
 import { hasActivity } from '#model/activity.js'
 import { defaults } from '#model/defaults.js'
-import { isRolledBackJob, type Service, type ServiceSpec } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import { shortName } from '#model/stack.js'
 import type { RevisionOutcome } from '#model/stack-history.js'
@@ -103,7 +103,7 @@ function judgeService(tx: ReadTx, service: Service, recorded: ServiceSpec | unde
     return { outcome: 'failed', message: because(what ?? '') }
   }
   if (service.canary) return { outcome: 'running', message: 'its canary is not promoted yet' }
-  if (service.runs || isAsleep(spec) || isRolledBackJob(service)) return completed
+  if (service.runs || isAsleep(spec)) return completed
   if (hasActivity(service, 'held')) return { outcome: 'running', message: startOrder?.waitsFor || 'waits to start' }
   if (hasActivity(service, 'update') && !look.isLastLook) return { outcome: 'running', message: 'is being updated' }
   const isCurrent = (task: Task): boolean =>

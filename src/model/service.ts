@@ -398,12 +398,12 @@ export function isUpdateOver(state: UpdateState | undefined): boolean {
   return state === undefined || state === UpdateState.completed || state === UpdateState.rollbackCompleted
 }
 
-/** Whether this is a job without a schedule whose run a rollback has ended. It has no other run until its next update. */
+/** Whether this is a job without a schedule whose last change is a rollback. */
 export function isRolledBackJob({ spec, runs, updateStatus }: Service): boolean {
   return isJobMode(spec.mode) && !runs && updateStatus?.state.startsWith('rollback') === true
 }
 
-/** Whether the job's tasks of this version belong to a run that a rollback has ended. They must not start or go on. */
+/** Whether the job's tasks of this version were given up by a rollback. They must not start or go on. */
 export function isAbandoned(service: Service, specVersion: number): boolean {
   return specVersion !== service.specVersion && isRolledBackJob(service)
 }

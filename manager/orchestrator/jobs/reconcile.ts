@@ -1,6 +1,6 @@
 import { assert } from '#base/assert.js'
 import { Availability, NodeState } from '#model/node.js'
-import { isAbandoned, isRolledBackJob } from '#model/service.js'
+import { isAbandoned } from '#model/service.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { exclusionReason } from '../global/reconcile.js'
@@ -15,13 +15,9 @@ function splitByIteration(view: ServiceView, plan: Plan): Task[] {
     if (task.jobIteration !== iteration) {
       if (task.desiredState < TaskState.remove)
         plan.steps.push({ kind: 'remove', task, cause: 'belongs to an earlier run of the job' })
-    } else if (
-      isAbandoned(view.service, task.specVersion) &&
-      isWanted(task) &&
-      task.status.state !== TaskState.complete
-    )
-      plan.steps.push({ kind: 'shutdown', task, cause: 'the job was rolled back' })
-    else current.push(task)
+    } else if (!isAbandoned(view.service, task.specVersion) || task.status.state === TaskState.complete)
+      current.push(task)
+    else if (isWanted(task)) plan.steps.push({ kind: 'shutdown', task, cause: 'the job was rolled back' })
   }
   return current
 }
@@ -54,7 +50,6 @@ export function reconcileReplicatedJob(view: ServiceView): Plan {
       slots.add(task.slot)
     }
   }
-  if (isRolledBackJob(view.service)) return plan
   const concurrentMax = mode.maxConcurrent > 0 ? mode.maxConcurrent : mode.totalCompletions
   const missing = Math.min(concurrentMax - busy, mode.totalCompletions - slots.size)
   for (let slot = 1, made = 0; made < missing && slot <= mode.totalCompletions; slot++) {
@@ -84,11 +79,8 @@ export function reconcileGlobalJob(view: ServiceView): Plan {
     // and again.
     else if (isWanted(task) || task.status.state === TaskState.complete || countsAsFailure(task)) held.add(task.nodeId)
   }
-  // A rollback ends the run on the nodes that are there. Those that join later get the version that it has restored.
-  const endedAtMs = isRolledBackJob(view.service) ? view.service.updateStatus?.startedAtMs : undefined
   for (const node of view.nodes) {
     const fits =
-      (endedAtMs === undefined || node.meta.createdAtMs > endedAtMs) &&
       exclusionReason(view, node) === undefined &&
       node.status.state === NodeState.ready &&
       node.spec.availability === Availability.active

@@ -88,11 +88,6 @@ export async function followConvergence(
     name = service.Spec?.Name ?? serviceId
     const monitorMs = (service.Spec?.UpdateConfig?.Monitor ?? 0) / 1e6 || monitorDefaultMs
     const { State: state, Message: message = '' } = service.UpdateStatus ?? {}
-    if (state === 'rollback_completed' && isJob(service)) {
-      const text = `job ${name} was rolled back, which ends its run. Use \`skep service update ${name}\` to run it again.`
-      if (!wantsRollback) throw new StatusError('unavailable', text)
-      return lines.show({ text })
-    }
     if (service.Skep?.Canary?.State === 'waiting') {
       if (!canary.shouldWait(service)) return
       if (!(await wait())) return leave()

@@ -94,13 +94,6 @@ function serviceReason(
 ): string | undefined {
   const state = updateStatus?.state
   if (state === 'updating' || state === 'rollback_started') return state
-  if (jobStatus && state === 'rollback_completed') {
-    // The rollback has ended the job's run.
-    const left = tasks.find(
-      (task) => task.desiredState <= TaskState.complete && task.status.state !== TaskState.complete,
-    )
-    return left && `${nameOf(left)} is ${taskStateName(left.status.state)} after the rollback`
-  }
   const iteration = jobStatus?.jobIteration
   const isRight = (task: Task): boolean =>
     iteration === undefined

@@ -255,17 +255,6 @@ describe('convergence of a service', () => {
     }
   })
 
-  it('waits for no run of a job that was rolled back', async () => {
-    const steps = [{ tasks: [], update: { State: 'rollback_completed', Message: 'rollback completed' } }]
-    for (const mode of [{ ReplicatedJob: {} }, { GlobalJob: {} }]) {
-      const asked = await follow(mode, steps, { line: 'service rollback svc1' })
-      assert.match(asked.lines.join(), /job web was rolled back/)
-      const surprised = await follow(mode, steps)
-      assert.match(surprised.stderr, /job web was rolled back/)
-      assert.deepEqual([asked.code, surprised.code], [0, 1])
-    }
-  })
-
   it('ends when a failed task waits out a long delay', async () => {
     const tasks = [
       { ...failedStep, slot: 1 },

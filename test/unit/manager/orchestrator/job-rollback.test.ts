@@ -49,7 +49,7 @@ describe('the rollback of a job', () => {
       ['waits to be restarted', 'fail', {}],
       ['runs', 'run', {}],
     ] as const)
-      it(`ends a run that ${what}, and starts nothing (${mode.kind})`, async () => {
+      it(`stops a task that ${what}, and leaves the rest to the earlier version (${mode.kind})`, async () => {
         await using manager = await TestManager.lead(1)
         await updateJob(manager, mode, behaviour, over)
         await manager.create('web', after('job', 'service_completed_successfully'))
@@ -58,10 +58,11 @@ describe('the rollback of a job', () => {
         await manager.stop()
         manager.start()
         await manager.pass(12_000, 2_000)
-        assert.deepEqual(started(), [])
+        assert.deepEqual(started(), mode === replicated ? ['v1', 'v1'] : ['v1'])
+        const wanted = manager.tasks('job').filter(({ desiredState }) => desiredState <= TaskState.complete)
         assert.deepEqual(
-          manager.tasks('job').filter(({ desiredState }) => desiredState <= TaskState.complete),
-          [],
+          wanted.map(({ status }) => status.state),
+          started().map(() => TaskState.complete),
         )
         assert.equal(manager.service('job').updateStatus?.state, 'rollback_completed')
         assert.deepEqual(manager.running('web'), [])
