@@ -105,6 +105,8 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
       ? status.state === TaskState.running && nowMs - (status.appliedAtMs ?? status.timestampMs) >= lastingMs
       : status.state === TaskState.complete
   // Older tasks count unless they are being replaced or removed, as for a constraint that no node may meet.
-  const stays = ({ desiredState }: Task): boolean => !isRollingOut && desiredState < TaskState.shutdown
+  const isReplaced = (task: Task): boolean =>
+    isRollingOut || (state === UpdateState.rollbackStarted && !deepEqual(task.spec.placement, spec.task.placement))
+  const stays = (task: Task): boolean => !isReplaced(task) && task.desiredState < TaskState.shutdown
   return tasks.some((task) => works(task) && (task.specVersion === specVersion || stays(task)))
 }

@@ -135,6 +135,18 @@ class Swarm implements AsyncDisposable {
 }
 
 describe('the last version that worked', () => {
+  it('is not one that no node can run, to which a second rollback has returned', async () => {
+    await using swarm = await Swarm.with()
+    const { task } = swarm.web.spec
+    const placement = { constraints: ['node.labels.zone==none'], preferences: [], platforms: [], maxReplicas: 0 }
+    await swarm.update({ task: { ...task, placement } })
+    await swarm.rollBack()
+    await swarm.rollBack()
+    assert.deepEqual([swarm.running, swarm.web.updateStatus?.state], [['v1'], 'rollback_started'])
+    await swarm.update(withImage('bad'))
+    assert.deepEqual(swarm.web.previousSpec?.task, task)
+  })
+
   for (const [when, first] of [
     ['that it always had', afterApi],
     ['that the new version brings', {}],
