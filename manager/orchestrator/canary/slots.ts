@@ -31,12 +31,12 @@ export function chooseCanarySlots(
   isDirty: (task: Task) => boolean,
 ): { kept: Slots; added: Slots } {
   const isCanary = (task: Task): boolean => isCanaryTask(service, task)
-  const kept = slots.filter((slot) => slot.tasks.some(isCanary))
-  const taken = new Set([
-    ...kept.map(({ key }) => key),
-    ...tasks.filter((task) => isWanted(task) && isCanary(task)).map((task) => slotKey(service, task)),
-  ])
-  const missing = (canarySettingsOf(service.spec)?.count ?? 0) - taken.size
+  const count = canarySettingsOf(service.spec)?.count ?? 0
+  const taken = new Set(tasks.filter((task) => isWanted(task) && isCanary(task)).map((task) => slotKey(service, task)))
+  // A slot whose task has ended for good stays the canary's, unless another has taken its place.
+  for (const slot of slots) if (taken.size < count && slot.tasks.some(isCanary)) taken.add(slot.key)
+  const kept = slots.filter((slot) => taken.has(slot.key) && slot.tasks.some(isCanary))
+  const missing = count - taken.size
   if (missing <= 0) return { kept, added: [] }
   // A slot whose task does not run may have no node for the canary either.
   const rank = (slot: Slots[number]): number =>

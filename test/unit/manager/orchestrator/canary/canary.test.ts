@@ -245,6 +245,18 @@ describe('an update with a canary', () => {
     assert.equal(swarm.state, 'v1 v1 v2 waiting')
   })
 
+  it('gets no second slot from a node that returns with a task that does not restart', async () => {
+    const once = (image: string) =>
+      ({ task: { ...taskOf(image), restart: { ...restart, condition: 'none' } } }) as const
+    await using swarm = await Swarm.start('1', { mode: { kind: 'global' }, ...once('v1') })
+    await swarm.update(once('v2'))
+    const { nodeId } = swarm.task('v2')
+    await swarm.drain(nodeId)
+    await swarm.manager.setNode(nodeId, (node) => ({ ...node, spec: { ...node.spec, availability: 'active' } }))
+    await swarm.update(once('v3'))
+    assert.equal(swarm.state, 'v1 v3 waiting')
+  })
+
   for (const [failureAction, state] of [
     ['pause', 'paused'],
     ['continue', 'paused'],
