@@ -3,6 +3,7 @@ import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
 import type { SimContainer } from './engine.js'
 import type { SimHost } from './host.js'
 import { volumesOf } from './one-writer.js'
+import { epochMs } from './process.js'
 import { shortName, type Running } from './running-containers.js'
 
 /** The host whose copy of a volume counts, and the writes that containers have made to it. */
@@ -64,7 +65,7 @@ export class NoWriteIsLost {
 
   private notePromise({ id, meta, sourceId, volumes }: VolumeMove, { momentMs }: Takeover): void {
     // The leader's clock may be ahead, and the commit may have taken a while.
-    const beforeMs = Math.min(momentMs, this.deps.nowMs() - (meta.createdAtMs - momentMs))
+    const beforeMs = Math.min(momentMs - epochMs, this.deps.nowMs() - (meta.createdAtMs - momentMs))
     const isPromised = (write: number): boolean => (this.timesMs[write - 1] ?? 0) < beforeMs
     this.promised.set(id, new Map(volumes.map((name) => [name, this.writesOn(sourceId, name).filter(isPromised)])))
   }
