@@ -157,8 +157,14 @@ export class CommittedState {
     const reserved = here.reduce((sum, { spec }) => sum + (spec.resources?.reservations?.nanoCpus ?? 0), 0)
     if (reserved > nanoCpus) this.deps.violation(`${name} got the node ${node.id}, which has no free CPU`)
     const limit = task.spec.placement?.maxReplicas ?? 0
+    // One commit may place this task, and after it one of a version that allows more replicas.
+    const mayHaveFollowed = ({ meta, status, spec }: Task): boolean =>
+      meta.version === task.meta.version &&
+      status.state === TaskState.assigned &&
+      (spec.placement?.maxReplicas || Infinity) > limit
     const replicas = here.filter(
-      (other) => other.serviceId === task.serviceId && other.desiredState <= TaskState.complete,
+      (other) =>
+        other.serviceId === task.serviceId && other.desiredState <= TaskState.complete && !mayHaveFollowed(other),
     )
     if (limit > 0 && replicas.length > limit)
       this.deps.violation(
