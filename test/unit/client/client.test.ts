@@ -84,14 +84,14 @@ describe('the typed client', () => {
 
   it('keeps an SSH connection for further reads, and takes a new one if it has ended or broken', async () => {
     const sockets: Socket[] = []
-    let broken: Socket | undefined
+    const broken = new Set<Socket | undefined>()
     const dialSsh = async (): Promise<Duplex> => {
       const socket = connect(daemon.host.slice('unix://'.length))
       sockets.push(socket)
       // Like the streams of a program, it has none of a socket's methods.
       const stream: Duplex = new Duplex({
         read() {},
-        write: (chunk: Buffer, _, done) => void (socket === broken ? socket.destroy() : socket.write(chunk, done)),
+        write: (chunk: Buffer, _, done) => (broken.has(socket) ? socket.destroy() : socket.write(chunk, done)),
       })
       socket.on('data', (chunk) => stream.push(chunk)).on('close', () => stream.push(null))
       return stream
@@ -104,7 +104,7 @@ describe('the typed client', () => {
     assert.equal((await far.containers.list({ all: true })).length, 1)
     assert.equal(sockets.length, 3)
     // Only the next request shows it.
-    broken = sockets[2]
+    broken.add(sockets[2])
     assert.equal((await far.containers.list({ all: true })).length, 1)
     assert.equal(sockets.length, 4)
     for (const socket of sockets) socket.destroy()
