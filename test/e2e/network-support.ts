@@ -123,10 +123,15 @@ export class Load {
   }
 
   private async run(what: string, netns: string, address: string, port: number): Promise<void> {
-    while (!this.stopped) {
-      const answer = await ask(netns, address, port, '/').catch(String)
-      if (answer.startsWith('version')) this.answers++
-      else this.failures.push(`${what}: ${answer}`)
+    try {
+      while (!this.stopped) {
+        const answer = await ask(netns, address, port, '/')
+        if (answer.startsWith('version')) this.answers++
+        else this.failures.push(`${what}: ${answer}`)
+      }
+    } catch (thrown) {
+      // The namespace is gone. Asking again would fail without waiting, and so block the event loop for good.
+      this.failures.push(`${what}: ${String(thrown)}`)
     }
   }
 }
