@@ -107,7 +107,7 @@ describe('the control API for services', () => {
       const ofJob = { serviceId: job.id, slot: 0, jobIteration: 0, desiredState: TaskState.complete }
       tx.create('task', task('t6', { ...ofJob, nodeId: 'up' as NodeId, status: status(TaskState.complete) }))
       const replaced = { ...ofJob, desiredState: TaskState.shutdown }
-      tx.create('task', task('t8', { ...replaced, nodeId: 'down' as NodeId, status: status(TaskState.complete) }))
+      tx.create('task', task('t8', { ...replaced, nodeId: 'up' as NodeId, status: status(TaskState.complete) }))
       tx.create('task', task('t7', { ...ofJob, nodeId: 'up' as NodeId, status: status(TaskState.running) }))
     })
     assert.deepEqual(await control.serviceStatuses([web.id, all.id, job.id, 'gone']), {
