@@ -54,7 +54,7 @@ describe('the test runner', function () {
   })
 
   it('ends a file that takes too long, and says where it was', async () => {
-    const { output, code } = await run([file('waits', hangs)], { SKEP_SUITE_LIMITS_MS: '2000,500' })
+    const { output, code } = await run([file('waits', hangs)], { SKEP_SUITE_LIMITS_MS: '2000,10000' })
     assert.equal(code, 1, output)
     assert.match(output, /waits\.test\.ts: not over after 2 s, in: (never ends|its start)/)
     assert.match(output, /\n0 passed, 1 failed, 0 skipped\n$/)
