@@ -100,7 +100,15 @@ export class NetworkTables {
       case 'network': {
         const { id } = event.object
         const network = tx.get('network', id)
-        return network ? this.setNetwork(network) : this.dropNetwork(id)
+        if (!network) return this.dropNetwork(id)
+        const isKnown = this.networks.has(id)
+        const changes = this.setNetwork(network)
+        if (isKnown || changes.length === 0) return changes
+        // A deployment stores services before their network is allocated, and one without a virtual IP does not change again.
+        const services = tx
+          .list('service')
+          .filter(({ spec }) => [...spec.task.networks, ...spec.networks].some(({ target }) => target === id))
+        return [...changes, ...services.flatMap((service) => this.setService(service.id, service))]
       }
       case 'service': {
         const { id } = event.object
