@@ -183,7 +183,7 @@ export class Manager implements AsyncDisposable {
     return this.leadership.current() !== undefined
   }
 
-  /** What its loops have done, for metrics. */
+  /** The metrics of this manager's loops. */
   loopReports(): LoopReport[] {
     return this.leader.reports()
   }

@@ -137,7 +137,7 @@ function forecastService(tx: ReadTx, service: Service, { ids, clock }: { ids: Id
   }
 }
 
-/** What a slot has now. Of two tasks, the one with the lower desired state is still on its way. */
+/** The tasks of a slot, without a replacement that is not yet meant to run. */
 function servingTasks(slot: Slot): Slot {
   const furthest = slot.reduce((found, task) => Math.max(found, task.desiredState), 0)
   return slot.filter(({ desiredState }) => desiredState === furthest)

@@ -28,7 +28,7 @@ export interface ControlDeps {
   secrets: Secrets
   /** Sends a question to a node through its session, by way of the dispatcher. */
   askNode: AskNode
-  /** What the nodes have reported about their images. It is not complete soon after an election. */
+  /** Which nodes have which images. Just after an election, some nodes have not reported yet. */
   images: { readonly isComplete: boolean; holdersOf(id: string): string[] }
   /** Foretells what changes do, by way of the scheduler. */
   plan: Control['plan']

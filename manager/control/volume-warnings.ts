@@ -48,7 +48,7 @@ function warnOfNewFreshPolicy(tx: ReadTx, service: Service): string[] {
   })
 }
 
-/** Of volumes that two tasks of the service may have open at once. */
+/** Warns of volumes that two tasks of the service may have open at once. */
 function warnOfSharedUse(tx: ReadTx, service: Service): string[] {
   const { spec } = service
   const replicas = slotCountOf(atLargestScale(spec)) ?? 0
@@ -68,7 +68,7 @@ function warnOfSharedUse(tx: ReadTx, service: Service): string[] {
   return warnings
 }
 
-/** Of tasks that stay on a drained node with their volume, and of those that start without it. */
+/** Warns of tasks that stay on a drained node with their volume, and of those that start without it. */
 function warnOfPlacement(tx: ReadTx, service: Service): string[] {
   const { spec } = service
   const homes = new VolumeHomes(tx)

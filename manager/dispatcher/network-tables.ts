@@ -105,9 +105,7 @@ export class NetworkTables {
         const changes = this.setNetwork(network)
         if (isKnown || changes.length === 0) return changes
         // A deployment stores services before their network is allocated, and one without a virtual IP does not change again.
-        const services = tx
-          .list('service')
-          .filter(({ spec }) => [...spec.task.networks, ...spec.networks].some(({ target }) => target === id))
+        const services = tx.servicesUsing('network', id)
         return [...changes, ...services.flatMap((service) => this.setService(service.id, service))]
       }
       case 'service': {

@@ -19,12 +19,12 @@ export interface LeaderLoop extends AsyncDisposable {
   figures?(): LoopFigures
 }
 
-/** What a manager knows about its loops of one name. */
+/** The metrics of one loop. Each term runs a new instance under the same name. */
 export interface LoopReport {
   name: string
   /** How often one has not stopped in time, in all terms. */
   abandoned: number
-  /** Of the current term. */
+  /** The figures of the current term, if this manager leads. */
   figures: LoopFigures | undefined
 }
 

@@ -1,6 +1,6 @@
 import type { BackupReports, LastBackup, BackupReport } from '#model/data/backup-record.js'
 
-/** What the leader takes from a node's report on a volume. */
+/** The state of a volume's backups, as its node has reported it. */
 export interface Report {
   progress: BackupReport['state']
   last?: Omit<LastBackup, 'secret'>

@@ -107,7 +107,7 @@ class VolumeReconciler implements LoopHandler {
     return this.deps.store.update((tx) => call.recordFailure(tx, messageOf(thrown), isFinal))
   }
 
-  /** Of one volume, or of all. Calls that are under way go on. */
+  /** Forgets the failed driver calls of one volume, or of all volumes. Running calls continue. */
   private forgetFailures(volumeId?: string): void {
     const running = new Set(this.calls.running())
     this.calls.cancelWhere((job) => !running.has(job) && job.volumeId === (volumeId ?? job.volumeId))

@@ -46,7 +46,7 @@ interface Progress {
 interface Round {
   record: VolumeStandby
   progress: Progress
-  /** What it counts against, for `roundsPerNodeMax`. */
+  /** The keys under which this round counts towards `roundsPerNodeMax`. */
   slots: string[]
 }
 
