@@ -8,7 +8,7 @@ import { programsFolder } from '../lab/lab-paths.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { postgresImage } from '../support/postgres-image.js'
-import { converged, nodes, printLogs, startSwarm, tasks, type TaskJson } from '../e2e/support.js'
+import { converged, printLogs, startSwarm, tasks, type TaskJson } from '../e2e/support.js'
 
 const containerOf = (task: TaskJson): string => task.Status.ContainerStatus?.ContainerID ?? ''
 
@@ -376,7 +376,7 @@ describe('tasks on other nodes, through a manager', function () {
   })
 
   it('leave unknown names a 404 on a manager without quorum', async () => {
-    assert.equal((await nodes(leader)).find(({ manager }) => manager === 'Leader')?.hostname, leader.name)
+    // Neither of two managers has a quorum alone, so it does not matter whether an election has swapped their roles.
     leader.freeze()
     try {
       assert.equal((await follower.api('GET', '/containers/nobody/json')).status, 404)

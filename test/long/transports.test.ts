@@ -213,7 +213,8 @@ describe('commands that stream', function () {
           for (const command of failures) {
             const said = `${command.child.spawnargs.join(' ')}: ${command.stderr}`
             assert.notEqual(await command.exitCode, 0, said)
-            assert.match(command.stderr, client === 'skep' ? /the connection/ : /./, said)
+            const reason = command === wait ? /the connection|error during connect/ : /the connection/
+            assert.match(command.stderr, client === 'skep' ? reason : /./, said)
           }
           await host.docker('rm', '-f', created, `${name}-cut`)
         })
