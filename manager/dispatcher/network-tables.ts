@@ -100,13 +100,7 @@ export class NetworkTables {
       case 'network': {
         const { id } = event.object
         const network = tx.get('network', id)
-        if (!network) return this.dropNetwork(id)
-        const isKnown = this.networks.has(id)
-        const changes = this.setNetwork(network)
-        if (isKnown || changes.length === 0) return changes
-        // A deployment stores services before their network is allocated, and one without a virtual IP does not change again.
-        const services = tx.servicesUsing('network', id)
-        return [...changes, ...services.flatMap((service) => this.setService(service.id, service))]
+        return network ? this.setNetworkWithServices(tx, network) : this.dropNetwork(id)
       }
       case 'service': {
         const { id } = event.object
@@ -197,6 +191,27 @@ export class NetworkTables {
     return [{ networkId: network.id, change: { action: 'update', network } }]
   }
 
+  /** A deployment stores services before their network is allocated, and one without a virtual IP does not change again. */
+  private setNetworkWithServices(tx: ReadTx, network: Network): TableChange[] {
+    const isKnown = this.networks.has(network.id)
+    const changes = this.setNetwork(network)
+    if (isKnown || changes.length === 0) return changes
+    const services = tx.servicesUsing('network', network.id)
+    return [...changes, ...services.flatMap((service) => this.setService(service.id, service))]
+  }
+
+  /** Adds the tables that a task needs. The newest snapshot may have the task before its network's event has come. */
+  private addNetworksOf(tx: ReadTx, task: Task): TableChange[] {
+    return task.networks.flatMap(({ network }) => {
+      if (this.networks.has(network.id)) return []
+      const stored = tx.get('network', network.id)
+      if (stored) return this.setNetworkWithServices(tx, stored)
+      // A network that was removed from the store stays here until its last task has ended.
+      this.setNetwork(network)
+      return []
+    })
+  }
+
   private dropNetwork(id: string): TableChange[] {
     const table = this.networks.get(id)
     if (!table) return []
@@ -228,23 +243,19 @@ export class NetworkTables {
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
+    const ofNetworks = task && rows.size > 0 ? this.addNetworksOf(tx, task) : []
     const wasServing = this.isServing(id)
     const changes = this.replaceRows(
       id,
       rows,
       (table) => table.endpoints,
       (action, endpoint) => ({ action, endpoint }),
-      (table) => {
-        // A network that was removed from the store stays here until its last task has ended.
-        const attachment = task?.networks.find(({ network }) => network.id === table)
-        if (attachment) this.setNetwork(attachment.network)
-      },
     )
     const serviceId = changes[0]?.change.endpoint?.serviceId ?? ''
-    if (this.isServing(id) === wasServing || !tx.get('service', serviceId)) return changes
+    if (this.isServing(id) === wasServing || !tx.get('service', serviceId)) return ofNetworks.concat(changes)
     const count = this.backendCounts.get(serviceId)
     this.backendCounts.set(serviceId, Math.max(0, (count ?? 0) + (wasServing ? -1 : 1)))
-    return count === 0 ? changes.map((change) => ({ ...change, step: undefined })) : changes
+    return ofNetworks.concat(count === 0 ? changes.map((change) => ({ ...change, step: undefined })) : changes)
   }
 
   private setService(id: string, service: Service | undefined): TableChange[] {
@@ -264,7 +275,6 @@ export class NetworkTables {
     rows: ReadonlyMap<string, Row>,
     select: (table: NetworkTable) => Map<string, Row>,
     changeOf: (action: NetworkChange['action'], row: Row) => NetworkChange,
-    missing: (networkId: string) => void = () => undefined,
   ): TableChange[] {
     const changes: TableChange[] = []
     for (const networkId of this.placed.get(id) ?? []) {
@@ -275,7 +285,6 @@ export class NetworkTables {
       changes.push({ networkId, change: changeOf('remove', before), step: stepOf(before, undefined) })
     }
     for (const [networkId, row] of rows) {
-      if (!this.networks.has(networkId)) missing(networkId)
       const table = this.networks.get(networkId)
       const before = table && select(table).get(id)
       if (!table || deepEqual(before, row)) continue
