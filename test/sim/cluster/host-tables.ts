@@ -28,6 +28,13 @@ export class HostTables implements NetworkConsumer {
     )
   }
 
+  /** Whether the host knows a serving task of the service on the network, but not the service. */
+  lacksName(networkId: string, serviceId: string): boolean {
+    if (this.rows.has(`service ${networkId} ${serviceId}`)) return false
+    const { taskIds } = this.serviceOf(serviceId)
+    return this.endpointsOn(networkId).some((id) => taskIds.includes(id))
+  }
+
   /** Whether the service sleeps, and its tasks to which the host leads new connections. */
   serviceOf(id: string): { sleep: SleepState | undefined; taskIds: string[] } {
     const rows = [...this.rows.values()]

@@ -4,6 +4,7 @@ import { drawFeatures, type Feature } from './features.js'
 import { losePrimary } from './promotions.js'
 import { settle } from './settle.js'
 import { killLeaderAtStep, trouble } from './troubles.js'
+import { unresolvedName } from './unsettled.js'
 import { Users } from './users.js'
 
 export interface LifeOptions {
@@ -55,6 +56,9 @@ export async function live(
     await cluster.found(managers ?? (rng.below(4) === 0 ? 3 : 1), 2 + rng.below(2))
     const users = new Users(cluster, features)
     await users.begin()
+    // Any later change of the service or of the leader would hide this fault.
+    const unresolved = unresolvedName(cluster)
+    if (unresolved !== undefined) cluster.violate(unresolved)
     const hasClients = features.has('autoscaling') || features.has('sleep') || features.has('canaries')
     if (hasClients) traffic.start()
     cluster.wire.latePercent = 20

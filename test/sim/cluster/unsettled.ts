@@ -26,7 +26,8 @@ export function unsettledReason(cluster: SimCluster): string | undefined {
     unfinishedMove(cluster, view, lost) ??
     differentContainers(cluster, view) ??
     differentFiles(cluster, view) ??
-    differentTables(cluster, view)
+    differentTables(cluster, view) ??
+    unresolvedName(cluster)
   )
 }
 
@@ -158,6 +159,18 @@ function differentTables(cluster: SimCluster, view: ReadTx): string | undefined 
         return `${host.name} knows ${present.length} of ${expected.length} endpoints on ${spec.name}`
     }
   }
+  return undefined
+}
+
+/** A host that leads connections to a task must also know the name of its service. */
+export function unresolvedName({ leader, members }: SimCluster): string | undefined {
+  const view = leader?.store.view()
+  if (!view) return undefined
+  for (const { name, tables } of members.filter(({ lost }) => !lost))
+    for (const network of view.list('network'))
+      for (const { id, spec } of view.servicesUsing('network', network.id))
+        if (isUsersService(spec) && tables.lacksName(network.id, id))
+          return `${name} cannot resolve ${spec.name} on ${network.spec.name}`
   return undefined
 }
 

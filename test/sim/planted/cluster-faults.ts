@@ -18,6 +18,7 @@ import { AssignmentSet } from '#manager/dispatcher/assignment-set.js'
 import { BatchWriter } from '#manager/dispatcher/batch-writer.js'
 import { Heartbeats } from '#manager/dispatcher/heartbeats.js'
 import { NetworkFeed } from '#manager/dispatcher/network-feed.js'
+import { NetworkTables } from '#manager/dispatcher/network-tables.js'
 import { StatusBatcher } from '#manager/dispatcher/status-batcher.js'
 import { LeaderTracker } from '#manager/leadership/leader-tracker.js'
 import { WriteOnce } from '#manager/leadership/write-once.js'
@@ -433,6 +434,19 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       )
     },
+    check: life(5, 'stacks'),
+  },
+  {
+    name: 'a service has no name on a network that was deployed with it',
+    plant: () =>
+      replaceMethod(
+        NetworkTables.prototype,
+        'setNetworkWithServices',
+        (original) =>
+          function (this: NetworkTables, _tx: unknown, network: unknown) {
+            return original.call(this, { servicesUsing: () => [] }, network)
+          },
+      ),
     check: life(5, 'stacks'),
   },
   {
