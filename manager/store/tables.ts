@@ -9,6 +9,7 @@ import { addressesOf, httpLabel, httpRoutesOf, secretsOf as routeSecretsOf, type
 import type { Network } from '#model/network.js'
 import type { Node } from '#model/node.js'
 import type { Meta } from '#model/object.js'
+import type { Problem, ServiceRestarts } from '#model/problem.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import type { Stack, StackEntry } from '#model/stack-record.js'
@@ -186,6 +187,8 @@ const tables = {
   httpAuthority: table<HttpAuthority>(),
   stack: table<Stack>(),
   stackEntry: table<StackEntry>(),
+  problem: table<Problem>(),
+  serviceRestarts: table<ServiceRestarts>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 
 export type TableName = keyof typeof tables

@@ -2,6 +2,7 @@ import type { DoctorReport } from '#model/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { AuthConfig, BuildCache, ImageSummary } from '#model/engine-api/image.js'
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
+import type { ProblemsJson } from '#model/problem-json.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Duplex } from 'node:stream'
 import { jsonLines } from './streams.js'
@@ -47,6 +48,11 @@ export class SystemClient {
   /** Not in Docker's API: looks for faults of the host and, on a manager, of all others. */
   doctor(signal?: AbortSignal): Promise<DoctorReport> {
     return this.client.json('GET', '/skep/v1/doctor', signal && { signal })
+  }
+
+  /** Not in Docker's API: the problems that the leader keeps, and the restarts of services. Needs a manager. */
+  problems(signal?: AbortSignal): Promise<ProblemsJson> {
+    return this.client.json('GET', '/skep/v1/problems', signal && { signal })
   }
 
   diskUsage(types: readonly string[] = []): Promise<DiskUsage> {

@@ -1,3 +1,6 @@
+import type { ProblemCode } from './problem-codes.js'
+import type { SubjectJson } from './problem-json.js'
+
 /** The answer of `skep doctor` and `GET /skep/v1/doctor`. */
 export interface DoctorReport {
   /** The host that was asked first. On a manager, every node that answered follows. */
@@ -26,6 +29,14 @@ export interface Finding {
   Message: string
   /** The remedy. Absent if nothing has to be done, or the message says it. */
   Remedy?: string
+  /** The kind of problem. Absent if the level is `ok`, and from older nodes. */
+  Code?: ProblemCode
+  /** A node leaves it out if the finding is about the node itself. */
+  Subject?: SubjectJson
+  /** Tells apart a node's findings with the same code and subject, such as two ports. */
+  Key?: string
+  /** When the problem began, in RFC 3339. Absent unless the leader has recorded it. */
+  Since?: string
 }
 
 /** The first argument of skepd with which it prints a `HostReport` as JSON and ends. */

@@ -23,6 +23,7 @@ import { Queue } from '#base/queue.js'
 import { listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
 import { BuildCommandError } from '#model/dockerfile-error.js'
 import type { DoctorReport } from '#model/doctor-report.js'
+import type { ProblemsJson } from '#model/problem-json.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import type { AuthConfig, ImageInspect } from '#model/engine-api/image.js'
 import type { ImageScan } from '#model/engine-api/image-scan.js'
@@ -427,6 +428,11 @@ export class FakeSwarm implements SwarmBackend {
 
 export class FakeSystem implements SystemBackend {
   report: DoctorReport = { Hosts: [], Between: [] }
+  problems: ProblemsJson = { Problems: [], Restarts: [] }
+
+  listProblems() {
+    return this.problems
+  }
 
   async examine() {
     return this.report

@@ -1,5 +1,6 @@
 import type { DoctorReport } from '#model/doctor-report.js'
 import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
+import type { ProblemsJson } from '#model/problem-json.js'
 import type { RegistryAccess } from '../registry-auth.js'
 
 /** Needs of the system endpoints. */
@@ -12,6 +13,8 @@ export interface SystemBackend {
   metrics(): Promise<{ contentType: string; text: string }>
   /** Looks for faults of this host and, on a manager, of all others. */
   examine(signal: AbortSignal): Promise<DoctorReport>
+  /** The swarm's problems, from this manager's copy of the store. Throws Docker's error on other hosts. */
+  listProblems(): ProblemsJson
   /** The total size of all image layers, each counted once. */
   layersBytes(): Promise<number>
   /** Checks credentials with their registry. Throws `unauthorized` if they are wrong. */

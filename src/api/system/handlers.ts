@@ -22,6 +22,7 @@ export function systemRoutes(
     { method: 'POST', path: '/auth', handle: handlers.auth },
     // Not in Docker's API.
     { method: 'GET', path: '/skep/v1/doctor', handle: handlers.doctor },
+    { method: 'GET', path: '/skep/v1/problems', handle: handlers.problems },
   ]
 }
 
@@ -83,7 +84,9 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
 
   const doctor: Handler = async (exchange) => exchange.json(200, await system.examine(exchange.signal))
 
-  return { ping, pong, version, info, auth, metrics, doctor }
+  const problems: Handler = async (exchange) => exchange.json(200, system.listProblems())
+
+  return { ping, pong, version, info, auth, metrics, doctor, problems }
 }
 
 /** The `Swarm` header of a ping: the state, and the role of an active node. */

@@ -58,6 +58,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     version: async () => systemVersion(deps.tools, deps.config['min-api-version'] ?? apiVersionMin),
     metrics: deps.metrics,
     examine: (signal) => deps.doctor.examineAll(signal),
+    listProblems: () => deps.doctor.listProblems(),
     layersBytes: async () => layersBytes(deps.parts),
     authenticate: async (auth, signal) => {
       const { identityToken } = await deps.parts.registries.logIn(auth.serveraddress ?? '', credentialsOf(auth), signal)

@@ -1,16 +1,19 @@
 import { unfinishedMoves } from '#api/volumes/moves.js'
+import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
 import type { Node } from '#model/node.js'
+import type { ProblemsJson } from '#model/problem-json.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { containerMark } from '#engine/network/firewall/host-ruleset.js'
+import { listProblems } from '#manager/monitoring/problems/list.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import type { StandbysBackend } from '#api/volumes/standbys-backend.js'
 import { resolveHostName } from '#sys/host-lookup.js'
@@ -49,6 +52,14 @@ const askedAtOnce = 16
 /** Looks for faults of this host, between the hosts of the swarm, and of its services. */
 export class Doctor {
   constructor(private readonly deps: DoctorDeps) {}
+
+  listProblems(): ProblemsJson {
+    const { swarm } = this.deps
+    // This throws the error that says why the host is no manager.
+    swarm.control()
+    const { store, hasLeader } = must(swarm.membership?.manager, 'a node with a control API is a manager')
+    return listProblems(store.view(), hasLeader)
+  }
 
   /** Asks every other node and looks at the services too, if this one is a manager. */
   async examineAll(signal: AbortSignal): Promise<DoctorReport> {

@@ -16,6 +16,7 @@ import {
   type Check,
 } from '../json-check.js'
 import { pinnedImage, type ImageBuild, type NamedImage } from '../pinned-image.js'
+import type { SubjectJson } from '../problem-json.js'
 import type {
   ServiceTrace,
   TracedBackend,
@@ -38,7 +39,16 @@ const reportFields = shape<Partial<HostReport>>({
   NodeID: text,
   DataPathMtu: whole,
   Findings: listOf(
-    complete<Finding>({ Check: text, Level: oneOf('ok', 'warning', 'problem'), Message: text, Remedy: maybe(text) }),
+    complete<Finding>({
+      Check: text,
+      Level: oneOf('ok', 'warning', 'problem'),
+      Message: text,
+      Remedy: maybe(text),
+      Code: maybe(anyWord()),
+      Subject: maybe(complete<SubjectJson>({ Kind: anyWord(), ID: text, Name: text })),
+      Key: maybe(text),
+      Since: maybe(text),
+    }),
   ),
 })
 

@@ -17507,6 +17507,380 @@ export namespace skep {
         }
 
         /**
+         * Properties of a Problem.
+         * @deprecated Use skep.v1.Problem.$Properties instead.
+         */
+        interface IProblem extends skep.v1.Problem.$Properties {
+        }
+
+        /** Represents a Problem. */
+        class Problem {
+
+            /**
+             * Constructs a new Problem.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Problem.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Problem id. */
+            id: string;
+
+            /** Problem meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Problem code. */
+            code: string;
+
+            /** Problem subject. */
+            subject?: (skep.v1.ProblemSubject.$Properties|null);
+
+            /** Problem level. */
+            level: string;
+
+            /** Problem message. */
+            message: string;
+
+            /** Problem remedy. */
+            remedy: string;
+
+            /** Problem sinceMs. */
+            sinceMs: number;
+
+            /** Problem endedMs. */
+            endedMs?: (number|null);
+
+            /** Problem nodeId. */
+            nodeId: string;
+
+            /** Problem causeId. */
+            causeId: string;
+
+            /**
+             * Creates a new Problem instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Problem instance
+             */
+            static create(properties: skep.v1.Problem.$Shape): skep.v1.Problem & skep.v1.Problem.$Shape;
+            static create(properties?: skep.v1.Problem.$Properties): skep.v1.Problem;
+
+            /**
+             * Encodes the specified Problem message. Does not implicitly {@link skep.v1.Problem.verify|verify} messages.
+             * @param message Problem message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Problem.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Problem message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Problem & skep.v1.Problem.$Shape} Problem
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Problem & skep.v1.Problem.$Shape;
+        }
+
+        namespace Problem {
+
+            /** Properties of a Problem. */
+            interface $Properties {
+
+                /** Problem id */
+                id?: (string|null);
+
+                /** Problem meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Problem code */
+                code?: (string|null);
+
+                /** Problem subject */
+                subject?: (skep.v1.ProblemSubject.$Properties|null);
+
+                /** Problem level */
+                level?: (string|null);
+
+                /** Problem message */
+                message?: (string|null);
+
+                /** Problem remedy */
+                remedy?: (string|null);
+
+                /** Problem sinceMs */
+                sinceMs?: (number|null);
+
+                /** Problem endedMs */
+                endedMs?: (number|null);
+
+                /** Problem nodeId */
+                nodeId?: (string|null);
+
+                /** Problem causeId */
+                causeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Problem. */
+            type $Shape = skep.v1.Problem.$Properties;
+        }
+
+        /**
+         * Properties of a ProblemSubject.
+         * @deprecated Use skep.v1.ProblemSubject.$Properties instead.
+         */
+        interface IProblemSubject extends skep.v1.ProblemSubject.$Properties {
+        }
+
+        /** Represents a ProblemSubject. */
+        class ProblemSubject {
+
+            /**
+             * Constructs a new ProblemSubject.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ProblemSubject.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ProblemSubject kind. */
+            kind: string;
+
+            /** ProblemSubject id. */
+            id: string;
+
+            /** ProblemSubject name. */
+            name: string;
+
+            /**
+             * Creates a new ProblemSubject instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ProblemSubject instance
+             */
+            static create(properties: skep.v1.ProblemSubject.$Shape): skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape;
+            static create(properties?: skep.v1.ProblemSubject.$Properties): skep.v1.ProblemSubject;
+
+            /**
+             * Encodes the specified ProblemSubject message. Does not implicitly {@link skep.v1.ProblemSubject.verify|verify} messages.
+             * @param message ProblemSubject message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ProblemSubject.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ProblemSubject message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape} ProblemSubject
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape;
+        }
+
+        namespace ProblemSubject {
+
+            /** Properties of a ProblemSubject. */
+            interface $Properties {
+
+                /** ProblemSubject kind */
+                kind?: (string|null);
+
+                /** ProblemSubject id */
+                id?: (string|null);
+
+                /** ProblemSubject name */
+                name?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ProblemSubject. */
+            type $Shape = skep.v1.ProblemSubject.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceRestarts.
+         * @deprecated Use skep.v1.ServiceRestarts.$Properties instead.
+         */
+        interface IServiceRestarts extends skep.v1.ServiceRestarts.$Properties {
+        }
+
+        /** Represents a ServiceRestarts. */
+        class ServiceRestarts {
+
+            /**
+             * Constructs a new ServiceRestarts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceRestarts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceRestarts id. */
+            id: string;
+
+            /** ServiceRestarts meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** ServiceRestarts total. */
+            total: number;
+
+            /** ServiceRestarts recent. */
+            recent: skep.v1.Restart.$Properties[];
+
+            /**
+             * Creates a new ServiceRestarts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceRestarts instance
+             */
+            static create(properties: skep.v1.ServiceRestarts.$Shape): skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape;
+            static create(properties?: skep.v1.ServiceRestarts.$Properties): skep.v1.ServiceRestarts;
+
+            /**
+             * Encodes the specified ServiceRestarts message. Does not implicitly {@link skep.v1.ServiceRestarts.verify|verify} messages.
+             * @param message ServiceRestarts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceRestarts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceRestarts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape} ServiceRestarts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape;
+        }
+
+        namespace ServiceRestarts {
+
+            /** Properties of a ServiceRestarts. */
+            interface $Properties {
+
+                /** ServiceRestarts id */
+                id?: (string|null);
+
+                /** ServiceRestarts meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** ServiceRestarts total */
+                total?: (number|null);
+
+                /** ServiceRestarts recent */
+                recent?: (skep.v1.Restart.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceRestarts. */
+            type $Shape = skep.v1.ServiceRestarts.$Properties;
+        }
+
+        /**
+         * Properties of a Restart.
+         * @deprecated Use skep.v1.Restart.$Properties instead.
+         */
+        interface IRestart extends skep.v1.Restart.$Properties {
+        }
+
+        /** Represents a Restart. */
+        class Restart {
+
+            /**
+             * Constructs a new Restart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Restart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Restart timeMs. */
+            timeMs: number;
+
+            /** Restart slot. */
+            slot: number;
+
+            /** Restart nodeId. */
+            nodeId: string;
+
+            /** Restart specVersion. */
+            specVersion: number;
+
+            /** Restart error. */
+            error: string;
+
+            /**
+             * Creates a new Restart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Restart instance
+             */
+            static create(properties: skep.v1.Restart.$Shape): skep.v1.Restart & skep.v1.Restart.$Shape;
+            static create(properties?: skep.v1.Restart.$Properties): skep.v1.Restart;
+
+            /**
+             * Encodes the specified Restart message. Does not implicitly {@link skep.v1.Restart.verify|verify} messages.
+             * @param message Restart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Restart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Restart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Restart & skep.v1.Restart.$Shape} Restart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Restart & skep.v1.Restart.$Shape;
+        }
+
+        namespace Restart {
+
+            /** Properties of a Restart. */
+            interface $Properties {
+
+                /** Restart timeMs */
+                timeMs?: (number|null);
+
+                /** Restart slot */
+                slot?: (number|null);
+
+                /** Restart nodeId */
+                nodeId?: (string|null);
+
+                /** Restart specVersion */
+                specVersion?: (number|null);
+
+                /** Restart error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Restart. */
+            type $Shape = skep.v1.Restart.$Properties;
+        }
+
+        /**
          * Properties of a StoreAction.
          * @deprecated Use skep.v1.StoreAction.$Properties instead.
          */
@@ -17588,8 +17962,14 @@ export namespace skep {
             /** StoreAction stackEntry. */
             stackEntry?: (skep.v1.StackEntry.$Properties|null);
 
+            /** StoreAction problem. */
+            problem?: (skep.v1.Problem.$Properties|null);
+
+            /** StoreAction serviceRestarts. */
+            serviceRestarts?: (skep.v1.ServiceRestarts.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -17686,8 +18066,14 @@ export namespace skep {
                 /** StoreAction stackEntry */
                 stackEntry?: (skep.v1.StackEntry.$Properties|null);
 
+                /** StoreAction problem */
+                problem?: (skep.v1.Problem.$Properties|null);
+
+                /** StoreAction serviceRestarts */
+                serviceRestarts?: (skep.v1.ServiceRestarts.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17716,9 +18102,11 @@ export namespace skep {
               progress?: skep.v1.TaskProgress.$Shape|null;
               stack?: skep.v1.Stack.$Shape|null;
               stackEntry?: skep.v1.StackEntry.$Shape|null;
+              problem?: skep.v1.Problem.$Shape|null;
+              serviceRestarts?: skep.v1.ServiceRestarts.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; problem?: null; serviceRestarts?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape })
             );
         }
 

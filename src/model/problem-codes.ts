@@ -1,0 +1,237 @@
+/** One kind of problem. Scripts and alert rules match on codes, so a released one keeps its name and meaning. */
+export interface ProblemKind {
+  /** The part of doctor's report that shows it. Nodes find those of `host` themselves, and the leader all others. */
+  section: 'host' | 'between' | 'services'
+  /** The name of the check in doctor's report. */
+  check: string
+  /** One sentence for the manual. */
+  meaning: string
+  /** For the manual, and for a problem that has no remedy of its own. */
+  remedy: string
+}
+
+export const problemCodes = {
+  'node-down': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'A node sends no heartbeats.',
+    remedy: 'start skepd there, and let it reach the managers on port 2377/tcp',
+  },
+  'node-away': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'The daemon of a node was stopped, and its tasks still run.',
+    remedy: 'start skepd there',
+  },
+  'node-silent': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'A node sends heartbeats, but does not answer the checks.',
+    remedy: 'see "journalctl -u skepd" there, and look for a disk that hangs',
+  },
+  'node-impaired': {
+    section: 'between',
+    check: 'ports',
+    meaning: 'Other nodes do not reach a node, or it takes no new tasks.',
+    remedy: '"skep node inspect --pretty NODE" shows its status',
+  },
+  'manager-unreachable': {
+    section: 'between',
+    check: 'managers',
+    meaning: 'The leader does not reach another manager.',
+    remedy: 'let the managers connect to each other on port 2377/tcp',
+  },
+  'quorum-at-risk': {
+    section: 'between',
+    check: 'managers',
+    meaning: 'The loss of one more manager ends the quorum.',
+    remedy: 'bring the missing managers back, or promote a node with "skep node promote"',
+  },
+  'no-leader': {
+    section: 'between',
+    check: 'managers',
+    meaning: 'The managers have no leader, so nothing can be changed or replaced.',
+    remedy: 'bring more than half of the managers back: docs/operate/failover.md has the steps',
+  },
+  'loop-stuck': {
+    section: 'between',
+    check: 'leader',
+    meaning: 'A loop of the leader hangs, or keeps failing.',
+    remedy: 'see "journalctl -u skepd" on the leader, and restart skepd there',
+  },
+  'clocks-differ': {
+    section: 'between',
+    check: 'clocks',
+    meaning: 'The clocks of two nodes differ by more than a second.',
+    remedy: 'let all hosts follow a time server, with chrony or systemd-timesyncd',
+  },
+  'mtus-differ': {
+    section: 'between',
+    check: 'mtu',
+    meaning: 'The interfaces between the hosts have different MTUs.',
+    remedy: 'give the interfaces between the hosts the same MTU, then restart skepd',
+  },
+  'service-down': {
+    section: 'services',
+    check: 'tasks',
+    meaning: 'A service runs fewer healthy tasks than it should, or none.',
+    remedy: '"skep service ps --no-trunc SERVICE" shows why',
+  },
+  'service-restarting': {
+    section: 'services',
+    check: 'tasks',
+    meaning: 'The tasks of a service end again and again, however slowly.',
+    remedy: '"skep service logs SERVICE" shows why',
+  },
+  'job-failed': {
+    section: 'services',
+    check: 'job',
+    meaning: 'A job, or the last run of a schedule, has failed or cannot start.',
+    remedy: '"skep service logs SERVICE" shows its output',
+  },
+  'update-failed': {
+    section: 'services',
+    check: 'update',
+    meaning: 'An update is paused, or was rolled back automatically.',
+    remedy: '"skep service update SERVICE" tries again',
+  },
+  'update-waiting': {
+    section: 'services',
+    check: 'update',
+    meaning: 'An update waits at its canary, or for another service.',
+    remedy: '"skep service inspect --pretty SERVICE" shows what it waits for',
+  },
+  'deployment-failed': {
+    section: 'services',
+    check: 'deployment',
+    meaning: 'The newest revision of a stack has failed, or was rolled back automatically.',
+    remedy: 'deploy it again, or run "skep stack rollback STACK"',
+  },
+  'setting-invalid': {
+    section: 'services',
+    check: 'settings',
+    meaning: 'A label of a service is invalid, or has no effect.',
+    remedy: 'change the label',
+  },
+  'volume-move': {
+    section: 'services',
+    check: 'volume move',
+    meaning: 'The move of a volume has failed or waits, or a promotion has left writes behind.',
+    remedy: '"skep volume moves" shows more',
+  },
+  'backup-late': {
+    section: 'services',
+    check: 'backup',
+    meaning: "The scheduled backup of a service's volume has failed, or is overdue.",
+    remedy: 'try it with "skep volume backup VOLUME"',
+  },
+  'standby-late': {
+    section: 'services',
+    check: 'standby copy',
+    meaning: 'A standby copy has failed, or is overdue.',
+    remedy: 'remove the cause: the copy is tried again by itself',
+  },
+  'standby-kept-aside': {
+    section: 'services',
+    check: 'standby copy',
+    meaning: 'Data that was in the way of a standby copy is kept aside.',
+    remedy: 'if its data is not needed, remove it with "skep volume rm" on that node',
+  },
+  'schedules-held': {
+    section: 'services',
+    check: 'schedules',
+    meaning: 'A restored swarm holds its scheduled jobs and backups.',
+    remedy: 'resume the schedules once the old swarm is off',
+  },
+  'proxy-failed': {
+    section: 'services',
+    check: 'proxy',
+    meaning: 'The reverse proxy of a node does not serve all routes.',
+    remedy: 'remove the cause: the node tries again by itself',
+  },
+  'route-invalid': {
+    section: 'services',
+    check: 'route',
+    meaning: 'A route is taken by another service, or lacks its secret.',
+    remedy: '"skep http ls" shows the routes',
+  },
+  'certificate-late': {
+    section: 'services',
+    check: 'certificate',
+    meaning: 'The certificate of a route is missing, expires soon or has expired.',
+    remedy: '"skep http ls" shows the certificates',
+  },
+  'disk-filling': {
+    section: 'host',
+    check: 'disk',
+    meaning: "Less than a tenth of the data directory's disk is free.",
+    remedy: 'see what uses it with "skep system df", and remove what is unused with "skep system prune"',
+  },
+  'program-missing': {
+    section: 'host',
+    check: 'programs',
+    meaning: 'A node lacks a program that a feature needs.',
+    remedy: 'install its package',
+  },
+  'host-limited': {
+    section: 'host',
+    check: 'kernel',
+    meaning: 'The kernel or the network of a host lacks something that containers may need.',
+    remedy: 'docs/install.md says what a host needs',
+  },
+  'host-certificate-late': {
+    section: 'host',
+    check: 'certificates',
+    meaning: 'The certificate of a node or of its API expires soon, or is not valid.',
+    remedy: 'renew the certificate',
+  },
+  'host-backup-late': {
+    section: 'host',
+    check: 'backup',
+    meaning: "The scheduled backup of a host's own volume has failed, or is overdue.",
+    remedy: 'try it with "skep volume backup VOLUME"',
+  },
+  'swarm-backup-late': {
+    section: 'host',
+    check: 'swarm backup',
+    meaning: 'The scheduled backup of the swarm has failed, or is overdue.',
+    remedy: 'check that the repository answers',
+  },
+  'firewall-drops': {
+    section: 'host',
+    check: 'firewall',
+    meaning: 'Another firewall drops packets of containers.',
+    remedy: 'let it accept packets of containers',
+  },
+  'start-failing': {
+    section: 'host',
+    check: 'containers',
+    meaning: 'A plugin or a standalone container should run, and cannot start.',
+    remedy: 'remove the cause: it then starts by itself',
+  },
+  'volume-kept-aside': {
+    section: 'host',
+    check: 'volume kept aside',
+    meaning: 'A volume is kept aside, because another node went on with a copy.',
+    remedy: 'take from it what you need, then remove it with "skep volume rm"',
+  },
+  'membership-broken': {
+    section: 'host',
+    check: 'swarm',
+    meaning: 'A node is locked, reaches no manager, or cannot start its own.',
+    remedy: 'see "journalctl -u skepd" there',
+  },
+  'host-fault': {
+    section: 'host',
+    check: 'host',
+    meaning: 'A node of an older release reports a fault, which has no code there.',
+    remedy: 'run "skep doctor" there',
+  },
+} satisfies Record<string, ProblemKind>
+
+export type ProblemCode = keyof typeof problemCodes
+
+/** A code of a later release can only come from a node. */
+export function problemKindOf(code: string): ProblemKind {
+  return problemCodes[Object.hasOwn(problemCodes, code) ? (code as ProblemCode) : 'host-fault']
+}
