@@ -10,7 +10,7 @@
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get eight programs from conda-forge, in .cache. It changes no
+# tests also get nine programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a required program is missing.
 set -euo pipefail
@@ -89,6 +89,8 @@ if [ $with_test = 1 ]; then
   need btrfs-progs mkfs.btrfs
   need attr getfattr
   need acl setfacl
+  need prometheus-alertmanager prometheus-alertmanager
+  need python3-aiosmtpd '/usr/lib/python3/dist-packages/aiosmtpd/__init__.py'
   need pebble pebble "$PWD/.cache/pebble/bin/pebble"
 fi
 # These would change a machine at its next boot, so only a CI gets them. Elsewhere their three tests are skipped.
@@ -140,7 +142,7 @@ What skepd needs, with busybox and curl for the demo:
   Alpine:        apk add $(node scripts/host-programs.mjs alpine) busybox curl bash gcompat
 What the tests need too: git, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
-ethtool, runc, pasta (passt), fuse-overlayfs, pebble, and mkfs for ext4, xfs and btrfs.
+ethtool, runc, pasta (passt), fuse-overlayfs, pebble, Alertmanager, aiosmtpd, and mkfs for ext4, xfs and btrfs.
 Encrypted networks use the kernel's WireGuard; only kernels without it need the program wireguard-go."
   fi
 fi
@@ -171,6 +173,13 @@ if [ $with_test = 1 ] && [ ! -x .cache/backup-tools/bin/rclone ] && command -v m
   say "installing rclone, sshd and restic from conda-forge into .cache/backup-tools"
   micromamba create -y -q -p "$PWD/.cache/backup-tools" -c conda-forge rclone=1.73.3 restic=0.18.1 openssh=10.5p1 >/dev/null ||
     say "they could not be installed"
+fi
+
+# A receiver for the tests of alerts. They are skipped without it.
+if [ $with_test = 1 ] && [ ! -x .cache/alert-tools/bin/ntfy ] && command -v micromamba >/dev/null 2>&1; then
+  say "installing ntfy from conda-forge into .cache/alert-tools"
+  micromamba create -y -q -p "$PWD/.cache/alert-tools" -c conda-forge ntfy=2.21.0 >/dev/null ||
+    say "it could not be installed"
 fi
 
 # A current docker client for the end-to-end tests. Without it they use the machine's, as the other suites do.
