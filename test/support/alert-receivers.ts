@@ -38,8 +38,8 @@ export interface Mail {
 
 export interface AlertReceivers extends AsyncDisposable {
   ntfy: AlertReceiver
-  alertmanager: AlertReceiver & { forwarded(): ForwardedAlert[] }
-  mail: AlertReceiver & { mails(): Mail[] }
+  alertmanager: AlertReceiver & { forwarded: () => ForwardedAlert[] }
+  mail: AlertReceiver & { mails: () => Mail[] }
   all: AlertReceiver[]
 }
 
