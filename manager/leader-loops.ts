@@ -23,6 +23,8 @@ import type { AcmeNetwork } from './http/acme/acme-network.js'
 import { certificateLoop } from './http/certificate-loop.js'
 import type { LeaderLoop } from './leadership/leader.js'
 import { roleManagerLoop, type RaftMembership } from './membership/role-manager.js'
+import { alertLoop } from './monitoring/alerts/alert-loop.js'
+import type { AlertSender } from './monitoring/alerts/notification.js'
 import type { LogBroker } from './monitoring/logbroker/log-broker.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import { canaryLoop } from './orchestrator/canary/loop.js'
@@ -44,7 +46,7 @@ import { signingLoop } from './trust/ca/signing-loop.js'
 
 export interface LeaderLoopDeps extends LoopDeps {
   identity: IdentitySource
-  raft: RaftMembership
+  raft: RaftMembership & { confirmRead(): Promise<void> }
   /** Serves the agents' sessions. */
   dispatcher: Pick<Dispatcher, 'start' | 'stop' | 'ask' | 'waitForTables'> & {
     images: Pick<Dispatcher['images'], 'isComplete' | 'holdersOf' | 'allow'>
@@ -58,6 +60,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   /** The network plugins of this host. */
   networkPlugins?: NetworkPluginCalls | undefined
   acmeNetwork?: AcmeNetwork | undefined
+  alertSender?: AlertSender | undefined
   httpSigner?: HttpSigner | undefined
 }
 
@@ -75,6 +78,7 @@ export function leaderLoops({
   released,
   networkPlugins,
   acmeNetwork,
+  alertSender,
   httpSigner,
   ...deps
 }: LeaderLoopDeps): LeaderLoop[] {
@@ -85,6 +89,12 @@ export function leaderLoops({
   const askNode: AskNode = (...question) => dispatcher.ask(...question)
   const asking = { ...orchestration, askNode }
   const allowImage = (nodeId: string, id: string): Disposable => dispatcher.images.allow(nodeId, id)
+  const alerts = {
+    ...deps,
+    log: deps.log.child({ part: 'alerts' }),
+    confirmLead: () => raft.confirmRead(),
+    areProblemsCurrent: () => true,
+  }
   return [
     signingLoop(
       certificates,
@@ -122,6 +132,7 @@ export function leaderLoops({
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
     stackOutcomeLoop(orchestration),
+    ...(alertSender ? [alertLoop({ ...alerts, alertSender })] : []),
   ]
 }
 

@@ -24,6 +24,8 @@ import { followTerms } from './leadership/terms.js'
 import { grpcNetwork, type ManagerNetwork } from './membership/manager-network.js'
 import { openRaft, type OpenRaftOptions } from './membership/open-raft.js'
 import { RaftGroup } from './membership/raft-membership.js'
+import { noLeaderLoop } from './monitoring/alerts/no-leader-loop.js'
+import type { AlertSender } from './monitoring/alerts/notification.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import type { RaftNode } from './raft/node.js'
 import { createServices } from './services.js'
@@ -43,6 +45,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   /** The network plugins of this host, which a leader asks about networks of the cluster. */
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  /** A manager without it sends no alerts. */
+  alertSender?: AlertSender | undefined
   /** How a leader asks a node whose daemon is away whether its tasks run. */
   probeNode?: ProbeNode
   /** How a leader asks the host of a quiet node whether it is still there. */
@@ -112,7 +116,8 @@ export class Manager implements AsyncDisposable {
     const raft = new RaftGroup(clock)
     const store = new MemoryStore(raft, wireChangeCodec, clock)
     const released = scope.use(new ReleasedAddresses(store, clock))
-    const deps = { identity, store, raft, leadership, clock, rng, ids, log }
+    const { alertSender } = options
+    const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
     const services = createServices({
@@ -164,6 +169,9 @@ export class Manager implements AsyncDisposable {
       }),
     )
     scope.defer(leadership.follow(node))
+    const hasLeader = (): boolean => leadership.current() !== undefined
+    if (alertSender)
+      scope.use(noLeaderLoop({ ...deps, alertSender, hasLeader, nodeId: identity.current().nodeId })).start()
 
     if (options.seal)
       followUnlockKey(scope, options.seal, (keys, signal) => node.renewDataKey(keys, signal), {

@@ -32,6 +32,7 @@ import { demotionReason, refuseDemotedManagers, refuseWorkerInRaft } from './mem
 import { Health } from './membership/health.js'
 import type { RaftGroup } from './membership/raft-membership.js'
 import { assertManager } from './membership/role-manager.js'
+import type { AlertSender } from './monitoring/alerts/notification.js'
 import { LogBroker } from './monitoring/logbroker/log-broker.js'
 import { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import { raftHandlers } from './raft/transport/service.js'
@@ -48,6 +49,7 @@ export interface ServiceDeps {
   connections: { to(address: string): Transport }
   probeNode?: ProbeNode | undefined
   probeHost?: ProbeHost | undefined
+  alertSender?: AlertSender | undefined
   clock: Clock
   rng: Rng
   ids: IdSource
@@ -75,7 +77,7 @@ export interface ManagerServices {
 
 /** Creates the services of a manager. Calls that only the leader can answer are forwarded to it. */
 export function createServices(deps: ServiceDeps): ManagerServices {
-  const { identity, store, raft, leadership, clock, rng, ids, log } = deps
+  const { identity, store, raft, leadership, clock, rng, ids, log, alertSender } = deps
   const logBroker = new LogBroker({ store, clock, ids })
   const dispatcher = new Dispatcher({
     store,
@@ -91,7 +93,9 @@ export function createServices(deps: ServiceDeps): ManagerServices {
   const controlCalls = confirmReads(
     controlService,
     writes.guard(controlService, (guarded) =>
-      controlHandlers(createLeaderControl({ store: guarded, clock, ids, membership: raft }, dispatcher, logBroker)),
+      controlHandlers(
+        createLeaderControl({ store: guarded, clock, ids, membership: raft, alertSender }, dispatcher, logBroker),
+      ),
     ),
     () => raft.confirmRead(),
     clock,
@@ -145,7 +149,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
 }
 
 function createLeaderControl(
-  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership'>,
+  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership' | 'alertSender'>,
   dispatcher: Dispatcher,
   logBroker: LogBroker,
 ): Control {

@@ -1,6 +1,7 @@
 import { unknownActor } from '#model/actor.js'
 import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
+import { AlertControl } from './alerts.js'
 import { recordBackup } from './backups.js'
 import { ClusterControl } from './clusters.js'
 import type { ControlDeps } from './deps.js'
@@ -36,6 +37,7 @@ export function createControl(deps: ControlDeps): Control {
   const configs = new ConfigControl(deps)
   const volumes = new VolumeControl(deps)
   const moves = new VolumeMoveControl(deps)
+  const alerts = new AlertControl(deps)
   const { store, clock } = deps
   const read = <T>(steps: Steps<T>): Promise<T> => runSteps(steps, clock, () => store.nextTurn())
   const isHeld = (digest: string): boolean => deps.images.holdersOf(digest).length > 0
@@ -73,6 +75,12 @@ export function createControl(deps: ControlDeps): Control {
     getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),
     getRevision: (stack, number) =>
       read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
+
+    getAlerts: async () => alerts.overview(),
+    addAlertChannel: (spec) => alerts.add(spec),
+    removeAlertChannel: (name) => alerts.remove(name),
+    testAlertChannel: (name) => alerts.test(name),
+    silenceAlerts: (target, durationMs) => alerts.silence(target, durationMs),
 
     listNetworks: async () => networks.list(),
     getNetwork: async (ref) => networks.get(ref),

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import type { Control } from '#model/control.js'
 import type { AskNode } from '#model/questions/question.js'
+import type { AlertSender } from '../monitoring/alerts/notification.js'
 import type { Store } from '../store/store.js'
 
 /** The Raft group, as the control API sees it. */
@@ -28,6 +29,7 @@ export interface ControlDeps {
   secrets: Secrets
   /** Sends a question to a node through its session, by way of the dispatcher. */
   askNode: AskNode
+  alertSender?: AlertSender | undefined
   /** Which nodes have which images. Just after an election, some nodes have not reported yet. */
   images: { readonly isComplete: boolean; holdersOf(id: string): string[] }
   /** Foretells what changes do, by way of the scheduler. */

@@ -1,3 +1,4 @@
+import type { Alert, AlertChannel, AlertSilence } from '#model/alert.js'
 import type { Cluster } from '#model/cluster.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
@@ -189,6 +190,9 @@ const tables = {
   stackEntry: table<StackEntry>(),
   problem: table<Problem>(),
   serviceRestarts: table<ServiceRestarts>(),
+  alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),
+  alertSilence: table<AlertSilence>(),
+  alert: table<Alert>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 
 export type TableName = keyof typeof tables

@@ -1,3 +1,4 @@
+import { alertRoutes } from './alerts/handlers.js'
 import type { ApiDeps } from './backends.js'
 import { buildRoutes } from './build/handlers.js'
 import { changeRoutes } from './changes/handlers.js'
@@ -46,6 +47,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...pluginRoutes(deps),
     ...swarmRoutes(deps),
     ...rebalanceRoutes(deps),
+    ...alertRoutes(deps),
     ...swarmBackupRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps),

@@ -1,4 +1,5 @@
 import { topLevelVerbs, type Noun, type Verb } from './command.js'
+import { alert } from './commands/alert/noun.js'
 import { builder } from './commands/builder/noun.js'
 import { compose } from './commands/compose/noun.js'
 import { container } from './commands/container/noun.js'
@@ -24,7 +25,7 @@ import { completion } from './completion/entries.js'
 import type { Section } from './program.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
-const cluster: Noun[] = [config, http, node, secret, service, stack, swarm]
+const cluster: Noun[] = [alert, config, http, node, secret, service, stack, swarm]
 const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
   dashboard,

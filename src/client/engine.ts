@@ -1,3 +1,4 @@
+import { AlertsClient } from './alerts.js'
 import { BuildClient } from './build.js'
 import type { Client } from './client.js'
 import { ContainersClient } from './containers.js'
@@ -18,6 +19,7 @@ import { VolumesClient } from './volumes.js'
 
 /** The Engine API of one daemon, with typed calls for each noun. Connects on the first call. */
 export class EngineApi {
+  readonly alerts: AlertsClient
   readonly build: BuildClient
   readonly containers: ContainersClient
   readonly exec: ExecClient
@@ -39,6 +41,7 @@ export class EngineApi {
   readonly system: SystemClient
 
   constructor(private readonly client: Client) {
+    this.alerts = new AlertsClient(client)
     this.build = new BuildClient(client)
     this.containers = new ContainersClient(client)
     this.exec = new ExecClient(client)

@@ -57,6 +57,7 @@ import { StateDumper } from './state-dump.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
+import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { questions } from '#model/questions/questions.js'
 import { ImagePinner } from '#node/image-pinner.js'
 import { KeptImages } from '#node/kept-images.js'
@@ -152,6 +153,7 @@ export async function startDaemon(
       onManager: (manager, signal) => void clusterEvents.follow(manager, signal),
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
+      alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
       networkPlugins: new ClusterNetworkCalls(parts.plugins, log.child({ part: 'network' })),
       clock,
       rng,

@@ -6,6 +6,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { FilterValues } from '#client/filters.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Output } from '#client/streams.js'
+import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/alert-json.js'
 import type { AppliedChangesJson, ChangePlanJson } from '#model/change-plan.js'
 import type {
   ContainerCreateResponse,
@@ -54,6 +55,7 @@ export interface Skep {
   readonly nodes: Nodes
   readonly secrets: FileObjects<Secret, SecretSpec>
   readonly configs: FileObjects<Config, ConfigSpec>
+  readonly alerts: Alerts
   info(): Promise<SystemInfo>
   version(): Promise<SystemVersion>
   /** Resolves once the daemon listens, so that no later event is missed. Ends at `until` or with the signal. */
@@ -240,6 +242,17 @@ export interface Nodes {
   inspect(ref: string): Promise<Node>
   update(id: string, version: number, spec: NodeSpec): Promise<void>
   remove(ref: string, force?: boolean): Promise<void>
+}
+
+/** Where the swarm sends its problems. Needs a manager, and rejects with `unsupported` if it or the leader is too old. */
+export interface Alerts {
+  /** The channels without their URLs, and the silences. */
+  list(): Promise<AlertsJson>
+  add(spec: AlertChannelSpecJson): Promise<void>
+  remove(name: string): Promise<void>
+  /** Sends a message from the leader, and rejects unless the receiver accepts it. */
+  test(name: string): Promise<void>
+  silence(spec: AlertSilenceSpecJson): Promise<void>
 }
 
 /** Secrets or configs. */

@@ -63,6 +63,7 @@ export function connect(options: ConnectOptions = {}): Skep {
     nodes: api.nodes,
     secrets: api.secrets,
     configs: api.configs,
+    alerts: api.alerts,
     info: () => api.system.info(),
     version: () => api.system.version(),
     events: ({ signal, ...query } = {}) => api.system.events(query, signal),

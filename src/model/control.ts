@@ -1,4 +1,5 @@
 import type { Actor } from './actor.js'
+import type { AlertChannelSpec, AlertOverview } from './alert.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from './change-plan.js'
 import type { Cluster, ClusterSpec } from './cluster.js'
 import type { ManualBackup } from './data/backup-record.js'
@@ -81,6 +82,14 @@ export interface Control {
   listStacks(): Promise<StackDetails[]>
   getStack(name: string): Promise<StackDetails>
   getRevision(stack: string, number: number): Promise<RevisionDetails>
+
+  getAlerts(): Promise<AlertOverview>
+  addAlertChannel(spec: AlertChannelSpec): Promise<void>
+  removeAlertChannel(name: string): Promise<void>
+  /** Sends a message now, and throws unless the receiver accepts it. */
+  testAlertChannel(name: string): Promise<void>
+  /** See `AlertSilence` for the targets. A duration of 0 ends the silence. */
+  silenceAlerts(target: string, durationMs: number): Promise<void>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>

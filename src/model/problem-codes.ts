@@ -59,6 +59,12 @@ export const problemCodes = {
     meaning: 'A loop of the leader hangs, or keeps failing.',
     remedy: 'see "journalctl -u skepd" on the leader, and restart skepd there',
   },
+  'alert-failed': {
+    section: 'services',
+    check: 'alerts',
+    meaning: 'The last call of an alert channel or heartbeat has failed.',
+    remedy: 'repair the receiver, and run "skep alert test NAME"',
+  },
   'clocks-differ': {
     section: 'between',
     check: 'clocks',

@@ -7,6 +7,7 @@ import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
+import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { Manager, type ManagerOptions } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import type { DataKeys } from '#manager/trust/keys/data-key-file.js'
@@ -33,6 +34,7 @@ export interface ManagerRoleDeps {
   onManager?: (manager: Manager, signal: AbortSignal) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  alertSender?: AlertSender | undefined
   /** Asks the host of a node whose daemon is away whether it is still there. */
   probeNode?: ManagerOptions['probeNode']
   probeHost?: ManagerOptions['probeHost']
@@ -189,6 +191,7 @@ export async function managerOptions(
     identity,
     networkPlugins,
     acmeNetwork,
+    alertSender,
     probeNode,
     probeHost,
     onPeer,
@@ -217,6 +220,7 @@ export async function managerOptions(
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),
     acmeNetwork,
+    alertSender,
     ...(probeNode && { probeNode }),
     probeHost,
     ...(onPeer && { onPeer }),

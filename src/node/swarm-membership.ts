@@ -13,6 +13,7 @@ import { Scope } from '#base/scope.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
+import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { defaults } from '#model/defaults.js'
@@ -54,6 +55,7 @@ interface SwarmMembershipDeps {
   onCopy: (reason: string) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  alertSender?: AlertSender | undefined
   /** Set if this node's addresses belong to a host on which the daemon runs without root. */
   outside?: OutsideNetwork
   clock: Clock
@@ -172,6 +174,7 @@ export class SwarmMembership {
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
       acmeNetwork: deps.acmeNetwork,
+      alertSender: deps.alertSender,
       clock,
       rng,
       ids,

@@ -17,6 +17,7 @@ import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
+import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { newRaftId } from '#manager/raft/membership.js'
@@ -58,6 +59,7 @@ export interface SwarmNodeDeps {
   /** The network plugins of this host, for the manager. */
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  alertSender?: AlertSender | undefined
   /** Set for a daemon without root. */
   outside?: OutsideHost
   clock: Clock
@@ -505,6 +507,7 @@ export class SwarmNode implements AsyncDisposable {
       ...(onManager && { onManager }),
       ...(networkPlugins && { networkPlugins }),
       acmeNetwork: this.deps.acmeNetwork,
+      alertSender: this.deps.alertSender,
       ...(outside?.network.mtuAt(state.dataPathAddress) !== undefined && { outside: outside.network }),
       clock,
       rng,

@@ -1,4 +1,5 @@
 import { StatusError, conflict, invalid, notFound } from '#base/errors.js'
+import type { AlertOverview } from '#model/alert.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type {
   ClusterEvent,
@@ -279,6 +280,13 @@ export class FakeControl implements Control {
   getRevision(stack: string): Promise<never> {
     return this.getStack(stack)
   }
+  async getAlerts(): Promise<AlertOverview> {
+    return { channels: [], silences: [] }
+  }
+  async addAlertChannel(): Promise<void> {}
+  async removeAlertChannel(): Promise<void> {}
+  async testAlertChannel(): Promise<void> {}
+  async silenceAlerts(): Promise<void> {}
   async rebalance(): Promise<void> {}
   async planRebalance(): Promise<RebalancePlan> {
     return { moves: [], skipped: [], isPartial: false }

@@ -95,6 +95,7 @@ export class TestManager implements AsyncDisposable {
         selfRaftId: 1,
         members: () => [],
         canRemove: () => false,
+        confirmRead: done,
         removeMember: done,
         transferLeadership: done,
         subscribe: () => () => undefined,

@@ -8,956 +8,7181 @@ export namespace skep {
     namespace v1 {
 
         /**
-         * Properties of a CallBatch.
-         * @deprecated Use skep.v1.CallBatch.$Properties instead.
+         * Properties of an AlertChannelSpec.
+         * @deprecated Use skep.v1.AlertChannelSpec.$Properties instead.
          */
-        interface ICallBatch extends skep.v1.CallBatch.$Properties {
+        interface IAlertChannelSpec extends skep.v1.AlertChannelSpec.$Properties {
         }
 
-        /** Represents a CallBatch. */
-        class CallBatch {
+        /** Represents an AlertChannelSpec. */
+        class AlertChannelSpec {
 
             /**
-             * Constructs a new CallBatch.
+             * Constructs a new AlertChannelSpec.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.CallBatch.$Properties);
+            constructor(properties?: skep.v1.AlertChannelSpec.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** CallBatch calls. */
-            calls: skep.v1.BatchedCall.$Properties[];
+            /** AlertChannelSpec name. */
+            name: string;
+
+            /** AlertChannelSpec url. */
+            url: string;
+
+            /** AlertChannelSpec isHeartbeat. */
+            isHeartbeat: boolean;
 
             /**
-             * Creates a new CallBatch instance using the specified properties.
+             * Creates a new AlertChannelSpec instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns CallBatch instance
+             * @returns AlertChannelSpec instance
              */
-            static create(properties: skep.v1.CallBatch.$Shape): skep.v1.CallBatch & skep.v1.CallBatch.$Shape;
-            static create(properties?: skep.v1.CallBatch.$Properties): skep.v1.CallBatch;
+            static create(properties: skep.v1.AlertChannelSpec.$Shape): skep.v1.AlertChannelSpec & skep.v1.AlertChannelSpec.$Shape;
+            static create(properties?: skep.v1.AlertChannelSpec.$Properties): skep.v1.AlertChannelSpec;
 
             /**
-             * Encodes the specified CallBatch message. Does not implicitly {@link skep.v1.CallBatch.verify|verify} messages.
-             * @param message CallBatch message or plain object to encode
+             * Encodes the specified AlertChannelSpec message. Does not implicitly {@link skep.v1.AlertChannelSpec.verify|verify} messages.
+             * @param message AlertChannelSpec message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.CallBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.AlertChannelSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a CallBatch message from the specified reader or buffer.
+             * Decodes an AlertChannelSpec message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.CallBatch & skep.v1.CallBatch.$Shape} CallBatch
+             * @returns {skep.v1.AlertChannelSpec & skep.v1.AlertChannelSpec.$Shape} AlertChannelSpec
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallBatch & skep.v1.CallBatch.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AlertChannelSpec & skep.v1.AlertChannelSpec.$Shape;
         }
 
-        namespace CallBatch {
+        namespace AlertChannelSpec {
 
-            /** Properties of a CallBatch. */
+            /** Properties of an AlertChannelSpec. */
             interface $Properties {
 
-                /** CallBatch calls */
-                calls?: (skep.v1.BatchedCall.$Properties[]|null);
+                /** AlertChannelSpec name */
+                name?: (string|null);
+
+                /** AlertChannelSpec url */
+                url?: (string|null);
+
+                /** AlertChannelSpec isHeartbeat */
+                isHeartbeat?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a CallBatch. */
-            type $Shape = skep.v1.CallBatch.$Properties;
+            /** Shape of an AlertChannelSpec. */
+            type $Shape = skep.v1.AlertChannelSpec.$Properties;
         }
 
         /**
-         * Properties of a BatchedCall.
-         * @deprecated Use skep.v1.BatchedCall.$Properties instead.
+         * Properties of an AlertOverview.
+         * @deprecated Use skep.v1.AlertOverview.$Properties instead.
          */
-        interface IBatchedCall extends skep.v1.BatchedCall.$Properties {
+        interface IAlertOverview extends skep.v1.AlertOverview.$Properties {
         }
 
-        /** Represents a BatchedCall. */
-        class BatchedCall {
+        /** Represents an AlertOverview. */
+        class AlertOverview {
 
             /**
-             * Constructs a new BatchedCall.
+             * Constructs a new AlertOverview.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.BatchedCall.$Properties);
+            constructor(properties?: skep.v1.AlertOverview.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** BatchedCall id. */
-            id: number;
+            /** AlertOverview channels. */
+            channels: skep.v1.AlertChannelStatus.$Properties[];
 
-            /** BatchedCall path. */
-            path: string;
-
-            /** BatchedCall request. */
-            request: Uint8Array;
-
-            /** BatchedCall onBehalfOf. */
-            onBehalfOf?: (skep.v1.ForwardedCaller.$Properties|null);
+            /** AlertOverview silences. */
+            silences: skep.v1.AlertSilence.$Properties[];
 
             /**
-             * Creates a new BatchedCall instance using the specified properties.
+             * Creates a new AlertOverview instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns BatchedCall instance
+             * @returns AlertOverview instance
              */
-            static create(properties: skep.v1.BatchedCall.$Shape): skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape;
-            static create(properties?: skep.v1.BatchedCall.$Properties): skep.v1.BatchedCall;
+            static create(properties: skep.v1.AlertOverview.$Shape): skep.v1.AlertOverview & skep.v1.AlertOverview.$Shape;
+            static create(properties?: skep.v1.AlertOverview.$Properties): skep.v1.AlertOverview;
 
             /**
-             * Encodes the specified BatchedCall message. Does not implicitly {@link skep.v1.BatchedCall.verify|verify} messages.
-             * @param message BatchedCall message or plain object to encode
+             * Encodes the specified AlertOverview message. Does not implicitly {@link skep.v1.AlertOverview.verify|verify} messages.
+             * @param message AlertOverview message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.BatchedCall.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.AlertOverview.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a BatchedCall message from the specified reader or buffer.
+             * Decodes an AlertOverview message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape} BatchedCall
+             * @returns {skep.v1.AlertOverview & skep.v1.AlertOverview.$Shape} AlertOverview
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AlertOverview & skep.v1.AlertOverview.$Shape;
         }
 
-        namespace BatchedCall {
+        namespace AlertOverview {
 
-            /** Properties of a BatchedCall. */
+            /** Properties of an AlertOverview. */
             interface $Properties {
 
-                /** BatchedCall id */
-                id?: (number|null);
+                /** AlertOverview channels */
+                channels?: (skep.v1.AlertChannelStatus.$Properties[]|null);
 
-                /** BatchedCall path */
-                path?: (string|null);
-
-                /** BatchedCall request */
-                request?: (Uint8Array|null);
-
-                /** BatchedCall onBehalfOf */
-                onBehalfOf?: (skep.v1.ForwardedCaller.$Properties|null);
+                /** AlertOverview silences */
+                silences?: (skep.v1.AlertSilence.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a BatchedCall. */
-            type $Shape = skep.v1.BatchedCall.$Properties;
+            /** Shape of an AlertOverview. */
+            type $Shape = skep.v1.AlertOverview.$Properties;
         }
 
         /**
-         * Properties of a ForwardedCaller.
-         * @deprecated Use skep.v1.ForwardedCaller.$Properties instead.
+         * Properties of an AlertChannelStatus.
+         * @deprecated Use skep.v1.AlertChannelStatus.$Properties instead.
          */
-        interface IForwardedCaller extends skep.v1.ForwardedCaller.$Properties {
+        interface IAlertChannelStatus extends skep.v1.AlertChannelStatus.$Properties {
         }
 
-        /** Represents a ForwardedCaller. */
-        class ForwardedCaller {
+        /** Represents an AlertChannelStatus. */
+        class AlertChannelStatus {
 
             /**
-             * Constructs a new ForwardedCaller.
+             * Constructs a new AlertChannelStatus.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.ForwardedCaller.$Properties);
+            constructor(properties?: skep.v1.AlertChannelStatus.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** ForwardedCaller caller. */
-            caller?: (skep.v1.CallerIdentity.$Properties|null);
+            /** AlertChannelStatus name. */
+            name: string;
 
-            /** ForwardedCaller remoteAddress. */
-            remoteAddress: string;
-
-            /**
-             * Creates a new ForwardedCaller instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ForwardedCaller instance
-             */
-            static create(properties: skep.v1.ForwardedCaller.$Shape): skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape;
-            static create(properties?: skep.v1.ForwardedCaller.$Properties): skep.v1.ForwardedCaller;
-
-            /**
-             * Encodes the specified ForwardedCaller message. Does not implicitly {@link skep.v1.ForwardedCaller.verify|verify} messages.
-             * @param message ForwardedCaller message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ForwardedCaller.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ForwardedCaller message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape} ForwardedCaller
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape;
-        }
-
-        namespace ForwardedCaller {
-
-            /** Properties of a ForwardedCaller. */
-            interface $Properties {
-
-                /** ForwardedCaller caller */
-                caller?: (skep.v1.CallerIdentity.$Properties|null);
-
-                /** ForwardedCaller remoteAddress */
-                remoteAddress?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ForwardedCaller. */
-            type $Shape = skep.v1.ForwardedCaller.$Properties;
-        }
-
-        /**
-         * Properties of a CallerIdentity.
-         * @deprecated Use skep.v1.CallerIdentity.$Properties instead.
-         */
-        interface ICallerIdentity extends skep.v1.CallerIdentity.$Properties {
-        }
-
-        /** Represents a CallerIdentity. */
-        class CallerIdentity {
-
-            /**
-             * Constructs a new CallerIdentity.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.CallerIdentity.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** CallerIdentity nodeId. */
-            nodeId: string;
-
-            /** CallerIdentity role. */
-            role: string;
-
-            /** CallerIdentity clusterId. */
-            clusterId: string;
-
-            /**
-             * Creates a new CallerIdentity instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CallerIdentity instance
-             */
-            static create(properties: skep.v1.CallerIdentity.$Shape): skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape;
-            static create(properties?: skep.v1.CallerIdentity.$Properties): skep.v1.CallerIdentity;
-
-            /**
-             * Encodes the specified CallerIdentity message. Does not implicitly {@link skep.v1.CallerIdentity.verify|verify} messages.
-             * @param message CallerIdentity message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.CallerIdentity.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a CallerIdentity message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape} CallerIdentity
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape;
-        }
-
-        namespace CallerIdentity {
-
-            /** Properties of a CallerIdentity. */
-            interface $Properties {
-
-                /** CallerIdentity nodeId */
-                nodeId?: (string|null);
-
-                /** CallerIdentity role */
-                role?: (string|null);
-
-                /** CallerIdentity clusterId */
-                clusterId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a CallerIdentity. */
-            type $Shape = skep.v1.CallerIdentity.$Properties;
-        }
-
-        /**
-         * Properties of an AnswerBatch.
-         * @deprecated Use skep.v1.AnswerBatch.$Properties instead.
-         */
-        interface IAnswerBatch extends skep.v1.AnswerBatch.$Properties {
-        }
-
-        /** Represents an AnswerBatch. */
-        class AnswerBatch {
-
-            /**
-             * Constructs a new AnswerBatch.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.AnswerBatch.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** AnswerBatch answers. */
-            answers: skep.v1.BatchedAnswer.$Properties[];
-
-            /**
-             * Creates a new AnswerBatch instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AnswerBatch instance
-             */
-            static create(properties: skep.v1.AnswerBatch.$Shape): skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape;
-            static create(properties?: skep.v1.AnswerBatch.$Properties): skep.v1.AnswerBatch;
-
-            /**
-             * Encodes the specified AnswerBatch message. Does not implicitly {@link skep.v1.AnswerBatch.verify|verify} messages.
-             * @param message AnswerBatch message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.AnswerBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an AnswerBatch message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape} AnswerBatch
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape;
-        }
-
-        namespace AnswerBatch {
-
-            /** Properties of an AnswerBatch. */
-            interface $Properties {
-
-                /** AnswerBatch answers */
-                answers?: (skep.v1.BatchedAnswer.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an AnswerBatch. */
-            type $Shape = skep.v1.AnswerBatch.$Properties;
-        }
-
-        /**
-         * Properties of a BatchedAnswer.
-         * @deprecated Use skep.v1.BatchedAnswer.$Properties instead.
-         */
-        interface IBatchedAnswer extends skep.v1.BatchedAnswer.$Properties {
-        }
-
-        /** Represents a BatchedAnswer. */
-        class BatchedAnswer {
-
-            /**
-             * Constructs a new BatchedAnswer.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.BatchedAnswer.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BatchedAnswer id. */
-            id: number;
-
-            /** BatchedAnswer response. */
-            response: Uint8Array;
-
-            /** BatchedAnswer failure. */
-            failure?: (skep.v1.CallFailure.$Properties|null);
-
-            /**
-             * Creates a new BatchedAnswer instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BatchedAnswer instance
-             */
-            static create(properties: skep.v1.BatchedAnswer.$Shape): skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape;
-            static create(properties?: skep.v1.BatchedAnswer.$Properties): skep.v1.BatchedAnswer;
-
-            /**
-             * Encodes the specified BatchedAnswer message. Does not implicitly {@link skep.v1.BatchedAnswer.verify|verify} messages.
-             * @param message BatchedAnswer message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.BatchedAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BatchedAnswer message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape} BatchedAnswer
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape;
-        }
-
-        namespace BatchedAnswer {
-
-            /** Properties of a BatchedAnswer. */
-            interface $Properties {
-
-                /** BatchedAnswer id */
-                id?: (number|null);
-
-                /** BatchedAnswer response */
-                response?: (Uint8Array|null);
-
-                /** BatchedAnswer failure */
-                failure?: (skep.v1.CallFailure.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BatchedAnswer. */
-            type $Shape = skep.v1.BatchedAnswer.$Properties;
-        }
-
-        /**
-         * Properties of a CallFailure.
-         * @deprecated Use skep.v1.CallFailure.$Properties instead.
-         */
-        interface ICallFailure extends skep.v1.CallFailure.$Properties {
-        }
-
-        /** Represents a CallFailure. */
-        class CallFailure {
-
-            /**
-             * Constructs a new CallFailure.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.CallFailure.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** CallFailure kind. */
+            /** AlertChannelStatus kind. */
             kind: string;
 
-            /** CallFailure message. */
-            message: string;
+            /** AlertChannelStatus origin. */
+            origin: string;
 
-            /** CallFailure notApplied. */
-            notApplied: boolean;
+            /** AlertChannelStatus pending. */
+            pending: number;
+
+            /** AlertChannelStatus error. */
+            error?: (string|null);
 
             /**
-             * Creates a new CallFailure instance using the specified properties.
+             * Creates a new AlertChannelStatus instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns CallFailure instance
+             * @returns AlertChannelStatus instance
              */
-            static create(properties: skep.v1.CallFailure.$Shape): skep.v1.CallFailure & skep.v1.CallFailure.$Shape;
-            static create(properties?: skep.v1.CallFailure.$Properties): skep.v1.CallFailure;
+            static create(properties: skep.v1.AlertChannelStatus.$Shape): skep.v1.AlertChannelStatus & skep.v1.AlertChannelStatus.$Shape;
+            static create(properties?: skep.v1.AlertChannelStatus.$Properties): skep.v1.AlertChannelStatus;
 
             /**
-             * Encodes the specified CallFailure message. Does not implicitly {@link skep.v1.CallFailure.verify|verify} messages.
-             * @param message CallFailure message or plain object to encode
+             * Encodes the specified AlertChannelStatus message. Does not implicitly {@link skep.v1.AlertChannelStatus.verify|verify} messages.
+             * @param message AlertChannelStatus message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.CallFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.AlertChannelStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a CallFailure message from the specified reader or buffer.
+             * Decodes an AlertChannelStatus message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.CallFailure & skep.v1.CallFailure.$Shape} CallFailure
+             * @returns {skep.v1.AlertChannelStatus & skep.v1.AlertChannelStatus.$Shape} AlertChannelStatus
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallFailure & skep.v1.CallFailure.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AlertChannelStatus & skep.v1.AlertChannelStatus.$Shape;
         }
 
-        namespace CallFailure {
+        namespace AlertChannelStatus {
 
-            /** Properties of a CallFailure. */
+            /** Properties of an AlertChannelStatus. */
             interface $Properties {
 
-                /** CallFailure kind */
+                /** AlertChannelStatus name */
+                name?: (string|null);
+
+                /** AlertChannelStatus kind */
                 kind?: (string|null);
 
-                /** CallFailure message */
-                message?: (string|null);
+                /** AlertChannelStatus origin */
+                origin?: (string|null);
 
-                /** CallFailure notApplied */
-                notApplied?: (boolean|null);
+                /** AlertChannelStatus pending */
+                pending?: (number|null);
+
+                /** AlertChannelStatus error */
+                error?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a CallFailure. */
-            type $Shape = skep.v1.CallFailure.$Properties;
+            /** Shape of an AlertChannelStatus. */
+            type $Shape = skep.v1.AlertChannelStatus.$Properties;
         }
 
         /**
-         * Properties of a RootCaCertificateResponse.
-         * @deprecated Use skep.v1.RootCaCertificateResponse.$Properties instead.
+         * Properties of a SilenceAlertsRequest.
+         * @deprecated Use skep.v1.SilenceAlertsRequest.$Properties instead.
          */
-        interface IRootCaCertificateResponse extends skep.v1.RootCaCertificateResponse.$Properties {
+        interface ISilenceAlertsRequest extends skep.v1.SilenceAlertsRequest.$Properties {
         }
 
-        /** Represents a RootCaCertificateResponse. */
-        class RootCaCertificateResponse {
+        /** Represents a SilenceAlertsRequest. */
+        class SilenceAlertsRequest {
 
             /**
-             * Constructs a new RootCaCertificateResponse.
+             * Constructs a new SilenceAlertsRequest.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.RootCaCertificateResponse.$Properties);
+            constructor(properties?: skep.v1.SilenceAlertsRequest.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** RootCaCertificateResponse certificatePem. */
-            certificatePem: string;
+            /** SilenceAlertsRequest target. */
+            target: string;
+
+            /** SilenceAlertsRequest durationMs. */
+            durationMs: number;
 
             /**
-             * Creates a new RootCaCertificateResponse instance using the specified properties.
+             * Creates a new SilenceAlertsRequest instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns RootCaCertificateResponse instance
+             * @returns SilenceAlertsRequest instance
              */
-            static create(properties: skep.v1.RootCaCertificateResponse.$Shape): skep.v1.RootCaCertificateResponse & skep.v1.RootCaCertificateResponse.$Shape;
-            static create(properties?: skep.v1.RootCaCertificateResponse.$Properties): skep.v1.RootCaCertificateResponse;
+            static create(properties: skep.v1.SilenceAlertsRequest.$Shape): skep.v1.SilenceAlertsRequest & skep.v1.SilenceAlertsRequest.$Shape;
+            static create(properties?: skep.v1.SilenceAlertsRequest.$Properties): skep.v1.SilenceAlertsRequest;
 
             /**
-             * Encodes the specified RootCaCertificateResponse message. Does not implicitly {@link skep.v1.RootCaCertificateResponse.verify|verify} messages.
-             * @param message RootCaCertificateResponse message or plain object to encode
+             * Encodes the specified SilenceAlertsRequest message. Does not implicitly {@link skep.v1.SilenceAlertsRequest.verify|verify} messages.
+             * @param message SilenceAlertsRequest message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.RootCaCertificateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.SilenceAlertsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a RootCaCertificateResponse message from the specified reader or buffer.
+             * Decodes a SilenceAlertsRequest message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.RootCaCertificateResponse & skep.v1.RootCaCertificateResponse.$Shape} RootCaCertificateResponse
+             * @returns {skep.v1.SilenceAlertsRequest & skep.v1.SilenceAlertsRequest.$Shape} SilenceAlertsRequest
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootCaCertificateResponse & skep.v1.RootCaCertificateResponse.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SilenceAlertsRequest & skep.v1.SilenceAlertsRequest.$Shape;
         }
 
-        namespace RootCaCertificateResponse {
+        namespace SilenceAlertsRequest {
 
-            /** Properties of a RootCaCertificateResponse. */
+            /** Properties of a SilenceAlertsRequest. */
             interface $Properties {
 
-                /** RootCaCertificateResponse certificatePem */
-                certificatePem?: (string|null);
+                /** SilenceAlertsRequest target */
+                target?: (string|null);
+
+                /** SilenceAlertsRequest durationMs */
+                durationMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a RootCaCertificateResponse. */
-            type $Shape = skep.v1.RootCaCertificateResponse.$Properties;
+            /** Shape of a SilenceAlertsRequest. */
+            type $Shape = skep.v1.SilenceAlertsRequest.$Properties;
         }
 
         /**
-         * Properties of an IssueNodeCertificateRequest.
-         * @deprecated Use skep.v1.IssueNodeCertificateRequest.$Properties instead.
+         * Properties of a Node.
+         * @deprecated Use skep.v1.Node.$Properties instead.
          */
-        interface IIssueNodeCertificateRequest extends skep.v1.IssueNodeCertificateRequest.$Properties {
+        interface INode extends skep.v1.Node.$Properties {
         }
 
-        /** Represents an IssueNodeCertificateRequest. */
-        class IssueNodeCertificateRequest {
+        /** Represents a Node. */
+        class Node {
 
             /**
-             * Constructs a new IssueNodeCertificateRequest.
+             * Constructs a new Node.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.IssueNodeCertificateRequest.$Properties);
+            constructor(properties?: skep.v1.Node.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** IssueNodeCertificateRequest csrPem. */
-            csrPem: string;
+            /** Node id. */
+            id: string;
 
-            /** IssueNodeCertificateRequest token. */
-            token: string;
+            /** Node meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
 
-            /** IssueNodeCertificateRequest availability. */
-            availability: string;
+            /** Node spec. */
+            spec?: (skep.v1.NodeSpec.$Properties|null);
 
-            /** IssueNodeCertificateRequest release. */
-            release?: (string|null);
+            /** Node description. */
+            description?: (skep.v1.NodeDescription.$Properties|null);
+
+            /** Node status. */
+            status?: (skep.v1.NodeStatus.$Properties|null);
+
+            /** Node managerStatus. */
+            managerStatus?: (skep.v1.ManagerStatus.$Properties|null);
+
+            /** Node observedRole. */
+            observedRole: string;
+
+            /** Node certificate. */
+            certificate?: (skep.v1.NodeCertificate.$Properties|null);
+
+            /** Node specChangedAfter. */
+            specChangedAfter?: (number|null);
+
+            /** Node httpAddress. */
+            httpAddress?: (string|null);
 
             /**
-             * Creates a new IssueNodeCertificateRequest instance using the specified properties.
+             * Creates a new Node instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns IssueNodeCertificateRequest instance
+             * @returns Node instance
              */
-            static create(properties: skep.v1.IssueNodeCertificateRequest.$Shape): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
-            static create(properties?: skep.v1.IssueNodeCertificateRequest.$Properties): skep.v1.IssueNodeCertificateRequest;
+            static create(properties: skep.v1.Node.$Shape): skep.v1.Node & skep.v1.Node.$Shape;
+            static create(properties?: skep.v1.Node.$Properties): skep.v1.Node;
 
             /**
-             * Encodes the specified IssueNodeCertificateRequest message. Does not implicitly {@link skep.v1.IssueNodeCertificateRequest.verify|verify} messages.
-             * @param message IssueNodeCertificateRequest message or plain object to encode
+             * Encodes the specified Node message. Does not implicitly {@link skep.v1.Node.verify|verify} messages.
+             * @param message Node message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.IssueNodeCertificateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.Node.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an IssueNodeCertificateRequest message from the specified reader or buffer.
+             * Decodes a Node message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape} IssueNodeCertificateRequest
+             * @returns {skep.v1.Node & skep.v1.Node.$Shape} Node
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Node & skep.v1.Node.$Shape;
         }
 
-        namespace IssueNodeCertificateRequest {
+        namespace Node {
 
-            /** Properties of an IssueNodeCertificateRequest. */
+            /** Properties of a Node. */
             interface $Properties {
 
-                /** IssueNodeCertificateRequest csrPem */
-                csrPem?: (string|null);
+                /** Node id */
+                id?: (string|null);
 
-                /** IssueNodeCertificateRequest token */
-                token?: (string|null);
+                /** Node meta */
+                meta?: (skep.v1.Meta.$Properties|null);
 
-                /** IssueNodeCertificateRequest availability */
-                availability?: (string|null);
+                /** Node spec */
+                spec?: (skep.v1.NodeSpec.$Properties|null);
 
-                /** IssueNodeCertificateRequest release */
-                release?: (string|null);
+                /** Node description */
+                description?: (skep.v1.NodeDescription.$Properties|null);
+
+                /** Node status */
+                status?: (skep.v1.NodeStatus.$Properties|null);
+
+                /** Node managerStatus */
+                managerStatus?: (skep.v1.ManagerStatus.$Properties|null);
+
+                /** Node observedRole */
+                observedRole?: (string|null);
+
+                /** Node certificate */
+                certificate?: (skep.v1.NodeCertificate.$Properties|null);
+
+                /** Node specChangedAfter */
+                specChangedAfter?: (number|null);
+
+                /** Node httpAddress */
+                httpAddress?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an IssueNodeCertificateRequest. */
-            type $Shape = skep.v1.IssueNodeCertificateRequest.$Properties;
+            /** Shape of a Node. */
+            type $Shape = skep.v1.Node.$Properties;
         }
 
         /**
-         * Properties of an IssueNodeCertificateResponse.
-         * @deprecated Use skep.v1.IssueNodeCertificateResponse.$Properties instead.
+         * Properties of a Service.
+         * @deprecated Use skep.v1.Service.$Properties instead.
          */
-        interface IIssueNodeCertificateResponse extends skep.v1.IssueNodeCertificateResponse.$Properties {
+        interface IService extends skep.v1.Service.$Properties {
         }
 
-        /** Represents an IssueNodeCertificateResponse. */
-        class IssueNodeCertificateResponse {
+        /** Represents a Service. */
+        class Service {
 
             /**
-             * Constructs a new IssueNodeCertificateResponse.
+             * Constructs a new Service.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.IssueNodeCertificateResponse.$Properties);
+            constructor(properties?: skep.v1.Service.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** IssueNodeCertificateResponse nodeId. */
-            nodeId: string;
+            /** Service id. */
+            id: string;
+
+            /** Service meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Service spec. */
+            spec?: (skep.v1.ServiceSpec.$Properties|null);
+
+            /** Service previousSpec. */
+            previousSpec?: (skep.v1.ServiceSpec.$Properties|null);
+
+            /** Service specVersion. */
+            specVersion: number;
+
+            /** Service previousSpecVersion. */
+            previousSpecVersion?: (number|null);
+
+            /** Service endpoint. */
+            endpoint?: (skep.v1.Endpoint.$Properties|null);
+
+            /** Service updateStatus. */
+            updateStatus?: (skep.v1.UpdateStatus.$Properties|null);
+
+            /** Service jobStatus. */
+            jobStatus?: (skep.v1.JobStatus.$Properties|null);
+
+            /** Service startOrder. */
+            startOrder?: (skep.v1.StartOrder.$Properties|null);
+
+            /** Service rollbackVersion. */
+            rollbackVersion?: (number|null);
+
+            /** Service decisions. */
+            decisions?: (skep.v1.Decisions.$Properties|null);
+
+            /** Service runs. */
+            runs?: (skep.v1.JobRuns.$Properties|null);
+
+            /** Service move. */
+            move?: (skep.v1.TaskMove.$Properties|null);
+
+            /** Service moveFailures. */
+            moveFailures?: (skep.v1.MoveFailures.$Properties|null);
+
+            /** Service canary. */
+            canary?: (skep.v1.Canary.$Properties|null);
+
+            /** Service sleep. */
+            sleep?: (skep.v1.SleepPhase.$Properties|null);
+
+            /** Service worked. */
+            worked?: (skep.v1.Worked.$Properties|null);
 
             /**
-             * Creates a new IssueNodeCertificateResponse instance using the specified properties.
+             * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns IssueNodeCertificateResponse instance
+             * @returns Service instance
              */
-            static create(properties: skep.v1.IssueNodeCertificateResponse.$Shape): skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape;
-            static create(properties?: skep.v1.IssueNodeCertificateResponse.$Properties): skep.v1.IssueNodeCertificateResponse;
+            static create(properties: skep.v1.Service.$Shape): skep.v1.Service & skep.v1.Service.$Shape;
+            static create(properties?: skep.v1.Service.$Properties): skep.v1.Service;
 
             /**
-             * Encodes the specified IssueNodeCertificateResponse message. Does not implicitly {@link skep.v1.IssueNodeCertificateResponse.verify|verify} messages.
-             * @param message IssueNodeCertificateResponse message or plain object to encode
+             * Encodes the specified Service message. Does not implicitly {@link skep.v1.Service.verify|verify} messages.
+             * @param message Service message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.IssueNodeCertificateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an IssueNodeCertificateResponse message from the specified reader or buffer.
+             * Decodes a Service message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape} IssueNodeCertificateResponse
+             * @returns {skep.v1.Service & skep.v1.Service.$Shape} Service
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
         }
 
-        namespace IssueNodeCertificateResponse {
+        namespace Service {
 
-            /** Properties of an IssueNodeCertificateResponse. */
+            /** Properties of a Service. */
             interface $Properties {
 
-                /** IssueNodeCertificateResponse nodeId */
-                nodeId?: (string|null);
+                /** Service id */
+                id?: (string|null);
+
+                /** Service meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Service spec */
+                spec?: (skep.v1.ServiceSpec.$Properties|null);
+
+                /** Service previousSpec */
+                previousSpec?: (skep.v1.ServiceSpec.$Properties|null);
+
+                /** Service specVersion */
+                specVersion?: (number|null);
+
+                /** Service previousSpecVersion */
+                previousSpecVersion?: (number|null);
+
+                /** Service endpoint */
+                endpoint?: (skep.v1.Endpoint.$Properties|null);
+
+                /** Service updateStatus */
+                updateStatus?: (skep.v1.UpdateStatus.$Properties|null);
+
+                /** Service jobStatus */
+                jobStatus?: (skep.v1.JobStatus.$Properties|null);
+
+                /** Service startOrder */
+                startOrder?: (skep.v1.StartOrder.$Properties|null);
+
+                /** Service rollbackVersion */
+                rollbackVersion?: (number|null);
+
+                /** Service decisions */
+                decisions?: (skep.v1.Decisions.$Properties|null);
+
+                /** Service runs */
+                runs?: (skep.v1.JobRuns.$Properties|null);
+
+                /** Service move */
+                move?: (skep.v1.TaskMove.$Properties|null);
+
+                /** Service moveFailures */
+                moveFailures?: (skep.v1.MoveFailures.$Properties|null);
+
+                /** Service canary */
+                canary?: (skep.v1.Canary.$Properties|null);
+
+                /** Service sleep */
+                sleep?: (skep.v1.SleepPhase.$Properties|null);
+
+                /** Service worked */
+                worked?: (skep.v1.Worked.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an IssueNodeCertificateResponse. */
-            type $Shape = skep.v1.IssueNodeCertificateResponse.$Properties;
+            /** Shape of a Service. */
+            type $Shape = skep.v1.Service.$Properties;
         }
 
         /**
-         * Properties of a NodeCertificateStatusRequest.
-         * @deprecated Use skep.v1.NodeCertificateStatusRequest.$Properties instead.
+         * Properties of a Worked.
+         * @deprecated Use skep.v1.Worked.$Properties instead.
          */
-        interface INodeCertificateStatusRequest extends skep.v1.NodeCertificateStatusRequest.$Properties {
+        interface IWorked extends skep.v1.Worked.$Properties {
         }
 
-        /** Represents a NodeCertificateStatusRequest. */
-        class NodeCertificateStatusRequest {
+        /** Represents a Worked. */
+        class Worked {
 
             /**
-             * Constructs a new NodeCertificateStatusRequest.
+             * Constructs a new Worked.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.NodeCertificateStatusRequest.$Properties);
+            constructor(properties?: skep.v1.Worked.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** NodeCertificateStatusRequest nodeId. */
-            nodeId: string;
+            /** Worked current. */
+            current: boolean;
+
+            /** Worked previous. */
+            previous: boolean;
 
             /**
-             * Creates a new NodeCertificateStatusRequest instance using the specified properties.
+             * Creates a new Worked instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns NodeCertificateStatusRequest instance
+             * @returns Worked instance
              */
-            static create(properties: skep.v1.NodeCertificateStatusRequest.$Shape): skep.v1.NodeCertificateStatusRequest & skep.v1.NodeCertificateStatusRequest.$Shape;
-            static create(properties?: skep.v1.NodeCertificateStatusRequest.$Properties): skep.v1.NodeCertificateStatusRequest;
+            static create(properties: skep.v1.Worked.$Shape): skep.v1.Worked & skep.v1.Worked.$Shape;
+            static create(properties?: skep.v1.Worked.$Properties): skep.v1.Worked;
 
             /**
-             * Encodes the specified NodeCertificateStatusRequest message. Does not implicitly {@link skep.v1.NodeCertificateStatusRequest.verify|verify} messages.
-             * @param message NodeCertificateStatusRequest message or plain object to encode
+             * Encodes the specified Worked message. Does not implicitly {@link skep.v1.Worked.verify|verify} messages.
+             * @param message Worked message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.NodeCertificateStatusRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.Worked.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a NodeCertificateStatusRequest message from the specified reader or buffer.
+             * Decodes a Worked message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.NodeCertificateStatusRequest & skep.v1.NodeCertificateStatusRequest.$Shape} NodeCertificateStatusRequest
+             * @returns {skep.v1.Worked & skep.v1.Worked.$Shape} Worked
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeCertificateStatusRequest & skep.v1.NodeCertificateStatusRequest.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Worked & skep.v1.Worked.$Shape;
         }
 
-        namespace NodeCertificateStatusRequest {
+        namespace Worked {
 
-            /** Properties of a NodeCertificateStatusRequest. */
+            /** Properties of a Worked. */
             interface $Properties {
 
-                /** NodeCertificateStatusRequest nodeId */
-                nodeId?: (string|null);
+                /** Worked current */
+                current?: (boolean|null);
+
+                /** Worked previous */
+                previous?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a NodeCertificateStatusRequest. */
-            type $Shape = skep.v1.NodeCertificateStatusRequest.$Properties;
+            /** Shape of a Worked. */
+            type $Shape = skep.v1.Worked.$Properties;
         }
 
         /**
-         * Properties of a NodeCertificateStatusResponse.
-         * @deprecated Use skep.v1.NodeCertificateStatusResponse.$Properties instead.
+         * Properties of a SleepPhase.
+         * @deprecated Use skep.v1.SleepPhase.$Properties instead.
          */
-        interface INodeCertificateStatusResponse extends skep.v1.NodeCertificateStatusResponse.$Properties {
+        interface ISleepPhase extends skep.v1.SleepPhase.$Properties {
         }
 
-        /** Represents a NodeCertificateStatusResponse. */
-        class NodeCertificateStatusResponse {
+        /** Represents a SleepPhase. */
+        class SleepPhase {
 
             /**
-             * Constructs a new NodeCertificateStatusResponse.
+             * Constructs a new SleepPhase.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.NodeCertificateStatusResponse.$Properties);
+            constructor(properties?: skep.v1.SleepPhase.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** NodeCertificateStatusResponse state. */
-            state: string;
+            /** SleepPhase kind. */
+            kind: string;
 
-            /** NodeCertificateStatusResponse message. */
-            message: string;
-
-            /** NodeCertificateStatusResponse role. */
-            role: string;
-
-            /** NodeCertificateStatusResponse certificatePem. */
-            certificatePem: string;
-
-            /** NodeCertificateStatusResponse rootCaPem. */
-            rootCaPem: string;
+            /** SleepPhase specVersion. */
+            specVersion: number;
 
             /**
-             * Creates a new NodeCertificateStatusResponse instance using the specified properties.
+             * Creates a new SleepPhase instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns NodeCertificateStatusResponse instance
+             * @returns SleepPhase instance
              */
-            static create(properties: skep.v1.NodeCertificateStatusResponse.$Shape): skep.v1.NodeCertificateStatusResponse & skep.v1.NodeCertificateStatusResponse.$Shape;
-            static create(properties?: skep.v1.NodeCertificateStatusResponse.$Properties): skep.v1.NodeCertificateStatusResponse;
+            static create(properties: skep.v1.SleepPhase.$Shape): skep.v1.SleepPhase & skep.v1.SleepPhase.$Shape;
+            static create(properties?: skep.v1.SleepPhase.$Properties): skep.v1.SleepPhase;
 
             /**
-             * Encodes the specified NodeCertificateStatusResponse message. Does not implicitly {@link skep.v1.NodeCertificateStatusResponse.verify|verify} messages.
-             * @param message NodeCertificateStatusResponse message or plain object to encode
+             * Encodes the specified SleepPhase message. Does not implicitly {@link skep.v1.SleepPhase.verify|verify} messages.
+             * @param message SleepPhase message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.NodeCertificateStatusResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.SleepPhase.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a NodeCertificateStatusResponse message from the specified reader or buffer.
+             * Decodes a SleepPhase message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.NodeCertificateStatusResponse & skep.v1.NodeCertificateStatusResponse.$Shape} NodeCertificateStatusResponse
+             * @returns {skep.v1.SleepPhase & skep.v1.SleepPhase.$Shape} SleepPhase
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeCertificateStatusResponse & skep.v1.NodeCertificateStatusResponse.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SleepPhase & skep.v1.SleepPhase.$Shape;
         }
 
-        namespace NodeCertificateStatusResponse {
+        namespace SleepPhase {
 
-            /** Properties of a NodeCertificateStatusResponse. */
+            /** Properties of a SleepPhase. */
             interface $Properties {
 
-                /** NodeCertificateStatusResponse state */
-                state?: (string|null);
+                /** SleepPhase kind */
+                kind?: (string|null);
 
-                /** NodeCertificateStatusResponse message */
-                message?: (string|null);
-
-                /** NodeCertificateStatusResponse role */
-                role?: (string|null);
-
-                /** NodeCertificateStatusResponse certificatePem */
-                certificatePem?: (string|null);
-
-                /** NodeCertificateStatusResponse rootCaPem */
-                rootCaPem?: (string|null);
+                /** SleepPhase specVersion */
+                specVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a NodeCertificateStatusResponse. */
-            type $Shape = skep.v1.NodeCertificateStatusResponse.$Properties;
+            /** Shape of a SleepPhase. */
+            type $Shape = skep.v1.SleepPhase.$Properties;
         }
 
         /**
-         * Properties of an UnlockKeyResponse.
-         * @deprecated Use skep.v1.UnlockKeyResponse.$Properties instead.
+         * Properties of a Canary.
+         * @deprecated Use skep.v1.Canary.$Properties instead.
          */
-        interface IUnlockKeyResponse extends skep.v1.UnlockKeyResponse.$Properties {
+        interface ICanary extends skep.v1.Canary.$Properties {
         }
 
-        /** Represents an UnlockKeyResponse. */
-        class UnlockKeyResponse {
+        /** Represents a Canary. */
+        class Canary {
 
             /**
-             * Constructs a new UnlockKeyResponse.
+             * Constructs a new Canary.
              * @param [properties] Properties to set
              */
-            constructor(properties?: skep.v1.UnlockKeyResponse.$Properties);
+            constructor(properties?: skep.v1.Canary.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** UnlockKeyResponse key. */
-            key: Uint8Array;
+            /** Canary firstVersion. */
+            firstVersion: number;
 
-            /** UnlockKeyResponse version. */
+            /** Canary version. */
             version: number;
 
-            /**
-             * Creates a new UnlockKeyResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UnlockKeyResponse instance
-             */
-            static create(properties: skep.v1.UnlockKeyResponse.$Shape): skep.v1.UnlockKeyResponse & skep.v1.UnlockKeyResponse.$Shape;
-            static create(properties?: skep.v1.UnlockKeyResponse.$Properties): skep.v1.UnlockKeyResponse;
+            /** Canary isWaiting. */
+            isWaiting: boolean;
+
+            /** Canary obstacle. */
+            obstacle: string;
+
+            /** Canary requests. */
+            requests: number;
+
+            /** Canary failures. */
+            failures: number;
+
+            /** Canary watchedMs. */
+            watchedMs: number;
 
             /**
-             * Encodes the specified UnlockKeyResponse message. Does not implicitly {@link skep.v1.UnlockKeyResponse.verify|verify} messages.
-             * @param message UnlockKeyResponse message or plain object to encode
+             * Creates a new Canary instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Canary instance
+             */
+            static create(properties: skep.v1.Canary.$Shape): skep.v1.Canary & skep.v1.Canary.$Shape;
+            static create(properties?: skep.v1.Canary.$Properties): skep.v1.Canary;
+
+            /**
+             * Encodes the specified Canary message. Does not implicitly {@link skep.v1.Canary.verify|verify} messages.
+             * @param message Canary message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: skep.v1.UnlockKeyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: skep.v1.Canary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an UnlockKeyResponse message from the specified reader or buffer.
+             * Decodes a Canary message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {skep.v1.UnlockKeyResponse & skep.v1.UnlockKeyResponse.$Shape} UnlockKeyResponse
+             * @returns {skep.v1.Canary & skep.v1.Canary.$Shape} Canary
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UnlockKeyResponse & skep.v1.UnlockKeyResponse.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Canary & skep.v1.Canary.$Shape;
         }
 
-        namespace UnlockKeyResponse {
+        namespace Canary {
 
-            /** Properties of an UnlockKeyResponse. */
+            /** Properties of a Canary. */
             interface $Properties {
 
-                /** UnlockKeyResponse key */
-                key?: (Uint8Array|null);
+                /** Canary firstVersion */
+                firstVersion?: (number|null);
 
-                /** UnlockKeyResponse version */
+                /** Canary version */
                 version?: (number|null);
+
+                /** Canary isWaiting */
+                isWaiting?: (boolean|null);
+
+                /** Canary obstacle */
+                obstacle?: (string|null);
+
+                /** Canary requests */
+                requests?: (number|null);
+
+                /** Canary failures */
+                failures?: (number|null);
+
+                /** Canary watchedMs */
+                watchedMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an UnlockKeyResponse. */
-            type $Shape = skep.v1.UnlockKeyResponse.$Properties;
+            /** Shape of a Canary. */
+            type $Shape = skep.v1.Canary.$Properties;
+        }
+
+        /**
+         * Properties of a Decisions.
+         * @deprecated Use skep.v1.Decisions.$Properties instead.
+         */
+        interface IDecisions extends skep.v1.Decisions.$Properties {
+        }
+
+        /** Represents a Decisions. */
+        class Decisions {
+
+            /**
+             * Constructs a new Decisions.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Decisions.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Decisions count. */
+            count: number;
+
+            /** Decisions recent. */
+            recent: skep.v1.Decision.$Properties[];
+
+            /**
+             * Creates a new Decisions instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Decisions instance
+             */
+            static create(properties: skep.v1.Decisions.$Shape): skep.v1.Decisions & skep.v1.Decisions.$Shape;
+            static create(properties?: skep.v1.Decisions.$Properties): skep.v1.Decisions;
+
+            /**
+             * Encodes the specified Decisions message. Does not implicitly {@link skep.v1.Decisions.verify|verify} messages.
+             * @param message Decisions message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Decisions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Decisions message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Decisions & skep.v1.Decisions.$Shape} Decisions
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Decisions & skep.v1.Decisions.$Shape;
+        }
+
+        namespace Decisions {
+
+            /** Properties of a Decisions. */
+            interface $Properties {
+
+                /** Decisions count */
+                count?: (number|null);
+
+                /** Decisions recent */
+                recent?: (skep.v1.Decision.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Decisions. */
+            type $Shape = skep.v1.Decisions.$Properties;
+        }
+
+        /**
+         * Properties of a Decision.
+         * @deprecated Use skep.v1.Decision.$Properties instead.
+         */
+        interface IDecision extends skep.v1.Decision.$Properties {
+        }
+
+        /** Represents a Decision. */
+        class Decision {
+
+            /**
+             * Constructs a new Decision.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Decision.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Decision timeMs. */
+            timeMs: number;
+
+            /** Decision kind. */
+            kind: string;
+
+            /** Decision reason. */
+            reason: string;
+
+            /**
+             * Creates a new Decision instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Decision instance
+             */
+            static create(properties: skep.v1.Decision.$Shape): skep.v1.Decision & skep.v1.Decision.$Shape;
+            static create(properties?: skep.v1.Decision.$Properties): skep.v1.Decision;
+
+            /**
+             * Encodes the specified Decision message. Does not implicitly {@link skep.v1.Decision.verify|verify} messages.
+             * @param message Decision message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Decision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Decision message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Decision & skep.v1.Decision.$Shape} Decision
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Decision & skep.v1.Decision.$Shape;
+        }
+
+        namespace Decision {
+
+            /** Properties of a Decision. */
+            interface $Properties {
+
+                /** Decision timeMs */
+                timeMs?: (number|null);
+
+                /** Decision kind */
+                kind?: (string|null);
+
+                /** Decision reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Decision. */
+            type $Shape = skep.v1.Decision.$Properties;
+        }
+
+        /**
+         * Properties of a JobRuns.
+         * @deprecated Use skep.v1.JobRuns.$Properties instead.
+         */
+        interface IJobRuns extends skep.v1.JobRuns.$Properties {
+        }
+
+        /** Represents a JobRuns. */
+        class JobRuns {
+
+            /**
+             * Constructs a new JobRuns.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.JobRuns.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JobRuns schedule. */
+            schedule: string;
+
+            /** JobRuns cursor. */
+            cursor?: (skep.v1.ScheduleCursor.$Properties|null);
+
+            /** JobRuns recent. */
+            recent: skep.v1.JobRun.$Properties[];
+
+            /**
+             * Creates a new JobRuns instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JobRuns instance
+             */
+            static create(properties: skep.v1.JobRuns.$Shape): skep.v1.JobRuns & skep.v1.JobRuns.$Shape;
+            static create(properties?: skep.v1.JobRuns.$Properties): skep.v1.JobRuns;
+
+            /**
+             * Encodes the specified JobRuns message. Does not implicitly {@link skep.v1.JobRuns.verify|verify} messages.
+             * @param message JobRuns message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.JobRuns.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JobRuns message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.JobRuns & skep.v1.JobRuns.$Shape} JobRuns
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JobRuns & skep.v1.JobRuns.$Shape;
+        }
+
+        namespace JobRuns {
+
+            /** Properties of a JobRuns. */
+            interface $Properties {
+
+                /** JobRuns schedule */
+                schedule?: (string|null);
+
+                /** JobRuns cursor */
+                cursor?: (skep.v1.ScheduleCursor.$Properties|null);
+
+                /** JobRuns recent */
+                recent?: (skep.v1.JobRun.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JobRuns. */
+            type $Shape = skep.v1.JobRuns.$Properties;
+        }
+
+        /**
+         * Properties of a ScheduleCursor.
+         * @deprecated Use skep.v1.ScheduleCursor.$Properties instead.
+         */
+        interface IScheduleCursor extends skep.v1.ScheduleCursor.$Properties {
+        }
+
+        /** Represents a ScheduleCursor. */
+        class ScheduleCursor {
+
+            /**
+             * Constructs a new ScheduleCursor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ScheduleCursor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScheduleCursor sinceMs. */
+            sinceMs: number;
+
+            /** ScheduleCursor nextMs. */
+            nextMs: number;
+
+            /** ScheduleCursor handled. */
+            handled: skep.v1.TimeSpan.$Properties[];
+
+            /**
+             * Creates a new ScheduleCursor instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScheduleCursor instance
+             */
+            static create(properties: skep.v1.ScheduleCursor.$Shape): skep.v1.ScheduleCursor & skep.v1.ScheduleCursor.$Shape;
+            static create(properties?: skep.v1.ScheduleCursor.$Properties): skep.v1.ScheduleCursor;
+
+            /**
+             * Encodes the specified ScheduleCursor message. Does not implicitly {@link skep.v1.ScheduleCursor.verify|verify} messages.
+             * @param message ScheduleCursor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ScheduleCursor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScheduleCursor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ScheduleCursor & skep.v1.ScheduleCursor.$Shape} ScheduleCursor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleCursor & skep.v1.ScheduleCursor.$Shape;
+        }
+
+        namespace ScheduleCursor {
+
+            /** Properties of a ScheduleCursor. */
+            interface $Properties {
+
+                /** ScheduleCursor sinceMs */
+                sinceMs?: (number|null);
+
+                /** ScheduleCursor nextMs */
+                nextMs?: (number|null);
+
+                /** ScheduleCursor handled */
+                handled?: (skep.v1.TimeSpan.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScheduleCursor. */
+            type $Shape = skep.v1.ScheduleCursor.$Properties;
+        }
+
+        /**
+         * Properties of a TimeSpan.
+         * @deprecated Use skep.v1.TimeSpan.$Properties instead.
+         */
+        interface ITimeSpan extends skep.v1.TimeSpan.$Properties {
+        }
+
+        /** Represents a TimeSpan. */
+        class TimeSpan {
+
+            /**
+             * Constructs a new TimeSpan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TimeSpan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TimeSpan fromMs. */
+            fromMs: number;
+
+            /** TimeSpan untilMs. */
+            untilMs: number;
+
+            /**
+             * Creates a new TimeSpan instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TimeSpan instance
+             */
+            static create(properties: skep.v1.TimeSpan.$Shape): skep.v1.TimeSpan & skep.v1.TimeSpan.$Shape;
+            static create(properties?: skep.v1.TimeSpan.$Properties): skep.v1.TimeSpan;
+
+            /**
+             * Encodes the specified TimeSpan message. Does not implicitly {@link skep.v1.TimeSpan.verify|verify} messages.
+             * @param message TimeSpan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TimeSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TimeSpan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TimeSpan & skep.v1.TimeSpan.$Shape} TimeSpan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TimeSpan & skep.v1.TimeSpan.$Shape;
+        }
+
+        namespace TimeSpan {
+
+            /** Properties of a TimeSpan. */
+            interface $Properties {
+
+                /** TimeSpan fromMs */
+                fromMs?: (number|null);
+
+                /** TimeSpan untilMs */
+                untilMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TimeSpan. */
+            type $Shape = skep.v1.TimeSpan.$Properties;
+        }
+
+        /**
+         * Properties of a JobRun.
+         * @deprecated Use skep.v1.JobRun.$Properties instead.
+         */
+        interface IJobRun extends skep.v1.JobRun.$Properties {
+        }
+
+        /** Represents a JobRun. */
+        class JobRun {
+
+            /**
+             * Constructs a new JobRun.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.JobRun.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JobRun number. */
+            number: number;
+
+            /** JobRun scheduledMs. */
+            scheduledMs?: (number|null);
+
+            /** JobRun startedAtMs. */
+            startedAtMs: number;
+
+            /** JobRun endedAtMs. */
+            endedAtMs?: (number|null);
+
+            /** JobRun state. */
+            state: string;
+
+            /** JobRun exitCode. */
+            exitCode?: (number|null);
+
+            /** JobRun error. */
+            error: string;
+
+            /**
+             * Creates a new JobRun instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JobRun instance
+             */
+            static create(properties: skep.v1.JobRun.$Shape): skep.v1.JobRun & skep.v1.JobRun.$Shape;
+            static create(properties?: skep.v1.JobRun.$Properties): skep.v1.JobRun;
+
+            /**
+             * Encodes the specified JobRun message. Does not implicitly {@link skep.v1.JobRun.verify|verify} messages.
+             * @param message JobRun message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.JobRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JobRun message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.JobRun & skep.v1.JobRun.$Shape} JobRun
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JobRun & skep.v1.JobRun.$Shape;
+        }
+
+        namespace JobRun {
+
+            /** Properties of a JobRun. */
+            interface $Properties {
+
+                /** JobRun number */
+                number?: (number|null);
+
+                /** JobRun scheduledMs */
+                scheduledMs?: (number|null);
+
+                /** JobRun startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** JobRun endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** JobRun state */
+                state?: (string|null);
+
+                /** JobRun exitCode */
+                exitCode?: (number|null);
+
+                /** JobRun error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JobRun. */
+            type $Shape = skep.v1.JobRun.$Properties;
+        }
+
+        /**
+         * Properties of a StartOrder.
+         * @deprecated Use skep.v1.StartOrder.$Properties instead.
+         */
+        interface IStartOrder extends skep.v1.StartOrder.$Properties {
+        }
+
+        /** Represents a StartOrder. */
+        class StartOrder {
+
+            /**
+             * Constructs a new StartOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StartOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StartOrder readyVersion. */
+            readyVersion?: (number|null);
+
+            /** StartOrder waitsFor. */
+            waitsFor: string;
+
+            /** StartOrder followed. */
+            followed: { [k: string]: number };
+
+            /**
+             * Creates a new StartOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StartOrder instance
+             */
+            static create(properties: skep.v1.StartOrder.$Shape): skep.v1.StartOrder & skep.v1.StartOrder.$Shape;
+            static create(properties?: skep.v1.StartOrder.$Properties): skep.v1.StartOrder;
+
+            /**
+             * Encodes the specified StartOrder message. Does not implicitly {@link skep.v1.StartOrder.verify|verify} messages.
+             * @param message StartOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StartOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StartOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StartOrder & skep.v1.StartOrder.$Shape} StartOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StartOrder & skep.v1.StartOrder.$Shape;
+        }
+
+        namespace StartOrder {
+
+            /** Properties of a StartOrder. */
+            interface $Properties {
+
+                /** StartOrder readyVersion */
+                readyVersion?: (number|null);
+
+                /** StartOrder waitsFor */
+                waitsFor?: (string|null);
+
+                /** StartOrder followed */
+                followed?: ({ [k: string]: number }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StartOrder. */
+            type $Shape = skep.v1.StartOrder.$Properties;
+        }
+
+        /**
+         * Properties of a NetworkAttachment.
+         * @deprecated Use skep.v1.NetworkAttachment.$Properties instead.
+         */
+        interface INetworkAttachment extends skep.v1.NetworkAttachment.$Properties {
+        }
+
+        /** Represents a NetworkAttachment. */
+        class NetworkAttachment {
+
+            /**
+             * Constructs a new NetworkAttachment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NetworkAttachment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NetworkAttachment network. */
+            network?: (skep.v1.Network.$Properties|null);
+
+            /** NetworkAttachment addresses. */
+            addresses: string[];
+
+            /** NetworkAttachment aliases. */
+            aliases: string[];
+
+            /** NetworkAttachment driverOptions. */
+            driverOptions: { [k: string]: string };
+
+            /** NetworkAttachment macAddress. */
+            macAddress?: (string|null);
+
+            /** NetworkAttachment gatewayPriority. */
+            gatewayPriority?: (number|null);
+
+            /**
+             * Creates a new NetworkAttachment instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NetworkAttachment instance
+             */
+            static create(properties: skep.v1.NetworkAttachment.$Shape): skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape;
+            static create(properties?: skep.v1.NetworkAttachment.$Properties): skep.v1.NetworkAttachment;
+
+            /**
+             * Encodes the specified NetworkAttachment message. Does not implicitly {@link skep.v1.NetworkAttachment.verify|verify} messages.
+             * @param message NetworkAttachment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NetworkAttachment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NetworkAttachment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape} NetworkAttachment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape;
+        }
+
+        namespace NetworkAttachment {
+
+            /** Properties of a NetworkAttachment. */
+            interface $Properties {
+
+                /** NetworkAttachment network */
+                network?: (skep.v1.Network.$Properties|null);
+
+                /** NetworkAttachment addresses */
+                addresses?: (string[]|null);
+
+                /** NetworkAttachment aliases */
+                aliases?: (string[]|null);
+
+                /** NetworkAttachment driverOptions */
+                driverOptions?: ({ [k: string]: string }|null);
+
+                /** NetworkAttachment macAddress */
+                macAddress?: (string|null);
+
+                /** NetworkAttachment gatewayPriority */
+                gatewayPriority?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NetworkAttachment. */
+            type $Shape = skep.v1.NetworkAttachment.$Properties;
+        }
+
+        /**
+         * Properties of a Task.
+         * @deprecated Use skep.v1.Task.$Properties instead.
+         */
+        interface ITask extends skep.v1.Task.$Properties {
+        }
+
+        /** Represents a Task. */
+        class Task {
+
+            /**
+             * Constructs a new Task.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Task.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Task id. */
+            id: string;
+
+            /** Task meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Task spec. */
+            spec?: (skep.v1.TaskSpec.$Properties|null);
+
+            /** Task specVersion. */
+            specVersion: number;
+
+            /** Task serviceId. */
+            serviceId: string;
+
+            /** Task slot. */
+            slot: number;
+
+            /** Task nodeId. */
+            nodeId: string;
+
+            /** Task serviceAnnotations. */
+            serviceAnnotations?: (skep.v1.Annotations.$Properties|null);
+
+            /** Task annotations. */
+            annotations?: (skep.v1.Annotations.$Properties|null);
+
+            /** Task status. */
+            status?: (skep.v1.TaskStatus.$Properties|null);
+
+            /** Task desiredState. */
+            desiredState: number;
+
+            /** Task networks. */
+            networks: skep.v1.NetworkAttachment.$Properties[];
+
+            /** Task endpoint. */
+            endpoint?: (skep.v1.Endpoint.$Properties|null);
+
+            /** Task logDriver. */
+            logDriver?: (skep.v1.Driver.$Properties|null);
+
+            /** Task assignedGenericResources. */
+            assignedGenericResources: skep.v1.GenericResource.$Properties[];
+
+            /** Task jobIteration. */
+            jobIteration?: (number|null);
+
+            /** Task volumes. */
+            volumes?: (skep.v1.TaskVolumes.$Properties|null);
+
+            /** Task inPlace. */
+            inPlace?: (boolean|null);
+
+            /** Task rejection. */
+            rejection?: (skep.v1.TaskRejection.$Properties|null);
+
+            /** Task attempts. */
+            attempts?: (number|null);
+
+            /**
+             * Creates a new Task instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Task instance
+             */
+            static create(properties: skep.v1.Task.$Shape): skep.v1.Task & skep.v1.Task.$Shape;
+            static create(properties?: skep.v1.Task.$Properties): skep.v1.Task;
+
+            /**
+             * Encodes the specified Task message. Does not implicitly {@link skep.v1.Task.verify|verify} messages.
+             * @param message Task message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Task.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Task message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Task & skep.v1.Task.$Shape} Task
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Task & skep.v1.Task.$Shape;
+        }
+
+        namespace Task {
+
+            /** Properties of a Task. */
+            interface $Properties {
+
+                /** Task id */
+                id?: (string|null);
+
+                /** Task meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Task spec */
+                spec?: (skep.v1.TaskSpec.$Properties|null);
+
+                /** Task specVersion */
+                specVersion?: (number|null);
+
+                /** Task serviceId */
+                serviceId?: (string|null);
+
+                /** Task slot */
+                slot?: (number|null);
+
+                /** Task nodeId */
+                nodeId?: (string|null);
+
+                /** Task serviceAnnotations */
+                serviceAnnotations?: (skep.v1.Annotations.$Properties|null);
+
+                /** Task annotations */
+                annotations?: (skep.v1.Annotations.$Properties|null);
+
+                /** Task status */
+                status?: (skep.v1.TaskStatus.$Properties|null);
+
+                /** Task desiredState */
+                desiredState?: (number|null);
+
+                /** Task networks */
+                networks?: (skep.v1.NetworkAttachment.$Properties[]|null);
+
+                /** Task endpoint */
+                endpoint?: (skep.v1.Endpoint.$Properties|null);
+
+                /** Task logDriver */
+                logDriver?: (skep.v1.Driver.$Properties|null);
+
+                /** Task assignedGenericResources */
+                assignedGenericResources?: (skep.v1.GenericResource.$Properties[]|null);
+
+                /** Task jobIteration */
+                jobIteration?: (number|null);
+
+                /** Task volumes */
+                volumes?: (skep.v1.TaskVolumes.$Properties|null);
+
+                /** Task inPlace */
+                inPlace?: (boolean|null);
+
+                /** Task rejection */
+                rejection?: (skep.v1.TaskRejection.$Properties|null);
+
+                /** Task attempts */
+                attempts?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Task. */
+            type $Shape = skep.v1.Task.$Properties;
+        }
+
+        /**
+         * Properties of a TaskRejection.
+         * @deprecated Use skep.v1.TaskRejection.$Properties instead.
+         */
+        interface ITaskRejection extends skep.v1.TaskRejection.$Properties {
+        }
+
+        /** Represents a TaskRejection. */
+        class TaskRejection {
+
+            /**
+             * Constructs a new TaskRejection.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskRejection.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskRejection message. */
+            message: string;
+
+            /** TaskRejection err. */
+            err: string;
+
+            /**
+             * Creates a new TaskRejection instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskRejection instance
+             */
+            static create(properties: skep.v1.TaskRejection.$Shape): skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape;
+            static create(properties?: skep.v1.TaskRejection.$Properties): skep.v1.TaskRejection;
+
+            /**
+             * Encodes the specified TaskRejection message. Does not implicitly {@link skep.v1.TaskRejection.verify|verify} messages.
+             * @param message TaskRejection message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskRejection.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskRejection message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape} TaskRejection
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape;
+        }
+
+        namespace TaskRejection {
+
+            /** Properties of a TaskRejection. */
+            interface $Properties {
+
+                /** TaskRejection message */
+                message?: (string|null);
+
+                /** TaskRejection err */
+                err?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskRejection. */
+            type $Shape = skep.v1.TaskRejection.$Properties;
+        }
+
+        /**
+         * Properties of a TaskVolumes.
+         * @deprecated Use skep.v1.TaskVolumes.$Properties instead.
+         */
+        interface ITaskVolumes extends skep.v1.TaskVolumes.$Properties {
+        }
+
+        /** Represents a TaskVolumes. */
+        class TaskVolumes {
+
+            /**
+             * Constructs a new TaskVolumes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskVolumes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskVolumes attachments. */
+            attachments: skep.v1.VolumeAttachment.$Properties[];
+
+            /**
+             * Creates a new TaskVolumes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskVolumes instance
+             */
+            static create(properties: skep.v1.TaskVolumes.$Shape): skep.v1.TaskVolumes & skep.v1.TaskVolumes.$Shape;
+            static create(properties?: skep.v1.TaskVolumes.$Properties): skep.v1.TaskVolumes;
+
+            /**
+             * Encodes the specified TaskVolumes message. Does not implicitly {@link skep.v1.TaskVolumes.verify|verify} messages.
+             * @param message TaskVolumes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskVolumes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskVolumes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskVolumes & skep.v1.TaskVolumes.$Shape} TaskVolumes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskVolumes & skep.v1.TaskVolumes.$Shape;
+        }
+
+        namespace TaskVolumes {
+
+            /** Properties of a TaskVolumes. */
+            interface $Properties {
+
+                /** TaskVolumes attachments */
+                attachments?: (skep.v1.VolumeAttachment.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskVolumes. */
+            type $Shape = skep.v1.TaskVolumes.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeAttachment.
+         * @deprecated Use skep.v1.VolumeAttachment.$Properties instead.
+         */
+        interface IVolumeAttachment extends skep.v1.VolumeAttachment.$Properties {
+        }
+
+        /** Represents a VolumeAttachment. */
+        class VolumeAttachment {
+
+            /**
+             * Constructs a new VolumeAttachment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeAttachment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeAttachment id. */
+            id: string;
+
+            /** VolumeAttachment source. */
+            source: string;
+
+            /** VolumeAttachment target. */
+            target: string;
+
+            /**
+             * Creates a new VolumeAttachment instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeAttachment instance
+             */
+            static create(properties: skep.v1.VolumeAttachment.$Shape): skep.v1.VolumeAttachment & skep.v1.VolumeAttachment.$Shape;
+            static create(properties?: skep.v1.VolumeAttachment.$Properties): skep.v1.VolumeAttachment;
+
+            /**
+             * Encodes the specified VolumeAttachment message. Does not implicitly {@link skep.v1.VolumeAttachment.verify|verify} messages.
+             * @param message VolumeAttachment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeAttachment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeAttachment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeAttachment & skep.v1.VolumeAttachment.$Shape} VolumeAttachment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeAttachment & skep.v1.VolumeAttachment.$Shape;
+        }
+
+        namespace VolumeAttachment {
+
+            /** Properties of a VolumeAttachment. */
+            interface $Properties {
+
+                /** VolumeAttachment id */
+                id?: (string|null);
+
+                /** VolumeAttachment source */
+                source?: (string|null);
+
+                /** VolumeAttachment target */
+                target?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeAttachment. */
+            type $Shape = skep.v1.VolumeAttachment.$Properties;
+        }
+
+        /**
+         * Properties of a Network.
+         * @deprecated Use skep.v1.Network.$Properties instead.
+         */
+        interface INetwork extends skep.v1.Network.$Properties {
+        }
+
+        /** Represents a Network. */
+        class Network {
+
+            /**
+             * Constructs a new Network.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Network.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Network id. */
+            id: string;
+
+            /** Network meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Network spec. */
+            spec?: (skep.v1.NetworkSpec.$Properties|null);
+
+            /** Network driverState. */
+            driverState?: (skep.v1.Driver.$Properties|null);
+
+            /** Network ipam. */
+            ipam?: (skep.v1.Ipam.$Properties|null);
+
+            /** Network pendingDelete. */
+            pendingDelete: boolean;
+
+            /** Network leases. */
+            leases?: (skep.v1.Leases.$Properties|null);
+
+            /**
+             * Creates a new Network instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Network instance
+             */
+            static create(properties: skep.v1.Network.$Shape): skep.v1.Network & skep.v1.Network.$Shape;
+            static create(properties?: skep.v1.Network.$Properties): skep.v1.Network;
+
+            /**
+             * Encodes the specified Network message. Does not implicitly {@link skep.v1.Network.verify|verify} messages.
+             * @param message Network message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Network.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Network message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Network & skep.v1.Network.$Shape} Network
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Network & skep.v1.Network.$Shape;
+        }
+
+        namespace Network {
+
+            /** Properties of a Network. */
+            interface $Properties {
+
+                /** Network id */
+                id?: (string|null);
+
+                /** Network meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Network spec */
+                spec?: (skep.v1.NetworkSpec.$Properties|null);
+
+                /** Network driverState */
+                driverState?: (skep.v1.Driver.$Properties|null);
+
+                /** Network ipam */
+                ipam?: (skep.v1.Ipam.$Properties|null);
+
+                /** Network pendingDelete */
+                pendingDelete?: (boolean|null);
+
+                /** Network leases */
+                leases?: (skep.v1.Leases.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Network. */
+            type $Shape = skep.v1.Network.$Properties;
+        }
+
+        /**
+         * Properties of a Leases.
+         * @deprecated Use skep.v1.Leases.$Properties instead.
+         */
+        interface ILeases extends skep.v1.Leases.$Properties {
+        }
+
+        /** Represents a Leases. */
+        class Leases {
+
+            /**
+             * Constructs a new Leases.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Leases.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Leases pools. */
+            pools: skep.v1.LeasedPool.$Properties[];
+
+            /** Leases addresses. */
+            addresses: string[];
+
+            /**
+             * Creates a new Leases instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Leases instance
+             */
+            static create(properties: skep.v1.Leases.$Shape): skep.v1.Leases & skep.v1.Leases.$Shape;
+            static create(properties?: skep.v1.Leases.$Properties): skep.v1.Leases;
+
+            /**
+             * Encodes the specified Leases message. Does not implicitly {@link skep.v1.Leases.verify|verify} messages.
+             * @param message Leases message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Leases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Leases message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Leases & skep.v1.Leases.$Shape} Leases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Leases & skep.v1.Leases.$Shape;
+        }
+
+        namespace Leases {
+
+            /** Properties of a Leases. */
+            interface $Properties {
+
+                /** Leases pools */
+                pools?: (skep.v1.LeasedPool.$Properties[]|null);
+
+                /** Leases addresses */
+                addresses?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Leases. */
+            type $Shape = skep.v1.Leases.$Properties;
+        }
+
+        /**
+         * Properties of a LeasedPool.
+         * @deprecated Use skep.v1.LeasedPool.$Properties instead.
+         */
+        interface ILeasedPool extends skep.v1.LeasedPool.$Properties {
+        }
+
+        /** Represents a LeasedPool. */
+        class LeasedPool {
+
+            /**
+             * Constructs a new LeasedPool.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LeasedPool.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeasedPool id. */
+            id: string;
+
+            /** LeasedPool addressSpace. */
+            addressSpace: string;
+
+            /** LeasedPool subnet. */
+            subnet: string;
+
+            /** LeasedPool gateway. */
+            gateway: string;
+
+            /** LeasedPool refused. */
+            refused: boolean;
+
+            /**
+             * Creates a new LeasedPool instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeasedPool instance
+             */
+            static create(properties: skep.v1.LeasedPool.$Shape): skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape;
+            static create(properties?: skep.v1.LeasedPool.$Properties): skep.v1.LeasedPool;
+
+            /**
+             * Encodes the specified LeasedPool message. Does not implicitly {@link skep.v1.LeasedPool.verify|verify} messages.
+             * @param message LeasedPool message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LeasedPool.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeasedPool message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape} LeasedPool
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape;
+        }
+
+        namespace LeasedPool {
+
+            /** Properties of a LeasedPool. */
+            interface $Properties {
+
+                /** LeasedPool id */
+                id?: (string|null);
+
+                /** LeasedPool addressSpace */
+                addressSpace?: (string|null);
+
+                /** LeasedPool subnet */
+                subnet?: (string|null);
+
+                /** LeasedPool gateway */
+                gateway?: (string|null);
+
+                /** LeasedPool refused */
+                refused?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeasedPool. */
+            type $Shape = skep.v1.LeasedPool.$Properties;
+        }
+
+        /**
+         * Properties of a Secret.
+         * @deprecated Use skep.v1.Secret.$Properties instead.
+         */
+        interface ISecret extends skep.v1.Secret.$Properties {
+        }
+
+        /** Represents a Secret. */
+        class Secret {
+
+            /**
+             * Constructs a new Secret.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Secret.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Secret id. */
+            id: string;
+
+            /** Secret meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Secret spec. */
+            spec?: (skep.v1.SecretSpec.$Properties|null);
+
+            /** Secret internal. */
+            internal: boolean;
+
+            /**
+             * Creates a new Secret instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Secret instance
+             */
+            static create(properties: skep.v1.Secret.$Shape): skep.v1.Secret & skep.v1.Secret.$Shape;
+            static create(properties?: skep.v1.Secret.$Properties): skep.v1.Secret;
+
+            /**
+             * Encodes the specified Secret message. Does not implicitly {@link skep.v1.Secret.verify|verify} messages.
+             * @param message Secret message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Secret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Secret message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Secret & skep.v1.Secret.$Shape} Secret
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Secret & skep.v1.Secret.$Shape;
+        }
+
+        namespace Secret {
+
+            /** Properties of a Secret. */
+            interface $Properties {
+
+                /** Secret id */
+                id?: (string|null);
+
+                /** Secret meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Secret spec */
+                spec?: (skep.v1.SecretSpec.$Properties|null);
+
+                /** Secret internal */
+                internal?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Secret. */
+            type $Shape = skep.v1.Secret.$Properties;
+        }
+
+        /**
+         * Properties of a Config.
+         * @deprecated Use skep.v1.Config.$Properties instead.
+         */
+        interface IConfig extends skep.v1.Config.$Properties {
+        }
+
+        /** Represents a Config. */
+        class Config {
+
+            /**
+             * Constructs a new Config.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Config.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Config id. */
+            id: string;
+
+            /** Config meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Config spec. */
+            spec?: (skep.v1.ConfigSpec.$Properties|null);
+
+            /**
+             * Creates a new Config instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Config instance
+             */
+            static create(properties: skep.v1.Config.$Shape): skep.v1.Config & skep.v1.Config.$Shape;
+            static create(properties?: skep.v1.Config.$Properties): skep.v1.Config;
+
+            /**
+             * Encodes the specified Config message. Does not implicitly {@link skep.v1.Config.verify|verify} messages.
+             * @param message Config message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Config.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Config message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Config & skep.v1.Config.$Shape} Config
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Config & skep.v1.Config.$Shape;
+        }
+
+        namespace Config {
+
+            /** Properties of a Config. */
+            interface $Properties {
+
+                /** Config id */
+                id?: (string|null);
+
+                /** Config meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Config spec */
+                spec?: (skep.v1.ConfigSpec.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Config. */
+            type $Shape = skep.v1.Config.$Properties;
+        }
+
+        /**
+         * Properties of a Volume.
+         * @deprecated Use skep.v1.Volume.$Properties instead.
+         */
+        interface IVolume extends skep.v1.Volume.$Properties {
+        }
+
+        /** Represents a Volume. */
+        class Volume {
+
+            /**
+             * Constructs a new Volume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Volume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Volume id. */
+            id: string;
+
+            /** Volume meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Volume spec. */
+            spec?: (skep.v1.VolumeSpec.$Properties|null);
+
+            /** Volume pendingDelete. */
+            pendingDelete: boolean;
+
+            /** Volume info. */
+            info?: (skep.v1.VolumeInfo.$Properties|null);
+
+            /** Volume published. */
+            published: skep.v1.VolumePublish.$Properties[];
+
+            /** Volume problem. */
+            problem: string;
+
+            /**
+             * Creates a new Volume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Volume instance
+             */
+            static create(properties: skep.v1.Volume.$Shape): skep.v1.Volume & skep.v1.Volume.$Shape;
+            static create(properties?: skep.v1.Volume.$Properties): skep.v1.Volume;
+
+            /**
+             * Encodes the specified Volume message. Does not implicitly {@link skep.v1.Volume.verify|verify} messages.
+             * @param message Volume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Volume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Volume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Volume & skep.v1.Volume.$Shape} Volume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Volume & skep.v1.Volume.$Shape;
+        }
+
+        namespace Volume {
+
+            /** Properties of a Volume. */
+            interface $Properties {
+
+                /** Volume id */
+                id?: (string|null);
+
+                /** Volume meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Volume spec */
+                spec?: (skep.v1.VolumeSpec.$Properties|null);
+
+                /** Volume pendingDelete */
+                pendingDelete?: (boolean|null);
+
+                /** Volume info */
+                info?: (skep.v1.VolumeInfo.$Properties|null);
+
+                /** Volume published */
+                published?: (skep.v1.VolumePublish.$Properties[]|null);
+
+                /** Volume problem */
+                problem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Volume. */
+            type $Shape = skep.v1.Volume.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeInfo.
+         * @deprecated Use skep.v1.VolumeInfo.$Properties instead.
+         */
+        interface IVolumeInfo extends skep.v1.VolumeInfo.$Properties {
+        }
+
+        /** Represents a VolumeInfo. */
+        class VolumeInfo {
+
+            /**
+             * Constructs a new VolumeInfo.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeInfo.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeInfo capacityBytes. */
+            capacityBytes: number;
+
+            /** VolumeInfo volumeContext. */
+            volumeContext: { [k: string]: string };
+
+            /** VolumeInfo volumeId. */
+            volumeId: string;
+
+            /** VolumeInfo accessibleTopology. */
+            accessibleTopology: skep.v1.Topology.$Properties[];
+
+            /**
+             * Creates a new VolumeInfo instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeInfo instance
+             */
+            static create(properties: skep.v1.VolumeInfo.$Shape): skep.v1.VolumeInfo & skep.v1.VolumeInfo.$Shape;
+            static create(properties?: skep.v1.VolumeInfo.$Properties): skep.v1.VolumeInfo;
+
+            /**
+             * Encodes the specified VolumeInfo message. Does not implicitly {@link skep.v1.VolumeInfo.verify|verify} messages.
+             * @param message VolumeInfo message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeInfo message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeInfo & skep.v1.VolumeInfo.$Shape} VolumeInfo
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeInfo & skep.v1.VolumeInfo.$Shape;
+        }
+
+        namespace VolumeInfo {
+
+            /** Properties of a VolumeInfo. */
+            interface $Properties {
+
+                /** VolumeInfo capacityBytes */
+                capacityBytes?: (number|null);
+
+                /** VolumeInfo volumeContext */
+                volumeContext?: ({ [k: string]: string }|null);
+
+                /** VolumeInfo volumeId */
+                volumeId?: (string|null);
+
+                /** VolumeInfo accessibleTopology */
+                accessibleTopology?: (skep.v1.Topology.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeInfo. */
+            type $Shape = skep.v1.VolumeInfo.$Properties;
+        }
+
+        /**
+         * Properties of a VolumePublish.
+         * @deprecated Use skep.v1.VolumePublish.$Properties instead.
+         */
+        interface IVolumePublish extends skep.v1.VolumePublish.$Properties {
+        }
+
+        /** Represents a VolumePublish. */
+        class VolumePublish {
+
+            /**
+             * Constructs a new VolumePublish.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumePublish.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumePublish nodeId. */
+            nodeId: string;
+
+            /** VolumePublish state. */
+            state: string;
+
+            /** VolumePublish publishContext. */
+            publishContext: { [k: string]: string };
+
+            /** VolumePublish message. */
+            message: string;
+
+            /** VolumePublish csiNodeId. */
+            csiNodeId: string;
+
+            /** VolumePublish readOnly. */
+            readOnly?: (boolean|null);
+
+            /**
+             * Creates a new VolumePublish instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumePublish instance
+             */
+            static create(properties: skep.v1.VolumePublish.$Shape): skep.v1.VolumePublish & skep.v1.VolumePublish.$Shape;
+            static create(properties?: skep.v1.VolumePublish.$Properties): skep.v1.VolumePublish;
+
+            /**
+             * Encodes the specified VolumePublish message. Does not implicitly {@link skep.v1.VolumePublish.verify|verify} messages.
+             * @param message VolumePublish message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumePublish.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumePublish message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumePublish & skep.v1.VolumePublish.$Shape} VolumePublish
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumePublish & skep.v1.VolumePublish.$Shape;
+        }
+
+        namespace VolumePublish {
+
+            /** Properties of a VolumePublish. */
+            interface $Properties {
+
+                /** VolumePublish nodeId */
+                nodeId?: (string|null);
+
+                /** VolumePublish state */
+                state?: (string|null);
+
+                /** VolumePublish publishContext */
+                publishContext?: ({ [k: string]: string }|null);
+
+                /** VolumePublish message */
+                message?: (string|null);
+
+                /** VolumePublish csiNodeId */
+                csiNodeId?: (string|null);
+
+                /** VolumePublish readOnly */
+                readOnly?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumePublish. */
+            type $Shape = skep.v1.VolumePublish.$Properties;
+        }
+
+        /**
+         * Properties of an UnlockKey.
+         * @deprecated Use skep.v1.UnlockKey.$Properties instead.
+         */
+        interface IUnlockKey extends skep.v1.UnlockKey.$Properties {
+        }
+
+        /** Represents an UnlockKey. */
+        class UnlockKey {
+
+            /**
+             * Constructs a new UnlockKey.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UnlockKey.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnlockKey subsystem. */
+            subsystem: string;
+
+            /** UnlockKey key. */
+            key: Uint8Array;
+
+            /**
+             * Creates a new UnlockKey instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UnlockKey instance
+             */
+            static create(properties: skep.v1.UnlockKey.$Shape): skep.v1.UnlockKey & skep.v1.UnlockKey.$Shape;
+            static create(properties?: skep.v1.UnlockKey.$Properties): skep.v1.UnlockKey;
+
+            /**
+             * Encodes the specified UnlockKey message. Does not implicitly {@link skep.v1.UnlockKey.verify|verify} messages.
+             * @param message UnlockKey message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UnlockKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnlockKey message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UnlockKey & skep.v1.UnlockKey.$Shape} UnlockKey
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UnlockKey & skep.v1.UnlockKey.$Shape;
+        }
+
+        namespace UnlockKey {
+
+            /** Properties of an UnlockKey. */
+            interface $Properties {
+
+                /** UnlockKey subsystem */
+                subsystem?: (string|null);
+
+                /** UnlockKey key */
+                key?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnlockKey. */
+            type $Shape = skep.v1.UnlockKey.$Properties;
+        }
+
+        /**
+         * Properties of a JoinTokens.
+         * @deprecated Use skep.v1.JoinTokens.$Properties instead.
+         */
+        interface IJoinTokens extends skep.v1.JoinTokens.$Properties {
+        }
+
+        /** Represents a JoinTokens. */
+        class JoinTokens {
+
+            /**
+             * Constructs a new JoinTokens.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.JoinTokens.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JoinTokens worker. */
+            worker: string;
+
+            /** JoinTokens manager. */
+            manager: string;
+
+            /**
+             * Creates a new JoinTokens instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JoinTokens instance
+             */
+            static create(properties: skep.v1.JoinTokens.$Shape): skep.v1.JoinTokens & skep.v1.JoinTokens.$Shape;
+            static create(properties?: skep.v1.JoinTokens.$Properties): skep.v1.JoinTokens;
+
+            /**
+             * Encodes the specified JoinTokens message. Does not implicitly {@link skep.v1.JoinTokens.verify|verify} messages.
+             * @param message JoinTokens message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.JoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JoinTokens message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.JoinTokens & skep.v1.JoinTokens.$Shape} JoinTokens
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JoinTokens & skep.v1.JoinTokens.$Shape;
+        }
+
+        namespace JoinTokens {
+
+            /** Properties of a JoinTokens. */
+            interface $Properties {
+
+                /** JoinTokens worker */
+                worker?: (string|null);
+
+                /** JoinTokens manager */
+                manager?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JoinTokens. */
+            type $Shape = skep.v1.JoinTokens.$Properties;
+        }
+
+        /**
+         * Properties of a RootRotation.
+         * @deprecated Use skep.v1.RootRotation.$Properties instead.
+         */
+        interface IRootRotation extends skep.v1.RootRotation.$Properties {
+        }
+
+        /** Represents a RootRotation. */
+        class RootRotation {
+
+            /**
+             * Constructs a new RootRotation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RootRotation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RootRotation certPem. */
+            certPem: string;
+
+            /** RootRotation keyPem. */
+            keyPem: string;
+
+            /** RootRotation crossSignedPem. */
+            crossSignedPem: string;
+
+            /**
+             * Creates a new RootRotation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RootRotation instance
+             */
+            static create(properties: skep.v1.RootRotation.$Shape): skep.v1.RootRotation & skep.v1.RootRotation.$Shape;
+            static create(properties?: skep.v1.RootRotation.$Properties): skep.v1.RootRotation;
+
+            /**
+             * Encodes the specified RootRotation message. Does not implicitly {@link skep.v1.RootRotation.verify|verify} messages.
+             * @param message RootRotation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RootRotation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RootRotation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RootRotation & skep.v1.RootRotation.$Shape} RootRotation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootRotation & skep.v1.RootRotation.$Shape;
+        }
+
+        namespace RootRotation {
+
+            /** Properties of a RootRotation. */
+            interface $Properties {
+
+                /** RootRotation certPem */
+                certPem?: (string|null);
+
+                /** RootRotation keyPem */
+                keyPem?: (string|null);
+
+                /** RootRotation crossSignedPem */
+                crossSignedPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RootRotation. */
+            type $Shape = skep.v1.RootRotation.$Properties;
+        }
+
+        /**
+         * Properties of a RootCa.
+         * @deprecated Use skep.v1.RootCa.$Properties instead.
+         */
+        interface IRootCa extends skep.v1.RootCa.$Properties {
+        }
+
+        /** Represents a RootCa. */
+        class RootCa {
+
+            /**
+             * Constructs a new RootCa.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RootCa.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RootCa certPem. */
+            certPem: string;
+
+            /** RootCa keyPem. */
+            keyPem: string;
+
+            /** RootCa digest. */
+            digest: string;
+
+            /** RootCa joinTokens. */
+            joinTokens?: (skep.v1.JoinTokens.$Properties|null);
+
+            /** RootCa rotation. */
+            rotation?: (skep.v1.RootRotation.$Properties|null);
+
+            /** RootCa lastForcedRotation. */
+            lastForcedRotation: number;
+
+            /**
+             * Creates a new RootCa instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RootCa instance
+             */
+            static create(properties: skep.v1.RootCa.$Shape): skep.v1.RootCa & skep.v1.RootCa.$Shape;
+            static create(properties?: skep.v1.RootCa.$Properties): skep.v1.RootCa;
+
+            /**
+             * Encodes the specified RootCa message. Does not implicitly {@link skep.v1.RootCa.verify|verify} messages.
+             * @param message RootCa message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RootCa.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RootCa message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RootCa & skep.v1.RootCa.$Shape} RootCa
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootCa & skep.v1.RootCa.$Shape;
+        }
+
+        namespace RootCa {
+
+            /** Properties of a RootCa. */
+            interface $Properties {
+
+                /** RootCa certPem */
+                certPem?: (string|null);
+
+                /** RootCa keyPem */
+                keyPem?: (string|null);
+
+                /** RootCa digest */
+                digest?: (string|null);
+
+                /** RootCa joinTokens */
+                joinTokens?: (skep.v1.JoinTokens.$Properties|null);
+
+                /** RootCa rotation */
+                rotation?: (skep.v1.RootRotation.$Properties|null);
+
+                /** RootCa lastForcedRotation */
+                lastForcedRotation?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RootCa. */
+            type $Shape = skep.v1.RootCa.$Properties;
+        }
+
+        /**
+         * Properties of a BlacklistedCertificate.
+         * @deprecated Use skep.v1.BlacklistedCertificate.$Properties instead.
+         */
+        interface IBlacklistedCertificate extends skep.v1.BlacklistedCertificate.$Properties {
+        }
+
+        /** Represents a BlacklistedCertificate. */
+        class BlacklistedCertificate {
+
+            /**
+             * Constructs a new BlacklistedCertificate.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BlacklistedCertificate.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BlacklistedCertificate expiryMs. */
+            expiryMs: number;
+
+            /**
+             * Creates a new BlacklistedCertificate instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BlacklistedCertificate instance
+             */
+            static create(properties: skep.v1.BlacklistedCertificate.$Shape): skep.v1.BlacklistedCertificate & skep.v1.BlacklistedCertificate.$Shape;
+            static create(properties?: skep.v1.BlacklistedCertificate.$Properties): skep.v1.BlacklistedCertificate;
+
+            /**
+             * Encodes the specified BlacklistedCertificate message. Does not implicitly {@link skep.v1.BlacklistedCertificate.verify|verify} messages.
+             * @param message BlacklistedCertificate message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BlacklistedCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BlacklistedCertificate message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BlacklistedCertificate & skep.v1.BlacklistedCertificate.$Shape} BlacklistedCertificate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BlacklistedCertificate & skep.v1.BlacklistedCertificate.$Shape;
+        }
+
+        namespace BlacklistedCertificate {
+
+            /** Properties of a BlacklistedCertificate. */
+            interface $Properties {
+
+                /** BlacklistedCertificate expiryMs */
+                expiryMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BlacklistedCertificate. */
+            type $Shape = skep.v1.BlacklistedCertificate.$Properties;
+        }
+
+        /**
+         * Properties of a Cluster.
+         * @deprecated Use skep.v1.Cluster.$Properties instead.
+         */
+        interface ICluster extends skep.v1.Cluster.$Properties {
+        }
+
+        /** Represents a Cluster. */
+        class Cluster {
+
+            /**
+             * Constructs a new Cluster.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Cluster.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Cluster id. */
+            id: string;
+
+            /** Cluster meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Cluster spec. */
+            spec?: (skep.v1.ClusterSpec.$Properties|null);
+
+            /** Cluster rootCa. */
+            rootCa?: (skep.v1.RootCa.$Properties|null);
+
+            /** Cluster unlockKeys. */
+            unlockKeys: skep.v1.UnlockKey.$Properties[];
+
+            /** Cluster blacklistedCertificates. */
+            blacklistedCertificates: { [k: string]: skep.v1.BlacklistedCertificate.$Properties };
+
+            /** Cluster defaultAddressPool. */
+            defaultAddressPool: string[];
+
+            /** Cluster subnetSize. */
+            subnetSize: number;
+
+            /** Cluster dataPathPort. */
+            dataPathPort: number;
+
+            /** Cluster fipsEnabled. */
+            fipsEnabled: boolean;
+
+            /** Cluster managerReleaseMin. */
+            managerReleaseMin?: (string|null);
+
+            /** Cluster scheduleHold. */
+            scheduleHold?: (skep.v1.ScheduleHold.$Properties|null);
+
+            /** Cluster rebalanceRequest. */
+            rebalanceRequest?: (skep.v1.RebalanceRequest.$Properties|null);
+
+            /**
+             * Creates a new Cluster instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Cluster instance
+             */
+            static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
+            static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
+
+            /**
+             * Encodes the specified Cluster message. Does not implicitly {@link skep.v1.Cluster.verify|verify} messages.
+             * @param message Cluster message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Cluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Cluster message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Cluster & skep.v1.Cluster.$Shape} Cluster
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Cluster & skep.v1.Cluster.$Shape;
+        }
+
+        namespace Cluster {
+
+            /** Properties of a Cluster. */
+            interface $Properties {
+
+                /** Cluster id */
+                id?: (string|null);
+
+                /** Cluster meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Cluster spec */
+                spec?: (skep.v1.ClusterSpec.$Properties|null);
+
+                /** Cluster rootCa */
+                rootCa?: (skep.v1.RootCa.$Properties|null);
+
+                /** Cluster unlockKeys */
+                unlockKeys?: (skep.v1.UnlockKey.$Properties[]|null);
+
+                /** Cluster blacklistedCertificates */
+                blacklistedCertificates?: ({ [k: string]: skep.v1.BlacklistedCertificate.$Properties }|null);
+
+                /** Cluster defaultAddressPool */
+                defaultAddressPool?: (string[]|null);
+
+                /** Cluster subnetSize */
+                subnetSize?: (number|null);
+
+                /** Cluster dataPathPort */
+                dataPathPort?: (number|null);
+
+                /** Cluster fipsEnabled */
+                fipsEnabled?: (boolean|null);
+
+                /** Cluster managerReleaseMin */
+                managerReleaseMin?: (string|null);
+
+                /** Cluster scheduleHold */
+                scheduleHold?: (skep.v1.ScheduleHold.$Properties|null);
+
+                /** Cluster rebalanceRequest */
+                rebalanceRequest?: (skep.v1.RebalanceRequest.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Cluster. */
+            type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        /**
+         * Properties of a RebalanceRequest.
+         * @deprecated Use skep.v1.RebalanceRequest.$Properties instead.
+         */
+        interface IRebalanceRequest extends skep.v1.RebalanceRequest.$Properties {
+        }
+
+        /** Represents a RebalanceRequest. */
+        class RebalanceRequest {
+
+            /**
+             * Constructs a new RebalanceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RebalanceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RebalanceRequest number. */
+            number: number;
+
+            /** RebalanceRequest startedAtMs. */
+            startedAtMs: number;
+
+            /** RebalanceRequest isRunning. */
+            isRunning: boolean;
+
+            /**
+             * Creates a new RebalanceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RebalanceRequest instance
+             */
+            static create(properties: skep.v1.RebalanceRequest.$Shape): skep.v1.RebalanceRequest & skep.v1.RebalanceRequest.$Shape;
+            static create(properties?: skep.v1.RebalanceRequest.$Properties): skep.v1.RebalanceRequest;
+
+            /**
+             * Encodes the specified RebalanceRequest message. Does not implicitly {@link skep.v1.RebalanceRequest.verify|verify} messages.
+             * @param message RebalanceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RebalanceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RebalanceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RebalanceRequest & skep.v1.RebalanceRequest.$Shape} RebalanceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RebalanceRequest & skep.v1.RebalanceRequest.$Shape;
+        }
+
+        namespace RebalanceRequest {
+
+            /** Properties of a RebalanceRequest. */
+            interface $Properties {
+
+                /** RebalanceRequest number */
+                number?: (number|null);
+
+                /** RebalanceRequest startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** RebalanceRequest isRunning */
+                isRunning?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RebalanceRequest. */
+            type $Shape = skep.v1.RebalanceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a TaskMove.
+         * @deprecated Use skep.v1.TaskMove.$Properties instead.
+         */
+        interface ITaskMove extends skep.v1.TaskMove.$Properties {
+        }
+
+        /** Represents a TaskMove. */
+        class TaskMove {
+
+            /**
+             * Constructs a new TaskMove.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskMove.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskMove oldTaskId. */
+            oldTaskId: string;
+
+            /** TaskMove newTaskId. */
+            newTaskId: string;
+
+            /**
+             * Creates a new TaskMove instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskMove instance
+             */
+            static create(properties: skep.v1.TaskMove.$Shape): skep.v1.TaskMove & skep.v1.TaskMove.$Shape;
+            static create(properties?: skep.v1.TaskMove.$Properties): skep.v1.TaskMove;
+
+            /**
+             * Encodes the specified TaskMove message. Does not implicitly {@link skep.v1.TaskMove.verify|verify} messages.
+             * @param message TaskMove message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskMove message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskMove & skep.v1.TaskMove.$Shape} TaskMove
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskMove & skep.v1.TaskMove.$Shape;
+        }
+
+        namespace TaskMove {
+
+            /** Properties of a TaskMove. */
+            interface $Properties {
+
+                /** TaskMove oldTaskId */
+                oldTaskId?: (string|null);
+
+                /** TaskMove newTaskId */
+                newTaskId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskMove. */
+            type $Shape = skep.v1.TaskMove.$Properties;
+        }
+
+        /**
+         * Properties of a MoveFailures.
+         * @deprecated Use skep.v1.MoveFailures.$Properties instead.
+         */
+        interface IMoveFailures extends skep.v1.MoveFailures.$Properties {
+        }
+
+        /** Represents a MoveFailures. */
+        class MoveFailures {
+
+            /**
+             * Constructs a new MoveFailures.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MoveFailures.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MoveFailures count. */
+            count: number;
+
+            /** MoveFailures lastAtMs. */
+            lastAtMs: number;
+
+            /** MoveFailures request. */
+            request: number;
+
+            /**
+             * Creates a new MoveFailures instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MoveFailures instance
+             */
+            static create(properties: skep.v1.MoveFailures.$Shape): skep.v1.MoveFailures & skep.v1.MoveFailures.$Shape;
+            static create(properties?: skep.v1.MoveFailures.$Properties): skep.v1.MoveFailures;
+
+            /**
+             * Encodes the specified MoveFailures message. Does not implicitly {@link skep.v1.MoveFailures.verify|verify} messages.
+             * @param message MoveFailures message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MoveFailures.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MoveFailures message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MoveFailures & skep.v1.MoveFailures.$Shape} MoveFailures
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveFailures & skep.v1.MoveFailures.$Shape;
+        }
+
+        namespace MoveFailures {
+
+            /** Properties of a MoveFailures. */
+            interface $Properties {
+
+                /** MoveFailures count */
+                count?: (number|null);
+
+                /** MoveFailures lastAtMs */
+                lastAtMs?: (number|null);
+
+                /** MoveFailures request */
+                request?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MoveFailures. */
+            type $Shape = skep.v1.MoveFailures.$Properties;
+        }
+
+        /**
+         * Properties of a ScheduleHold.
+         * @deprecated Use skep.v1.ScheduleHold.$Properties instead.
+         */
+        interface IScheduleHold extends skep.v1.ScheduleHold.$Properties {
+        }
+
+        /** Represents a ScheduleHold. */
+        class ScheduleHold {
+
+            /**
+             * Constructs a new ScheduleHold.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ScheduleHold.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScheduleHold isHeld. */
+            isHeld: boolean;
+
+            /** ScheduleHold changedAtMs. */
+            changedAtMs: number;
+
+            /**
+             * Creates a new ScheduleHold instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScheduleHold instance
+             */
+            static create(properties: skep.v1.ScheduleHold.$Shape): skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape;
+            static create(properties?: skep.v1.ScheduleHold.$Properties): skep.v1.ScheduleHold;
+
+            /**
+             * Encodes the specified ScheduleHold message. Does not implicitly {@link skep.v1.ScheduleHold.verify|verify} messages.
+             * @param message ScheduleHold message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ScheduleHold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScheduleHold message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape} ScheduleHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape;
+        }
+
+        namespace ScheduleHold {
+
+            /** Properties of a ScheduleHold. */
+            interface $Properties {
+
+                /** ScheduleHold isHeld */
+                isHeld?: (boolean|null);
+
+                /** ScheduleHold changedAtMs */
+                changedAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScheduleHold. */
+            type $Shape = skep.v1.ScheduleHold.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeLocation.
+         * @deprecated Use skep.v1.VolumeLocation.$Properties instead.
+         */
+        interface IVolumeLocation extends skep.v1.VolumeLocation.$Properties {
+        }
+
+        /** Represents a VolumeLocation. */
+        class VolumeLocation {
+
+            /**
+             * Constructs a new VolumeLocation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeLocation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeLocation id. */
+            id: string;
+
+            /** VolumeLocation meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** VolumeLocation volume. */
+            volume: string;
+
+            /** VolumeLocation serviceId. */
+            serviceId: string;
+
+            /** VolumeLocation serviceName. */
+            serviceName: string;
+
+            /** VolumeLocation slot. */
+            slot: number;
+
+            /** VolumeLocation nodeId. */
+            nodeId: string;
+
+            /** VolumeLocation nodeName. */
+            nodeName: string;
+
+            /** VolumeLocation kind. */
+            kind: string;
+
+            /** VolumeLocation restore. */
+            restore?: (skep.v1.PendingRestore.$Properties|null);
+
+            /**
+             * Creates a new VolumeLocation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeLocation instance
+             */
+            static create(properties: skep.v1.VolumeLocation.$Shape): skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape;
+            static create(properties?: skep.v1.VolumeLocation.$Properties): skep.v1.VolumeLocation;
+
+            /**
+             * Encodes the specified VolumeLocation message. Does not implicitly {@link skep.v1.VolumeLocation.verify|verify} messages.
+             * @param message VolumeLocation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeLocation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeLocation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape} VolumeLocation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape;
+        }
+
+        namespace VolumeLocation {
+
+            /** Properties of a VolumeLocation. */
+            interface $Properties {
+
+                /** VolumeLocation id */
+                id?: (string|null);
+
+                /** VolumeLocation meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** VolumeLocation volume */
+                volume?: (string|null);
+
+                /** VolumeLocation serviceId */
+                serviceId?: (string|null);
+
+                /** VolumeLocation serviceName */
+                serviceName?: (string|null);
+
+                /** VolumeLocation slot */
+                slot?: (number|null);
+
+                /** VolumeLocation nodeId */
+                nodeId?: (string|null);
+
+                /** VolumeLocation nodeName */
+                nodeName?: (string|null);
+
+                /** VolumeLocation kind */
+                kind?: (string|null);
+
+                /** VolumeLocation restore */
+                restore?: (skep.v1.PendingRestore.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeLocation. */
+            type $Shape = skep.v1.VolumeLocation.$Properties;
+        }
+
+        /**
+         * Properties of a PendingRestore.
+         * @deprecated Use skep.v1.PendingRestore.$Properties instead.
+         */
+        interface IPendingRestore extends skep.v1.PendingRestore.$Properties {
+        }
+
+        /** Represents a PendingRestore. */
+        class PendingRestore {
+
+            /**
+             * Constructs a new PendingRestore.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PendingRestore.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PendingRestore backupTimeMs. */
+            backupTimeMs: number;
+
+            /** PendingRestore targetId. */
+            targetId: string;
+
+            /** PendingRestore status. */
+            status: string;
+
+            /**
+             * Creates a new PendingRestore instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PendingRestore instance
+             */
+            static create(properties: skep.v1.PendingRestore.$Shape): skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape;
+            static create(properties?: skep.v1.PendingRestore.$Properties): skep.v1.PendingRestore;
+
+            /**
+             * Encodes the specified PendingRestore message. Does not implicitly {@link skep.v1.PendingRestore.verify|verify} messages.
+             * @param message PendingRestore message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PendingRestore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PendingRestore message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape} PendingRestore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape;
+        }
+
+        namespace PendingRestore {
+
+            /** Properties of a PendingRestore. */
+            interface $Properties {
+
+                /** PendingRestore backupTimeMs */
+                backupTimeMs?: (number|null);
+
+                /** PendingRestore targetId */
+                targetId?: (string|null);
+
+                /** PendingRestore status */
+                status?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PendingRestore. */
+            type $Shape = skep.v1.PendingRestore.$Properties;
+        }
+
+        /**
+         * Properties of a BackupRecord.
+         * @deprecated Use skep.v1.BackupRecord.$Properties instead.
+         */
+        interface IBackupRecord extends skep.v1.BackupRecord.$Properties {
+        }
+
+        /** Represents a BackupRecord. */
+        class BackupRecord {
+
+            /**
+             * Constructs a new BackupRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupRecord id. */
+            id: string;
+
+            /** BackupRecord meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** BackupRecord volume. */
+            volume: string;
+
+            /** BackupRecord nodeId. */
+            nodeId: string;
+
+            /** BackupRecord nodeName. */
+            nodeName: string;
+
+            /** BackupRecord last. */
+            last?: (skep.v1.LastBackup.$Properties|null);
+
+            /** BackupRecord schedule. */
+            schedule?: (skep.v1.ScheduleState.$Properties|null);
+
+            /** BackupRecord problem. */
+            problem: string;
+
+            /**
+             * Creates a new BackupRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupRecord instance
+             */
+            static create(properties: skep.v1.BackupRecord.$Shape): skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape;
+            static create(properties?: skep.v1.BackupRecord.$Properties): skep.v1.BackupRecord;
+
+            /**
+             * Encodes the specified BackupRecord message. Does not implicitly {@link skep.v1.BackupRecord.verify|verify} messages.
+             * @param message BackupRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape} BackupRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape;
+        }
+
+        namespace BackupRecord {
+
+            /** Properties of a BackupRecord. */
+            interface $Properties {
+
+                /** BackupRecord id */
+                id?: (string|null);
+
+                /** BackupRecord meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** BackupRecord volume */
+                volume?: (string|null);
+
+                /** BackupRecord nodeId */
+                nodeId?: (string|null);
+
+                /** BackupRecord nodeName */
+                nodeName?: (string|null);
+
+                /** BackupRecord last */
+                last?: (skep.v1.LastBackup.$Properties|null);
+
+                /** BackupRecord schedule */
+                schedule?: (skep.v1.ScheduleState.$Properties|null);
+
+                /** BackupRecord problem */
+                problem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupRecord. */
+            type $Shape = skep.v1.BackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of a LastBackup.
+         * @deprecated Use skep.v1.LastBackup.$Properties instead.
+         */
+        interface ILastBackup extends skep.v1.LastBackup.$Properties {
+        }
+
+        /** Represents a LastBackup. */
+        class LastBackup {
+
+            /**
+             * Constructs a new LastBackup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LastBackup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LastBackup repository. */
+            repository: string;
+
+            /** LastBackup secret. */
+            secret: string;
+
+            /** LastBackup series. */
+            series: string;
+
+            /** LastBackup id. */
+            id: string;
+
+            /** LastBackup timeMs. */
+            timeMs: number;
+
+            /**
+             * Creates a new LastBackup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LastBackup instance
+             */
+            static create(properties: skep.v1.LastBackup.$Shape): skep.v1.LastBackup & skep.v1.LastBackup.$Shape;
+            static create(properties?: skep.v1.LastBackup.$Properties): skep.v1.LastBackup;
+
+            /**
+             * Encodes the specified LastBackup message. Does not implicitly {@link skep.v1.LastBackup.verify|verify} messages.
+             * @param message LastBackup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LastBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LastBackup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LastBackup & skep.v1.LastBackup.$Shape} LastBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LastBackup & skep.v1.LastBackup.$Shape;
+        }
+
+        namespace LastBackup {
+
+            /** Properties of a LastBackup. */
+            interface $Properties {
+
+                /** LastBackup repository */
+                repository?: (string|null);
+
+                /** LastBackup secret */
+                secret?: (string|null);
+
+                /** LastBackup series */
+                series?: (string|null);
+
+                /** LastBackup id */
+                id?: (string|null);
+
+                /** LastBackup timeMs */
+                timeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LastBackup. */
+            type $Shape = skep.v1.LastBackup.$Properties;
+        }
+
+        /**
+         * Properties of a ScheduleState.
+         * @deprecated Use skep.v1.ScheduleState.$Properties instead.
+         */
+        interface IScheduleState extends skep.v1.ScheduleState.$Properties {
+        }
+
+        /** Represents a ScheduleState. */
+        class ScheduleState {
+
+            /**
+             * Constructs a new ScheduleState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ScheduleState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScheduleState settings. */
+            settings?: (skep.v1.BackupSettings.$Properties|null);
+
+            /** ScheduleState secretId. */
+            secretId: string;
+
+            /** ScheduleState endedMs. */
+            endedMs: number;
+
+            /** ScheduleState goodMs. */
+            goodMs: number;
+
+            /** ScheduleState tookMs. */
+            tookMs: number;
+
+            /** ScheduleState tries. */
+            tries: number;
+
+            /** ScheduleState error. */
+            error: string;
+
+            /** ScheduleState isOverdue. */
+            isOverdue: boolean;
+
+            /**
+             * Creates a new ScheduleState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScheduleState instance
+             */
+            static create(properties: skep.v1.ScheduleState.$Shape): skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape;
+            static create(properties?: skep.v1.ScheduleState.$Properties): skep.v1.ScheduleState;
+
+            /**
+             * Encodes the specified ScheduleState message. Does not implicitly {@link skep.v1.ScheduleState.verify|verify} messages.
+             * @param message ScheduleState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ScheduleState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScheduleState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape} ScheduleState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape;
+        }
+
+        namespace ScheduleState {
+
+            /** Properties of a ScheduleState. */
+            interface $Properties {
+
+                /** ScheduleState settings */
+                settings?: (skep.v1.BackupSettings.$Properties|null);
+
+                /** ScheduleState secretId */
+                secretId?: (string|null);
+
+                /** ScheduleState endedMs */
+                endedMs?: (number|null);
+
+                /** ScheduleState goodMs */
+                goodMs?: (number|null);
+
+                /** ScheduleState tookMs */
+                tookMs?: (number|null);
+
+                /** ScheduleState tries */
+                tries?: (number|null);
+
+                /** ScheduleState error */
+                error?: (string|null);
+
+                /** ScheduleState isOverdue */
+                isOverdue?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScheduleState. */
+            type $Shape = skep.v1.ScheduleState.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSettings.
+         * @deprecated Use skep.v1.BackupSettings.$Properties instead.
+         */
+        interface IBackupSettings extends skep.v1.BackupSettings.$Properties {
+        }
+
+        /** Represents a BackupSettings. */
+        class BackupSettings {
+
+            /**
+             * Constructs a new BackupSettings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupSettings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupSettings schedule. */
+            schedule: string;
+
+            /** BackupSettings repository. */
+            repository: string;
+
+            /** BackupSettings keep. */
+            keep: number;
+
+            /** BackupSettings credentialsFrom. */
+            credentialsFrom: string;
+
+            /**
+             * Creates a new BackupSettings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupSettings instance
+             */
+            static create(properties: skep.v1.BackupSettings.$Shape): skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape;
+            static create(properties?: skep.v1.BackupSettings.$Properties): skep.v1.BackupSettings;
+
+            /**
+             * Encodes the specified BackupSettings message. Does not implicitly {@link skep.v1.BackupSettings.verify|verify} messages.
+             * @param message BackupSettings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSettings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape} BackupSettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape;
+        }
+
+        namespace BackupSettings {
+
+            /** Properties of a BackupSettings. */
+            interface $Properties {
+
+                /** BackupSettings schedule */
+                schedule?: (string|null);
+
+                /** BackupSettings repository */
+                repository?: (string|null);
+
+                /** BackupSettings keep */
+                keep?: (number|null);
+
+                /** BackupSettings credentialsFrom */
+                credentialsFrom?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSettings. */
+            type $Shape = skep.v1.BackupSettings.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeMove.
+         * @deprecated Use skep.v1.VolumeMove.$Properties instead.
+         */
+        interface IVolumeMove extends skep.v1.VolumeMove.$Properties {
+        }
+
+        /** Represents a VolumeMove. */
+        class VolumeMove {
+
+            /**
+             * Constructs a new VolumeMove.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeMove.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeMove id. */
+            id: string;
+
+            /** VolumeMove meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** VolumeMove volumes. */
+            volumes: string[];
+
+            /** VolumeMove services. */
+            services: string[];
+
+            /** VolumeMove sourceId. */
+            sourceId: string;
+
+            /** VolumeMove sourceName. */
+            sourceName: string;
+
+            /** VolumeMove targetId. */
+            targetId: string;
+
+            /** VolumeMove targetName. */
+            targetName: string;
+
+            /** VolumeMove cause. */
+            cause: string;
+
+            /** VolumeMove phase. */
+            phase: string;
+
+            /** VolumeMove error. */
+            error: string;
+
+            /** VolumeMove totalBytes. */
+            totalBytes: number;
+
+            /** VolumeMove copiedBytes. */
+            copiedBytes: number;
+
+            /** VolumeMove pausedAtMs. */
+            pausedAtMs?: (number|null);
+
+            /** VolumeMove endedAtMs. */
+            endedAtMs?: (number|null);
+
+            /** VolumeMove uncleanNodeIds. */
+            uncleanNodeIds: string[];
+
+            /** VolumeMove triedNodeIds. */
+            triedNodeIds: string[];
+
+            /** VolumeMove takeover. */
+            takeover?: (skep.v1.Takeover.$Properties|null);
+
+            /**
+             * Creates a new VolumeMove instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeMove instance
+             */
+            static create(properties: skep.v1.VolumeMove.$Shape): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
+            static create(properties?: skep.v1.VolumeMove.$Properties): skep.v1.VolumeMove;
+
+            /**
+             * Encodes the specified VolumeMove message. Does not implicitly {@link skep.v1.VolumeMove.verify|verify} messages.
+             * @param message VolumeMove message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeMove message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape} VolumeMove
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
+        }
+
+        namespace VolumeMove {
+
+            /** Properties of a VolumeMove. */
+            interface $Properties {
+
+                /** VolumeMove id */
+                id?: (string|null);
+
+                /** VolumeMove meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** VolumeMove volumes */
+                volumes?: (string[]|null);
+
+                /** VolumeMove services */
+                services?: (string[]|null);
+
+                /** VolumeMove sourceId */
+                sourceId?: (string|null);
+
+                /** VolumeMove sourceName */
+                sourceName?: (string|null);
+
+                /** VolumeMove targetId */
+                targetId?: (string|null);
+
+                /** VolumeMove targetName */
+                targetName?: (string|null);
+
+                /** VolumeMove cause */
+                cause?: (string|null);
+
+                /** VolumeMove phase */
+                phase?: (string|null);
+
+                /** VolumeMove error */
+                error?: (string|null);
+
+                /** VolumeMove totalBytes */
+                totalBytes?: (number|null);
+
+                /** VolumeMove copiedBytes */
+                copiedBytes?: (number|null);
+
+                /** VolumeMove pausedAtMs */
+                pausedAtMs?: (number|null);
+
+                /** VolumeMove endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** VolumeMove uncleanNodeIds */
+                uncleanNodeIds?: (string[]|null);
+
+                /** VolumeMove triedNodeIds */
+                triedNodeIds?: (string[]|null);
+
+                /** VolumeMove takeover */
+                takeover?: (skep.v1.Takeover.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeMove. */
+            type $Shape = skep.v1.VolumeMove.$Properties;
+        }
+
+        /**
+         * Properties of a Takeover.
+         * @deprecated Use skep.v1.Takeover.$Properties instead.
+         */
+        interface ITakeover extends skep.v1.Takeover.$Properties {
+        }
+
+        /** Represents a Takeover. */
+        class Takeover {
+
+            /**
+             * Constructs a new Takeover.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Takeover.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Takeover standbyId. */
+            standbyId: string;
+
+            /** Takeover momentMs. */
+            momentMs: number;
+
+            /** Takeover isSetAside. */
+            isSetAside: boolean;
+
+            /** Takeover keptAside. */
+            keptAside: skep.v1.KeptVolume.$Properties[];
+
+            /**
+             * Creates a new Takeover instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Takeover instance
+             */
+            static create(properties: skep.v1.Takeover.$Shape): skep.v1.Takeover & skep.v1.Takeover.$Shape;
+            static create(properties?: skep.v1.Takeover.$Properties): skep.v1.Takeover;
+
+            /**
+             * Encodes the specified Takeover message. Does not implicitly {@link skep.v1.Takeover.verify|verify} messages.
+             * @param message Takeover message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Takeover.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Takeover message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Takeover & skep.v1.Takeover.$Shape} Takeover
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Takeover & skep.v1.Takeover.$Shape;
+        }
+
+        namespace Takeover {
+
+            /** Properties of a Takeover. */
+            interface $Properties {
+
+                /** Takeover standbyId */
+                standbyId?: (string|null);
+
+                /** Takeover momentMs */
+                momentMs?: (number|null);
+
+                /** Takeover isSetAside */
+                isSetAside?: (boolean|null);
+
+                /** Takeover keptAside */
+                keptAside?: (skep.v1.KeptVolume.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Takeover. */
+            type $Shape = skep.v1.Takeover.$Properties;
+        }
+
+        /**
+         * Properties of a KeptVolume.
+         * @deprecated Use skep.v1.KeptVolume.$Properties instead.
+         */
+        interface IKeptVolume extends skep.v1.KeptVolume.$Properties {
+        }
+
+        /** Represents a KeptVolume. */
+        class KeptVolume {
+
+            /**
+             * Constructs a new KeptVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KeptVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeptVolume name. */
+            name: string;
+
+            /** KeptVolume hasChanged. */
+            hasChanged: boolean;
+
+            /**
+             * Creates a new KeptVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptVolume instance
+             */
+            static create(properties: skep.v1.KeptVolume.$Shape): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
+            static create(properties?: skep.v1.KeptVolume.$Properties): skep.v1.KeptVolume;
+
+            /**
+             * Encodes the specified KeptVolume message. Does not implicitly {@link skep.v1.KeptVolume.verify|verify} messages.
+             * @param message KeptVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KeptVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape} KeptVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
+        }
+
+        namespace KeptVolume {
+
+            /** Properties of a KeptVolume. */
+            interface $Properties {
+
+                /** KeptVolume name */
+                name?: (string|null);
+
+                /** KeptVolume hasChanged */
+                hasChanged?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeptVolume. */
+            type $Shape = skep.v1.KeptVolume.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeStandby.
+         * @deprecated Use skep.v1.VolumeStandby.$Properties instead.
+         */
+        interface IVolumeStandby extends skep.v1.VolumeStandby.$Properties {
+        }
+
+        /** Represents a VolumeStandby. */
+        class VolumeStandby {
+
+            /**
+             * Constructs a new VolumeStandby.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeStandby.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeStandby id. */
+            id: string;
+
+            /** VolumeStandby meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** VolumeStandby volumes. */
+            volumes: string[];
+
+            /** VolumeStandby primaryId. */
+            primaryId: string;
+
+            /** VolumeStandby primaryName. */
+            primaryName: string;
+
+            /** VolumeStandby everyMs. */
+            everyMs: number;
+
+            /** VolumeStandby targetId. */
+            targetId: string;
+
+            /** VolumeStandby targetName. */
+            targetName: string;
+
+            /** VolumeStandby last. */
+            last?: (skep.v1.StandbyCopy.$Properties|null);
+
+            /** VolumeStandby holderIds. */
+            holderIds: string[];
+
+            /** VolumeStandby error. */
+            error: string;
+
+            /** VolumeStandby notice. */
+            notice: string;
+
+            /** VolumeStandby isOverdue. */
+            isOverdue: boolean;
+
+            /**
+             * Creates a new VolumeStandby instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeStandby instance
+             */
+            static create(properties: skep.v1.VolumeStandby.$Shape): skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape;
+            static create(properties?: skep.v1.VolumeStandby.$Properties): skep.v1.VolumeStandby;
+
+            /**
+             * Encodes the specified VolumeStandby message. Does not implicitly {@link skep.v1.VolumeStandby.verify|verify} messages.
+             * @param message VolumeStandby message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeStandby.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeStandby message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape} VolumeStandby
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape;
+        }
+
+        namespace VolumeStandby {
+
+            /** Properties of a VolumeStandby. */
+            interface $Properties {
+
+                /** VolumeStandby id */
+                id?: (string|null);
+
+                /** VolumeStandby meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** VolumeStandby volumes */
+                volumes?: (string[]|null);
+
+                /** VolumeStandby primaryId */
+                primaryId?: (string|null);
+
+                /** VolumeStandby primaryName */
+                primaryName?: (string|null);
+
+                /** VolumeStandby everyMs */
+                everyMs?: (number|null);
+
+                /** VolumeStandby targetId */
+                targetId?: (string|null);
+
+                /** VolumeStandby targetName */
+                targetName?: (string|null);
+
+                /** VolumeStandby last */
+                last?: (skep.v1.StandbyCopy.$Properties|null);
+
+                /** VolumeStandby holderIds */
+                holderIds?: (string[]|null);
+
+                /** VolumeStandby error */
+                error?: (string|null);
+
+                /** VolumeStandby notice */
+                notice?: (string|null);
+
+                /** VolumeStandby isOverdue */
+                isOverdue?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeStandby. */
+            type $Shape = skep.v1.VolumeStandby.$Properties;
+        }
+
+        /**
+         * Properties of a StandbyCopy.
+         * @deprecated Use skep.v1.StandbyCopy.$Properties instead.
+         */
+        interface IStandbyCopy extends skep.v1.StandbyCopy.$Properties {
+        }
+
+        /** Represents a StandbyCopy. */
+        class StandbyCopy {
+
+            /**
+             * Constructs a new StandbyCopy.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StandbyCopy.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StandbyCopy nodeId. */
+            nodeId: string;
+
+            /** StandbyCopy nodeName. */
+            nodeName: string;
+
+            /** StandbyCopy volumes. */
+            volumes: string[];
+
+            /** StandbyCopy momentMs. */
+            momentMs: number;
+
+            /**
+             * Creates a new StandbyCopy instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StandbyCopy instance
+             */
+            static create(properties: skep.v1.StandbyCopy.$Shape): skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape;
+            static create(properties?: skep.v1.StandbyCopy.$Properties): skep.v1.StandbyCopy;
+
+            /**
+             * Encodes the specified StandbyCopy message. Does not implicitly {@link skep.v1.StandbyCopy.verify|verify} messages.
+             * @param message StandbyCopy message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StandbyCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StandbyCopy message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape} StandbyCopy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape;
+        }
+
+        namespace StandbyCopy {
+
+            /** Properties of a StandbyCopy. */
+            interface $Properties {
+
+                /** StandbyCopy nodeId */
+                nodeId?: (string|null);
+
+                /** StandbyCopy nodeName */
+                nodeName?: (string|null);
+
+                /** StandbyCopy volumes */
+                volumes?: (string[]|null);
+
+                /** StandbyCopy momentMs */
+                momentMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StandbyCopy. */
+            type $Shape = skep.v1.StandbyCopy.$Properties;
+        }
+
+        /**
+         * Properties of a HttpCertificate.
+         * @deprecated Use skep.v1.HttpCertificate.$Properties instead.
+         */
+        interface IHttpCertificate extends skep.v1.HttpCertificate.$Properties {
+        }
+
+        /** Represents a HttpCertificate. */
+        class HttpCertificate {
+
+            /**
+             * Constructs a new HttpCertificate.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HttpCertificate.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HttpCertificate id. */
+            id: string;
+
+            /** HttpCertificate meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** HttpCertificate source. */
+            source: string;
+
+            /** HttpCertificate issued. */
+            issued?: (skep.v1.IssuedCertificate.$Properties|null);
+
+            /** HttpCertificate order. */
+            order?: (skep.v1.AcmeOrder.$Properties|null);
+
+            /** HttpCertificate renewal. */
+            renewal?: (skep.v1.RenewalWindow.$Properties|null);
+
+            /** HttpCertificate error. */
+            error: string;
+
+            /** HttpCertificate failures. */
+            failures: number;
+
+            /** HttpCertificate nextAttemptAtMs. */
+            nextAttemptAtMs: number;
+
+            /** HttpCertificate unusedSinceMs. */
+            unusedSinceMs: number;
+
+            /** HttpCertificate isExpiring. */
+            isExpiring: boolean;
+
+            /** HttpCertificate failedSettings. */
+            failedSettings: string;
+
+            /**
+             * Creates a new HttpCertificate instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HttpCertificate instance
+             */
+            static create(properties: skep.v1.HttpCertificate.$Shape): skep.v1.HttpCertificate & skep.v1.HttpCertificate.$Shape;
+            static create(properties?: skep.v1.HttpCertificate.$Properties): skep.v1.HttpCertificate;
+
+            /**
+             * Encodes the specified HttpCertificate message. Does not implicitly {@link skep.v1.HttpCertificate.verify|verify} messages.
+             * @param message HttpCertificate message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HttpCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HttpCertificate message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HttpCertificate & skep.v1.HttpCertificate.$Shape} HttpCertificate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HttpCertificate & skep.v1.HttpCertificate.$Shape;
+        }
+
+        namespace HttpCertificate {
+
+            /** Properties of a HttpCertificate. */
+            interface $Properties {
+
+                /** HttpCertificate id */
+                id?: (string|null);
+
+                /** HttpCertificate meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** HttpCertificate source */
+                source?: (string|null);
+
+                /** HttpCertificate issued */
+                issued?: (skep.v1.IssuedCertificate.$Properties|null);
+
+                /** HttpCertificate order */
+                order?: (skep.v1.AcmeOrder.$Properties|null);
+
+                /** HttpCertificate renewal */
+                renewal?: (skep.v1.RenewalWindow.$Properties|null);
+
+                /** HttpCertificate error */
+                error?: (string|null);
+
+                /** HttpCertificate failures */
+                failures?: (number|null);
+
+                /** HttpCertificate nextAttemptAtMs */
+                nextAttemptAtMs?: (number|null);
+
+                /** HttpCertificate unusedSinceMs */
+                unusedSinceMs?: (number|null);
+
+                /** HttpCertificate isExpiring */
+                isExpiring?: (boolean|null);
+
+                /** HttpCertificate failedSettings */
+                failedSettings?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HttpCertificate. */
+            type $Shape = skep.v1.HttpCertificate.$Properties;
+        }
+
+        /**
+         * Properties of an IssuedCertificate.
+         * @deprecated Use skep.v1.IssuedCertificate.$Properties instead.
+         */
+        interface IIssuedCertificate extends skep.v1.IssuedCertificate.$Properties {
+        }
+
+        /** Represents an IssuedCertificate. */
+        class IssuedCertificate {
+
+            /**
+             * Constructs a new IssuedCertificate.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssuedCertificate.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssuedCertificate source. */
+            source: string;
+
+            /** IssuedCertificate origin. */
+            origin: string;
+
+            /** IssuedCertificate chainPem. */
+            chainPem: string;
+
+            /** IssuedCertificate keyPem. */
+            keyPem: string;
+
+            /** IssuedCertificate notBeforeMs. */
+            notBeforeMs: number;
+
+            /** IssuedCertificate notAfterMs. */
+            notAfterMs: number;
+
+            /**
+             * Creates a new IssuedCertificate instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuedCertificate instance
+             */
+            static create(properties: skep.v1.IssuedCertificate.$Shape): skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape;
+            static create(properties?: skep.v1.IssuedCertificate.$Properties): skep.v1.IssuedCertificate;
+
+            /**
+             * Encodes the specified IssuedCertificate message. Does not implicitly {@link skep.v1.IssuedCertificate.verify|verify} messages.
+             * @param message IssuedCertificate message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssuedCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuedCertificate message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape} IssuedCertificate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape;
+        }
+
+        namespace IssuedCertificate {
+
+            /** Properties of an IssuedCertificate. */
+            interface $Properties {
+
+                /** IssuedCertificate source */
+                source?: (string|null);
+
+                /** IssuedCertificate origin */
+                origin?: (string|null);
+
+                /** IssuedCertificate chainPem */
+                chainPem?: (string|null);
+
+                /** IssuedCertificate keyPem */
+                keyPem?: (string|null);
+
+                /** IssuedCertificate notBeforeMs */
+                notBeforeMs?: (number|null);
+
+                /** IssuedCertificate notAfterMs */
+                notAfterMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssuedCertificate. */
+            type $Shape = skep.v1.IssuedCertificate.$Properties;
+        }
+
+        /**
+         * Properties of an AcmeOrder.
+         * @deprecated Use skep.v1.AcmeOrder.$Properties instead.
+         */
+        interface IAcmeOrder extends skep.v1.AcmeOrder.$Properties {
+        }
+
+        /** Represents an AcmeOrder. */
+        class AcmeOrder {
+
+            /**
+             * Constructs a new AcmeOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AcmeOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AcmeOrder accountUrl. */
+            accountUrl: string;
+
+            /** AcmeOrder url. */
+            url: string;
+
+            /** AcmeOrder keyPem. */
+            keyPem: string;
+
+            /** AcmeOrder startedAtMs. */
+            startedAtMs: number;
+
+            /**
+             * Creates a new AcmeOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AcmeOrder instance
+             */
+            static create(properties: skep.v1.AcmeOrder.$Shape): skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape;
+            static create(properties?: skep.v1.AcmeOrder.$Properties): skep.v1.AcmeOrder;
+
+            /**
+             * Encodes the specified AcmeOrder message. Does not implicitly {@link skep.v1.AcmeOrder.verify|verify} messages.
+             * @param message AcmeOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AcmeOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AcmeOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape} AcmeOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape;
+        }
+
+        namespace AcmeOrder {
+
+            /** Properties of an AcmeOrder. */
+            interface $Properties {
+
+                /** AcmeOrder accountUrl */
+                accountUrl?: (string|null);
+
+                /** AcmeOrder url */
+                url?: (string|null);
+
+                /** AcmeOrder keyPem */
+                keyPem?: (string|null);
+
+                /** AcmeOrder startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AcmeOrder. */
+            type $Shape = skep.v1.AcmeOrder.$Properties;
+        }
+
+        /**
+         * Properties of a RenewalWindow.
+         * @deprecated Use skep.v1.RenewalWindow.$Properties instead.
+         */
+        interface IRenewalWindow extends skep.v1.RenewalWindow.$Properties {
+        }
+
+        /** Represents a RenewalWindow. */
+        class RenewalWindow {
+
+            /**
+             * Constructs a new RenewalWindow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RenewalWindow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewalWindow startMs. */
+            startMs: number;
+
+            /** RenewalWindow endMs. */
+            endMs: number;
+
+            /** RenewalWindow renewAtMs. */
+            renewAtMs: number;
+
+            /** RenewalWindow checkAtMs. */
+            checkAtMs: number;
+
+            /**
+             * Creates a new RenewalWindow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RenewalWindow instance
+             */
+            static create(properties: skep.v1.RenewalWindow.$Shape): skep.v1.RenewalWindow & skep.v1.RenewalWindow.$Shape;
+            static create(properties?: skep.v1.RenewalWindow.$Properties): skep.v1.RenewalWindow;
+
+            /**
+             * Encodes the specified RenewalWindow message. Does not implicitly {@link skep.v1.RenewalWindow.verify|verify} messages.
+             * @param message RenewalWindow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RenewalWindow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewalWindow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RenewalWindow & skep.v1.RenewalWindow.$Shape} RenewalWindow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RenewalWindow & skep.v1.RenewalWindow.$Shape;
+        }
+
+        namespace RenewalWindow {
+
+            /** Properties of a RenewalWindow. */
+            interface $Properties {
+
+                /** RenewalWindow startMs */
+                startMs?: (number|null);
+
+                /** RenewalWindow endMs */
+                endMs?: (number|null);
+
+                /** RenewalWindow renewAtMs */
+                renewAtMs?: (number|null);
+
+                /** RenewalWindow checkAtMs */
+                checkAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewalWindow. */
+            type $Shape = skep.v1.RenewalWindow.$Properties;
+        }
+
+        /**
+         * Properties of an AcmeAccount.
+         * @deprecated Use skep.v1.AcmeAccount.$Properties instead.
+         */
+        interface IAcmeAccount extends skep.v1.AcmeAccount.$Properties {
+        }
+
+        /** Represents an AcmeAccount. */
+        class AcmeAccount {
+
+            /**
+             * Constructs a new AcmeAccount.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AcmeAccount.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AcmeAccount id. */
+            id: string;
+
+            /** AcmeAccount meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** AcmeAccount keyPem. */
+            keyPem: string;
+
+            /** AcmeAccount thumbprint. */
+            thumbprint: string;
+
+            /** AcmeAccount url. */
+            url: string;
+
+            /** AcmeAccount email. */
+            email: string;
+
+            /** AcmeAccount error. */
+            error: string;
+
+            /** AcmeAccount failures. */
+            failures: number;
+
+            /** AcmeAccount nextAttemptAtMs. */
+            nextAttemptAtMs: number;
+
+            /** AcmeAccount failedSettings. */
+            failedSettings: string;
+
+            /** AcmeAccount ordersPaidUntilMs. */
+            ordersPaidUntilMs: number;
+
+            /**
+             * Creates a new AcmeAccount instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AcmeAccount instance
+             */
+            static create(properties: skep.v1.AcmeAccount.$Shape): skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape;
+            static create(properties?: skep.v1.AcmeAccount.$Properties): skep.v1.AcmeAccount;
+
+            /**
+             * Encodes the specified AcmeAccount message. Does not implicitly {@link skep.v1.AcmeAccount.verify|verify} messages.
+             * @param message AcmeAccount message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AcmeAccount.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AcmeAccount message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape} AcmeAccount
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape;
+        }
+
+        namespace AcmeAccount {
+
+            /** Properties of an AcmeAccount. */
+            interface $Properties {
+
+                /** AcmeAccount id */
+                id?: (string|null);
+
+                /** AcmeAccount meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** AcmeAccount keyPem */
+                keyPem?: (string|null);
+
+                /** AcmeAccount thumbprint */
+                thumbprint?: (string|null);
+
+                /** AcmeAccount url */
+                url?: (string|null);
+
+                /** AcmeAccount email */
+                email?: (string|null);
+
+                /** AcmeAccount error */
+                error?: (string|null);
+
+                /** AcmeAccount failures */
+                failures?: (number|null);
+
+                /** AcmeAccount nextAttemptAtMs */
+                nextAttemptAtMs?: (number|null);
+
+                /** AcmeAccount failedSettings */
+                failedSettings?: (string|null);
+
+                /** AcmeAccount ordersPaidUntilMs */
+                ordersPaidUntilMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AcmeAccount. */
+            type $Shape = skep.v1.AcmeAccount.$Properties;
+        }
+
+        /**
+         * Properties of a HttpAuthority.
+         * @deprecated Use skep.v1.HttpAuthority.$Properties instead.
+         */
+        interface IHttpAuthority extends skep.v1.HttpAuthority.$Properties {
+        }
+
+        /** Represents a HttpAuthority. */
+        class HttpAuthority {
+
+            /**
+             * Constructs a new HttpAuthority.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HttpAuthority.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HttpAuthority id. */
+            id: string;
+
+            /** HttpAuthority meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** HttpAuthority certPem. */
+            certPem: string;
+
+            /** HttpAuthority keyPem. */
+            keyPem: string;
+
+            /**
+             * Creates a new HttpAuthority instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HttpAuthority instance
+             */
+            static create(properties: skep.v1.HttpAuthority.$Shape): skep.v1.HttpAuthority & skep.v1.HttpAuthority.$Shape;
+            static create(properties?: skep.v1.HttpAuthority.$Properties): skep.v1.HttpAuthority;
+
+            /**
+             * Encodes the specified HttpAuthority message. Does not implicitly {@link skep.v1.HttpAuthority.verify|verify} messages.
+             * @param message HttpAuthority message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HttpAuthority.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HttpAuthority message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HttpAuthority & skep.v1.HttpAuthority.$Shape} HttpAuthority
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HttpAuthority & skep.v1.HttpAuthority.$Shape;
+        }
+
+        namespace HttpAuthority {
+
+            /** Properties of a HttpAuthority. */
+            interface $Properties {
+
+                /** HttpAuthority id */
+                id?: (string|null);
+
+                /** HttpAuthority meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** HttpAuthority certPem */
+                certPem?: (string|null);
+
+                /** HttpAuthority keyPem */
+                keyPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HttpAuthority. */
+            type $Shape = skep.v1.HttpAuthority.$Properties;
+        }
+
+        /**
+         * Properties of an AlertChannel.
+         * @deprecated Use skep.v1.AlertChannel.$Properties instead.
+         */
+        interface IAlertChannel extends skep.v1.AlertChannel.$Properties {
+        }
+
+        /** Represents an AlertChannel. */
+        class AlertChannel {
+
+            /**
+             * Constructs a new AlertChannel.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AlertChannel.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AlertChannel id. */
+            id: string;
+
+            /** AlertChannel meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** AlertChannel name. */
+            name: string;
+
+            /** AlertChannel url. */
+            url: string;
+
+            /** AlertChannel isHeartbeat. */
+            isHeartbeat: boolean;
+
+            /** AlertChannel error. */
+            error?: (string|null);
+
+            /**
+             * Creates a new AlertChannel instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AlertChannel instance
+             */
+            static create(properties: skep.v1.AlertChannel.$Shape): skep.v1.AlertChannel & skep.v1.AlertChannel.$Shape;
+            static create(properties?: skep.v1.AlertChannel.$Properties): skep.v1.AlertChannel;
+
+            /**
+             * Encodes the specified AlertChannel message. Does not implicitly {@link skep.v1.AlertChannel.verify|verify} messages.
+             * @param message AlertChannel message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AlertChannel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AlertChannel message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AlertChannel & skep.v1.AlertChannel.$Shape} AlertChannel
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AlertChannel & skep.v1.AlertChannel.$Shape;
+        }
+
+        namespace AlertChannel {
+
+            /** Properties of an AlertChannel. */
+            interface $Properties {
+
+                /** AlertChannel id */
+                id?: (string|null);
+
+                /** AlertChannel meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** AlertChannel name */
+                name?: (string|null);
+
+                /** AlertChannel url */
+                url?: (string|null);
+
+                /** AlertChannel isHeartbeat */
+                isHeartbeat?: (boolean|null);
+
+                /** AlertChannel error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AlertChannel. */
+            type $Shape = skep.v1.AlertChannel.$Properties;
+        }
+
+        /**
+         * Properties of an AlertSilence.
+         * @deprecated Use skep.v1.AlertSilence.$Properties instead.
+         */
+        interface IAlertSilence extends skep.v1.AlertSilence.$Properties {
+        }
+
+        /** Represents an AlertSilence. */
+        class AlertSilence {
+
+            /**
+             * Constructs a new AlertSilence.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AlertSilence.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AlertSilence id. */
+            id: string;
+
+            /** AlertSilence meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** AlertSilence untilMs. */
+            untilMs: number;
+
+            /**
+             * Creates a new AlertSilence instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AlertSilence instance
+             */
+            static create(properties: skep.v1.AlertSilence.$Shape): skep.v1.AlertSilence & skep.v1.AlertSilence.$Shape;
+            static create(properties?: skep.v1.AlertSilence.$Properties): skep.v1.AlertSilence;
+
+            /**
+             * Encodes the specified AlertSilence message. Does not implicitly {@link skep.v1.AlertSilence.verify|verify} messages.
+             * @param message AlertSilence message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AlertSilence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AlertSilence message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AlertSilence & skep.v1.AlertSilence.$Shape} AlertSilence
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AlertSilence & skep.v1.AlertSilence.$Shape;
+        }
+
+        namespace AlertSilence {
+
+            /** Properties of an AlertSilence. */
+            interface $Properties {
+
+                /** AlertSilence id */
+                id?: (string|null);
+
+                /** AlertSilence meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** AlertSilence untilMs */
+                untilMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AlertSilence. */
+            type $Shape = skep.v1.AlertSilence.$Properties;
+        }
+
+        /**
+         * Properties of an Alert.
+         * @deprecated Use skep.v1.Alert.$Properties instead.
+         */
+        interface IAlert extends skep.v1.Alert.$Properties {
+        }
+
+        /** Represents an Alert. */
+        class Alert {
+
+            /**
+             * Constructs a new Alert.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Alert.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Alert id. */
+            id: string;
+
+            /** Alert meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Alert code. */
+            code: string;
+
+            /** Alert subject. */
+            subject?: (skep.v1.ProblemSubject.$Properties|null);
+
+            /** Alert message. */
+            message: string;
+
+            /** Alert remedy. */
+            remedy: string;
+
+            /** Alert sinceMs. */
+            sinceMs: number;
+
+            /** Alert endedMs. */
+            endedMs?: (number|null);
+
+            /** Alert status. */
+            status: string;
+
+            /** Alert affected. */
+            affected: string;
+
+            /** Alert effectIds. */
+            effectIds: string[];
+
+            /** Alert isSilenced. */
+            isSilenced: boolean;
+
+            /** Alert announcedAtMs. */
+            announcedAtMs: number;
+
+            /** Alert delivered. */
+            delivered: { [k: string]: number };
+
+            /**
+             * Creates a new Alert instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Alert instance
+             */
+            static create(properties: skep.v1.Alert.$Shape): skep.v1.Alert & skep.v1.Alert.$Shape;
+            static create(properties?: skep.v1.Alert.$Properties): skep.v1.Alert;
+
+            /**
+             * Encodes the specified Alert message. Does not implicitly {@link skep.v1.Alert.verify|verify} messages.
+             * @param message Alert message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Alert.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Alert message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Alert & skep.v1.Alert.$Shape} Alert
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Alert & skep.v1.Alert.$Shape;
+        }
+
+        namespace Alert {
+
+            /** Properties of an Alert. */
+            interface $Properties {
+
+                /** Alert id */
+                id?: (string|null);
+
+                /** Alert meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Alert code */
+                code?: (string|null);
+
+                /** Alert subject */
+                subject?: (skep.v1.ProblemSubject.$Properties|null);
+
+                /** Alert message */
+                message?: (string|null);
+
+                /** Alert remedy */
+                remedy?: (string|null);
+
+                /** Alert sinceMs */
+                sinceMs?: (number|null);
+
+                /** Alert endedMs */
+                endedMs?: (number|null);
+
+                /** Alert status */
+                status?: (string|null);
+
+                /** Alert affected */
+                affected?: (string|null);
+
+                /** Alert effectIds */
+                effectIds?: (string[]|null);
+
+                /** Alert isSilenced */
+                isSilenced?: (boolean|null);
+
+                /** Alert announcedAtMs */
+                announcedAtMs?: (number|null);
+
+                /** Alert delivered */
+                delivered?: ({ [k: string]: number }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Alert. */
+            type $Shape = skep.v1.Alert.$Properties;
+        }
+
+        /**
+         * Properties of a Stack.
+         * @deprecated Use skep.v1.Stack.$Properties instead.
+         */
+        interface IStack extends skep.v1.Stack.$Properties {
+        }
+
+        /** Represents a Stack. */
+        class Stack {
+
+            /**
+             * Constructs a new Stack.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Stack.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Stack id. */
+            id: string;
+
+            /** Stack meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Stack revisions. */
+            revisions: skep.v1.Revision.$Properties[];
+
+            /** Stack openUntilMs. */
+            openUntilMs: number;
+
+            /**
+             * Creates a new Stack instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Stack instance
+             */
+            static create(properties: skep.v1.Stack.$Shape): skep.v1.Stack & skep.v1.Stack.$Shape;
+            static create(properties?: skep.v1.Stack.$Properties): skep.v1.Stack;
+
+            /**
+             * Encodes the specified Stack message. Does not implicitly {@link skep.v1.Stack.verify|verify} messages.
+             * @param message Stack message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Stack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Stack message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Stack & skep.v1.Stack.$Shape} Stack
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Stack & skep.v1.Stack.$Shape;
+        }
+
+        namespace Stack {
+
+            /** Properties of a Stack. */
+            interface $Properties {
+
+                /** Stack id */
+                id?: (string|null);
+
+                /** Stack meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Stack revisions */
+                revisions?: (skep.v1.Revision.$Properties[]|null);
+
+                /** Stack openUntilMs */
+                openUntilMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Stack. */
+            type $Shape = skep.v1.Stack.$Properties;
+        }
+
+        /**
+         * Properties of a Revision.
+         * @deprecated Use skep.v1.Revision.$Properties instead.
+         */
+        interface IRevision extends skep.v1.Revision.$Properties {
+        }
+
+        /** Represents a Revision. */
+        class Revision {
+
+            /**
+             * Constructs a new Revision.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Revision.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Revision number. */
+            number: number;
+
+            /** Revision timeMs. */
+            timeMs: number;
+
+            /** Revision actor. */
+            actor?: (skep.v1.Actor.$Properties|null);
+
+            /** Revision cause. */
+            cause: string;
+
+            /** Revision rollbackTo. */
+            rollbackTo?: (number|null);
+
+            /** Revision commit. */
+            commit?: (string|null);
+
+            /** Revision outcome. */
+            outcome: string;
+
+            /** Revision message. */
+            message: string;
+
+            /** Revision endedAtMs. */
+            endedAtMs?: (number|null);
+
+            /** Revision summary. */
+            summary?: (string|null);
+
+            /** Revision isScaling. */
+            isScaling?: (boolean|null);
+
+            /**
+             * Creates a new Revision instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Revision instance
+             */
+            static create(properties: skep.v1.Revision.$Shape): skep.v1.Revision & skep.v1.Revision.$Shape;
+            static create(properties?: skep.v1.Revision.$Properties): skep.v1.Revision;
+
+            /**
+             * Encodes the specified Revision message. Does not implicitly {@link skep.v1.Revision.verify|verify} messages.
+             * @param message Revision message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Revision message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Revision & skep.v1.Revision.$Shape} Revision
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Revision & skep.v1.Revision.$Shape;
+        }
+
+        namespace Revision {
+
+            /** Properties of a Revision. */
+            interface $Properties {
+
+                /** Revision number */
+                number?: (number|null);
+
+                /** Revision timeMs */
+                timeMs?: (number|null);
+
+                /** Revision actor */
+                actor?: (skep.v1.Actor.$Properties|null);
+
+                /** Revision cause */
+                cause?: (string|null);
+
+                /** Revision rollbackTo */
+                rollbackTo?: (number|null);
+
+                /** Revision commit */
+                commit?: (string|null);
+
+                /** Revision outcome */
+                outcome?: (string|null);
+
+                /** Revision message */
+                message?: (string|null);
+
+                /** Revision endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** Revision summary */
+                summary?: (string|null);
+
+                /** Revision isScaling */
+                isScaling?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Revision. */
+            type $Shape = skep.v1.Revision.$Properties;
+        }
+
+        /**
+         * Properties of an Actor.
+         * @deprecated Use skep.v1.Actor.$Properties instead.
+         */
+        interface IActor extends skep.v1.Actor.$Properties {
+        }
+
+        /** Represents an Actor. */
+        class Actor {
+
+            /**
+             * Constructs a new Actor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Actor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Actor kind. */
+            kind: string;
+
+            /** Actor name. */
+            name?: (string|null);
+
+            /**
+             * Creates a new Actor instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Actor instance
+             */
+            static create(properties: skep.v1.Actor.$Shape): skep.v1.Actor & skep.v1.Actor.$Shape;
+            static create(properties?: skep.v1.Actor.$Properties): skep.v1.Actor;
+
+            /**
+             * Encodes the specified Actor message. Does not implicitly {@link skep.v1.Actor.verify|verify} messages.
+             * @param message Actor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Actor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Actor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Actor & skep.v1.Actor.$Shape} Actor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Actor & skep.v1.Actor.$Shape;
+        }
+
+        namespace Actor {
+
+            /** Properties of an Actor. */
+            interface $Properties {
+
+                /** Actor kind */
+                kind?: (string|null);
+
+                /** Actor name */
+                name?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Actor. */
+            type $Shape = skep.v1.Actor.$Properties;
+        }
+
+        /**
+         * Properties of a StackEntry.
+         * @deprecated Use skep.v1.StackEntry.$Properties instead.
+         */
+        interface IStackEntry extends skep.v1.StackEntry.$Properties {
+        }
+
+        /** Represents a StackEntry. */
+        class StackEntry {
+
+            /**
+             * Constructs a new StackEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackEntry id. */
+            id: string;
+
+            /** StackEntry meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackEntry stack. */
+            stack: string;
+
+            /** StackEntry revision. */
+            revision: number;
+
+            /** StackEntry kind. */
+            kind: string;
+
+            /** StackEntry name. */
+            name: string;
+
+            /** StackEntry action. */
+            action: string;
+
+            /** StackEntry differences. */
+            differences: string[];
+
+            /** StackEntry objectId. */
+            objectId: string;
+
+            /** StackEntry isPruned. */
+            isPruned: boolean;
+
+            /** StackEntry service. */
+            service?: (skep.v1.ServiceSpec.$Properties|null);
+
+            /** StackEntry networkNames. */
+            networkNames: { [k: string]: string };
+
+            /** StackEntry network. */
+            network?: (skep.v1.NetworkSpec.$Properties|null);
+
+            /**
+             * Creates a new StackEntry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackEntry instance
+             */
+            static create(properties: skep.v1.StackEntry.$Shape): skep.v1.StackEntry & skep.v1.StackEntry.$Shape;
+            static create(properties?: skep.v1.StackEntry.$Properties): skep.v1.StackEntry;
+
+            /**
+             * Encodes the specified StackEntry message. Does not implicitly {@link skep.v1.StackEntry.verify|verify} messages.
+             * @param message StackEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackEntry & skep.v1.StackEntry.$Shape} StackEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackEntry & skep.v1.StackEntry.$Shape;
+        }
+
+        namespace StackEntry {
+
+            /** Properties of a StackEntry. */
+            interface $Properties {
+
+                /** StackEntry id */
+                id?: (string|null);
+
+                /** StackEntry meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackEntry stack */
+                stack?: (string|null);
+
+                /** StackEntry revision */
+                revision?: (number|null);
+
+                /** StackEntry kind */
+                kind?: (string|null);
+
+                /** StackEntry name */
+                name?: (string|null);
+
+                /** StackEntry action */
+                action?: (string|null);
+
+                /** StackEntry differences */
+                differences?: (string[]|null);
+
+                /** StackEntry objectId */
+                objectId?: (string|null);
+
+                /** StackEntry isPruned */
+                isPruned?: (boolean|null);
+
+                /** StackEntry service */
+                service?: (skep.v1.ServiceSpec.$Properties|null);
+
+                /** StackEntry networkNames */
+                networkNames?: ({ [k: string]: string }|null);
+
+                /** StackEntry network */
+                network?: (skep.v1.NetworkSpec.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackEntry. */
+            type $Shape = skep.v1.StackEntry.$Properties;
+        }
+
+        /**
+         * Properties of a Problem.
+         * @deprecated Use skep.v1.Problem.$Properties instead.
+         */
+        interface IProblem extends skep.v1.Problem.$Properties {
+        }
+
+        /** Represents a Problem. */
+        class Problem {
+
+            /**
+             * Constructs a new Problem.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Problem.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Problem id. */
+            id: string;
+
+            /** Problem meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Problem code. */
+            code: string;
+
+            /** Problem subject. */
+            subject?: (skep.v1.ProblemSubject.$Properties|null);
+
+            /** Problem level. */
+            level: string;
+
+            /** Problem message. */
+            message: string;
+
+            /** Problem remedy. */
+            remedy: string;
+
+            /** Problem sinceMs. */
+            sinceMs: number;
+
+            /** Problem endedMs. */
+            endedMs?: (number|null);
+
+            /** Problem nodeId. */
+            nodeId: string;
+
+            /** Problem causeId. */
+            causeId: string;
+
+            /**
+             * Creates a new Problem instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Problem instance
+             */
+            static create(properties: skep.v1.Problem.$Shape): skep.v1.Problem & skep.v1.Problem.$Shape;
+            static create(properties?: skep.v1.Problem.$Properties): skep.v1.Problem;
+
+            /**
+             * Encodes the specified Problem message. Does not implicitly {@link skep.v1.Problem.verify|verify} messages.
+             * @param message Problem message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Problem.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Problem message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Problem & skep.v1.Problem.$Shape} Problem
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Problem & skep.v1.Problem.$Shape;
+        }
+
+        namespace Problem {
+
+            /** Properties of a Problem. */
+            interface $Properties {
+
+                /** Problem id */
+                id?: (string|null);
+
+                /** Problem meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Problem code */
+                code?: (string|null);
+
+                /** Problem subject */
+                subject?: (skep.v1.ProblemSubject.$Properties|null);
+
+                /** Problem level */
+                level?: (string|null);
+
+                /** Problem message */
+                message?: (string|null);
+
+                /** Problem remedy */
+                remedy?: (string|null);
+
+                /** Problem sinceMs */
+                sinceMs?: (number|null);
+
+                /** Problem endedMs */
+                endedMs?: (number|null);
+
+                /** Problem nodeId */
+                nodeId?: (string|null);
+
+                /** Problem causeId */
+                causeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Problem. */
+            type $Shape = skep.v1.Problem.$Properties;
+        }
+
+        /**
+         * Properties of a ProblemSubject.
+         * @deprecated Use skep.v1.ProblemSubject.$Properties instead.
+         */
+        interface IProblemSubject extends skep.v1.ProblemSubject.$Properties {
+        }
+
+        /** Represents a ProblemSubject. */
+        class ProblemSubject {
+
+            /**
+             * Constructs a new ProblemSubject.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ProblemSubject.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ProblemSubject kind. */
+            kind: string;
+
+            /** ProblemSubject id. */
+            id: string;
+
+            /** ProblemSubject name. */
+            name: string;
+
+            /**
+             * Creates a new ProblemSubject instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ProblemSubject instance
+             */
+            static create(properties: skep.v1.ProblemSubject.$Shape): skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape;
+            static create(properties?: skep.v1.ProblemSubject.$Properties): skep.v1.ProblemSubject;
+
+            /**
+             * Encodes the specified ProblemSubject message. Does not implicitly {@link skep.v1.ProblemSubject.verify|verify} messages.
+             * @param message ProblemSubject message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ProblemSubject.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ProblemSubject message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape} ProblemSubject
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape;
+        }
+
+        namespace ProblemSubject {
+
+            /** Properties of a ProblemSubject. */
+            interface $Properties {
+
+                /** ProblemSubject kind */
+                kind?: (string|null);
+
+                /** ProblemSubject id */
+                id?: (string|null);
+
+                /** ProblemSubject name */
+                name?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ProblemSubject. */
+            type $Shape = skep.v1.ProblemSubject.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceRestarts.
+         * @deprecated Use skep.v1.ServiceRestarts.$Properties instead.
+         */
+        interface IServiceRestarts extends skep.v1.ServiceRestarts.$Properties {
+        }
+
+        /** Represents a ServiceRestarts. */
+        class ServiceRestarts {
+
+            /**
+             * Constructs a new ServiceRestarts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceRestarts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceRestarts id. */
+            id: string;
+
+            /** ServiceRestarts meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** ServiceRestarts total. */
+            total: number;
+
+            /** ServiceRestarts recent. */
+            recent: skep.v1.Restart.$Properties[];
+
+            /**
+             * Creates a new ServiceRestarts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceRestarts instance
+             */
+            static create(properties: skep.v1.ServiceRestarts.$Shape): skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape;
+            static create(properties?: skep.v1.ServiceRestarts.$Properties): skep.v1.ServiceRestarts;
+
+            /**
+             * Encodes the specified ServiceRestarts message. Does not implicitly {@link skep.v1.ServiceRestarts.verify|verify} messages.
+             * @param message ServiceRestarts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceRestarts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceRestarts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape} ServiceRestarts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape;
+        }
+
+        namespace ServiceRestarts {
+
+            /** Properties of a ServiceRestarts. */
+            interface $Properties {
+
+                /** ServiceRestarts id */
+                id?: (string|null);
+
+                /** ServiceRestarts meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** ServiceRestarts total */
+                total?: (number|null);
+
+                /** ServiceRestarts recent */
+                recent?: (skep.v1.Restart.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceRestarts. */
+            type $Shape = skep.v1.ServiceRestarts.$Properties;
+        }
+
+        /**
+         * Properties of a Restart.
+         * @deprecated Use skep.v1.Restart.$Properties instead.
+         */
+        interface IRestart extends skep.v1.Restart.$Properties {
+        }
+
+        /** Represents a Restart. */
+        class Restart {
+
+            /**
+             * Constructs a new Restart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Restart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Restart timeMs. */
+            timeMs: number;
+
+            /** Restart slot. */
+            slot: number;
+
+            /** Restart nodeId. */
+            nodeId: string;
+
+            /** Restart specVersion. */
+            specVersion: number;
+
+            /** Restart error. */
+            error: string;
+
+            /**
+             * Creates a new Restart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Restart instance
+             */
+            static create(properties: skep.v1.Restart.$Shape): skep.v1.Restart & skep.v1.Restart.$Shape;
+            static create(properties?: skep.v1.Restart.$Properties): skep.v1.Restart;
+
+            /**
+             * Encodes the specified Restart message. Does not implicitly {@link skep.v1.Restart.verify|verify} messages.
+             * @param message Restart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Restart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Restart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Restart & skep.v1.Restart.$Shape} Restart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Restart & skep.v1.Restart.$Shape;
+        }
+
+        namespace Restart {
+
+            /** Properties of a Restart. */
+            interface $Properties {
+
+                /** Restart timeMs */
+                timeMs?: (number|null);
+
+                /** Restart slot */
+                slot?: (number|null);
+
+                /** Restart nodeId */
+                nodeId?: (string|null);
+
+                /** Restart specVersion */
+                specVersion?: (number|null);
+
+                /** Restart error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Restart. */
+            type $Shape = skep.v1.Restart.$Properties;
+        }
+
+        /**
+         * Properties of a StoreAction.
+         * @deprecated Use skep.v1.StoreAction.$Properties instead.
+         */
+        interface IStoreAction extends skep.v1.StoreAction.$Properties {
+        }
+
+        /** Represents a StoreAction. */
+        class StoreAction {
+
+            /**
+             * Constructs a new StoreAction.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StoreAction.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StoreAction action. */
+            action: string;
+
+            /** StoreAction table. */
+            table: string;
+
+            /** StoreAction id. */
+            id: string;
+
+            /** StoreAction node. */
+            node?: (skep.v1.Node.$Properties|null);
+
+            /** StoreAction service. */
+            service?: (skep.v1.Service.$Properties|null);
+
+            /** StoreAction task. */
+            task?: (skep.v1.Task.$Properties|null);
+
+            /** StoreAction network. */
+            network?: (skep.v1.Network.$Properties|null);
+
+            /** StoreAction secret. */
+            secret?: (skep.v1.Secret.$Properties|null);
+
+            /** StoreAction config. */
+            config?: (skep.v1.Config.$Properties|null);
+
+            /** StoreAction volume. */
+            volume?: (skep.v1.Volume.$Properties|null);
+
+            /** StoreAction cluster. */
+            cluster?: (skep.v1.Cluster.$Properties|null);
+
+            /** StoreAction volumeLocation. */
+            volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
+
+            /** StoreAction volumeMove. */
+            volumeMove?: (skep.v1.VolumeMove.$Properties|null);
+
+            /** StoreAction volumeBackup. */
+            volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
+
+            /** StoreAction volumeStandby. */
+            volumeStandby?: (skep.v1.VolumeStandby.$Properties|null);
+
+            /** StoreAction httpCertificate. */
+            httpCertificate?: (skep.v1.HttpCertificate.$Properties|null);
+
+            /** StoreAction acmeAccount. */
+            acmeAccount?: (skep.v1.AcmeAccount.$Properties|null);
+
+            /** StoreAction httpAuthority. */
+            httpAuthority?: (skep.v1.HttpAuthority.$Properties|null);
+
+            /** StoreAction progress. */
+            progress?: (skep.v1.TaskProgress.$Properties|null);
+
+            /** StoreAction stack. */
+            stack?: (skep.v1.Stack.$Properties|null);
+
+            /** StoreAction stackEntry. */
+            stackEntry?: (skep.v1.StackEntry.$Properties|null);
+
+            /** StoreAction problem. */
+            problem?: (skep.v1.Problem.$Properties|null);
+
+            /** StoreAction serviceRestarts. */
+            serviceRestarts?: (skep.v1.ServiceRestarts.$Properties|null);
+
+            /** StoreAction alertChannel. */
+            alertChannel?: (skep.v1.AlertChannel.$Properties|null);
+
+            /** StoreAction alertSilence. */
+            alertSilence?: (skep.v1.AlertSilence.$Properties|null);
+
+            /** StoreAction alert. */
+            alert?: (skep.v1.Alert.$Properties|null);
+
+            /** StoreAction object. */
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert");
+
+            /**
+             * Creates a new StoreAction instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoreAction instance
+             */
+            static create(properties: skep.v1.StoreAction.$Shape): skep.v1.StoreAction & skep.v1.StoreAction.$Shape;
+            static create(properties?: skep.v1.StoreAction.$Properties): skep.v1.StoreAction;
+
+            /**
+             * Encodes the specified StoreAction message. Does not implicitly {@link skep.v1.StoreAction.verify|verify} messages.
+             * @param message StoreAction message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StoreAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoreAction message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StoreAction & skep.v1.StoreAction.$Shape} StoreAction
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreAction & skep.v1.StoreAction.$Shape;
+        }
+
+        namespace StoreAction {
+
+            /** Properties of a StoreAction. */
+            interface $Properties {
+
+                /** StoreAction action */
+                action?: (string|null);
+
+                /** StoreAction table */
+                table?: (string|null);
+
+                /** StoreAction id */
+                id?: (string|null);
+
+                /** StoreAction node */
+                node?: (skep.v1.Node.$Properties|null);
+
+                /** StoreAction service */
+                service?: (skep.v1.Service.$Properties|null);
+
+                /** StoreAction task */
+                task?: (skep.v1.Task.$Properties|null);
+
+                /** StoreAction network */
+                network?: (skep.v1.Network.$Properties|null);
+
+                /** StoreAction secret */
+                secret?: (skep.v1.Secret.$Properties|null);
+
+                /** StoreAction config */
+                config?: (skep.v1.Config.$Properties|null);
+
+                /** StoreAction volume */
+                volume?: (skep.v1.Volume.$Properties|null);
+
+                /** StoreAction cluster */
+                cluster?: (skep.v1.Cluster.$Properties|null);
+
+                /** StoreAction volumeLocation */
+                volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
+
+                /** StoreAction volumeMove */
+                volumeMove?: (skep.v1.VolumeMove.$Properties|null);
+
+                /** StoreAction volumeBackup */
+                volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
+
+                /** StoreAction volumeStandby */
+                volumeStandby?: (skep.v1.VolumeStandby.$Properties|null);
+
+                /** StoreAction httpCertificate */
+                httpCertificate?: (skep.v1.HttpCertificate.$Properties|null);
+
+                /** StoreAction acmeAccount */
+                acmeAccount?: (skep.v1.AcmeAccount.$Properties|null);
+
+                /** StoreAction httpAuthority */
+                httpAuthority?: (skep.v1.HttpAuthority.$Properties|null);
+
+                /** StoreAction progress */
+                progress?: (skep.v1.TaskProgress.$Properties|null);
+
+                /** StoreAction stack */
+                stack?: (skep.v1.Stack.$Properties|null);
+
+                /** StoreAction stackEntry */
+                stackEntry?: (skep.v1.StackEntry.$Properties|null);
+
+                /** StoreAction problem */
+                problem?: (skep.v1.Problem.$Properties|null);
+
+                /** StoreAction serviceRestarts */
+                serviceRestarts?: (skep.v1.ServiceRestarts.$Properties|null);
+
+                /** StoreAction alertChannel */
+                alertChannel?: (skep.v1.AlertChannel.$Properties|null);
+
+                /** StoreAction alertSilence */
+                alertSilence?: (skep.v1.AlertSilence.$Properties|null);
+
+                /** StoreAction alert */
+                alert?: (skep.v1.Alert.$Properties|null);
+
+                /** StoreAction object */
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of a StoreAction. */
+            type $Shape = {
+              action?: string|null;
+              table?: string|null;
+              id?: string|null;
+              node?: skep.v1.Node.$Shape|null;
+              service?: skep.v1.Service.$Shape|null;
+              task?: skep.v1.Task.$Shape|null;
+              network?: skep.v1.Network.$Shape|null;
+              secret?: skep.v1.Secret.$Shape|null;
+              config?: skep.v1.Config.$Shape|null;
+              volume?: skep.v1.Volume.$Shape|null;
+              cluster?: skep.v1.Cluster.$Shape|null;
+              volumeLocation?: skep.v1.VolumeLocation.$Shape|null;
+              volumeMove?: skep.v1.VolumeMove.$Shape|null;
+              volumeBackup?: skep.v1.BackupRecord.$Shape|null;
+              volumeStandby?: skep.v1.VolumeStandby.$Shape|null;
+              httpCertificate?: skep.v1.HttpCertificate.$Shape|null;
+              acmeAccount?: skep.v1.AcmeAccount.$Shape|null;
+              httpAuthority?: skep.v1.HttpAuthority.$Shape|null;
+              progress?: skep.v1.TaskProgress.$Shape|null;
+              stack?: skep.v1.Stack.$Shape|null;
+              stackEntry?: skep.v1.StackEntry.$Shape|null;
+              problem?: skep.v1.Problem.$Shape|null;
+              serviceRestarts?: skep.v1.ServiceRestarts.$Shape|null;
+              alertChannel?: skep.v1.AlertChannel.$Shape|null;
+              alertSilence?: skep.v1.AlertSilence.$Shape|null;
+              alert?: skep.v1.Alert.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape })
+            );
+        }
+
+        /**
+         * Properties of a TaskProgress.
+         * @deprecated Use skep.v1.TaskProgress.$Properties instead.
+         */
+        interface ITaskProgress extends skep.v1.TaskProgress.$Properties {
+        }
+
+        /** Represents a TaskProgress. */
+        class TaskProgress {
+
+            /**
+             * Constructs a new TaskProgress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskProgress.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskProgress updatedAtMs. */
+            updatedAtMs: number;
+
+            /** TaskProgress desiredState. */
+            desiredState: number;
+
+            /** TaskProgress nodeId. */
+            nodeId?: (string|null);
+
+            /** TaskProgress status. */
+            status?: (skep.v1.TaskStatus.$Properties|null);
+
+            /**
+             * Creates a new TaskProgress instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskProgress instance
+             */
+            static create(properties: skep.v1.TaskProgress.$Shape): skep.v1.TaskProgress & skep.v1.TaskProgress.$Shape;
+            static create(properties?: skep.v1.TaskProgress.$Properties): skep.v1.TaskProgress;
+
+            /**
+             * Encodes the specified TaskProgress message. Does not implicitly {@link skep.v1.TaskProgress.verify|verify} messages.
+             * @param message TaskProgress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskProgress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskProgress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskProgress & skep.v1.TaskProgress.$Shape} TaskProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskProgress & skep.v1.TaskProgress.$Shape;
+        }
+
+        namespace TaskProgress {
+
+            /** Properties of a TaskProgress. */
+            interface $Properties {
+
+                /** TaskProgress updatedAtMs */
+                updatedAtMs?: (number|null);
+
+                /** TaskProgress desiredState */
+                desiredState?: (number|null);
+
+                /** TaskProgress nodeId */
+                nodeId?: (string|null);
+
+                /** TaskProgress status */
+                status?: (skep.v1.TaskStatus.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskProgress. */
+            type $Shape = skep.v1.TaskProgress.$Properties;
+        }
+
+        /**
+         * Properties of a StoreChange.
+         * @deprecated Use skep.v1.StoreChange.$Properties instead.
+         */
+        interface IStoreChange extends skep.v1.StoreChange.$Properties {
+        }
+
+        /** Represents a StoreChange. */
+        class StoreChange {
+
+            /**
+             * Constructs a new StoreChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StoreChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StoreChange actions. */
+            actions: skep.v1.StoreAction.$Properties[];
+
+            /** StoreChange timeMs. */
+            timeMs: number;
+
+            /** StoreChange released. */
+            released: skep.v1.ReleasedAddress.$Properties[];
+
+            /** StoreChange writeId. */
+            writeId?: (string|null);
+
+            /**
+             * Creates a new StoreChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoreChange instance
+             */
+            static create(properties: skep.v1.StoreChange.$Shape): skep.v1.StoreChange & skep.v1.StoreChange.$Shape;
+            static create(properties?: skep.v1.StoreChange.$Properties): skep.v1.StoreChange;
+
+            /**
+             * Encodes the specified StoreChange message. Does not implicitly {@link skep.v1.StoreChange.verify|verify} messages.
+             * @param message StoreChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StoreChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoreChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StoreChange & skep.v1.StoreChange.$Shape} StoreChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreChange & skep.v1.StoreChange.$Shape;
+        }
+
+        namespace StoreChange {
+
+            /** Properties of a StoreChange. */
+            interface $Properties {
+
+                /** StoreChange actions */
+                actions?: (skep.v1.StoreAction.$Properties[]|null);
+
+                /** StoreChange timeMs */
+                timeMs?: (number|null);
+
+                /** StoreChange released */
+                released?: (skep.v1.ReleasedAddress.$Properties[]|null);
+
+                /** StoreChange writeId */
+                writeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StoreChange. */
+            type $Shape = {
+              actions?: skep.v1.StoreAction.$Shape[]|null;
+              timeMs?: number|null;
+              released?: skep.v1.ReleasedAddress.$Shape[]|null;
+              writeId?: string|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a ReleasedAddress.
+         * @deprecated Use skep.v1.ReleasedAddress.$Properties instead.
+         */
+        interface IReleasedAddress extends skep.v1.ReleasedAddress.$Properties {
+        }
+
+        /** Represents a ReleasedAddress. */
+        class ReleasedAddress {
+
+            /**
+             * Constructs a new ReleasedAddress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReleasedAddress.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReleasedAddress networkId. */
+            networkId: string;
+
+            /** ReleasedAddress address. */
+            address: string;
+
+            /**
+             * Creates a new ReleasedAddress instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReleasedAddress instance
+             */
+            static create(properties: skep.v1.ReleasedAddress.$Shape): skep.v1.ReleasedAddress & skep.v1.ReleasedAddress.$Shape;
+            static create(properties?: skep.v1.ReleasedAddress.$Properties): skep.v1.ReleasedAddress;
+
+            /**
+             * Encodes the specified ReleasedAddress message. Does not implicitly {@link skep.v1.ReleasedAddress.verify|verify} messages.
+             * @param message ReleasedAddress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReleasedAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReleasedAddress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReleasedAddress & skep.v1.ReleasedAddress.$Shape} ReleasedAddress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReleasedAddress & skep.v1.ReleasedAddress.$Shape;
+        }
+
+        namespace ReleasedAddress {
+
+            /** Properties of a ReleasedAddress. */
+            interface $Properties {
+
+                /** ReleasedAddress networkId */
+                networkId?: (string|null);
+
+                /** ReleasedAddress address */
+                address?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReleasedAddress. */
+            type $Shape = skep.v1.ReleasedAddress.$Properties;
+        }
+
+        /**
+         * Properties of a NetworkSpec.
+         * @deprecated Use skep.v1.NetworkSpec.$Properties instead.
+         */
+        interface INetworkSpec extends skep.v1.NetworkSpec.$Properties {
+        }
+
+        /** Represents a NetworkSpec. */
+        class NetworkSpec {
+
+            /**
+             * Constructs a new NetworkSpec.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NetworkSpec.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NetworkSpec name. */
+            name: string;
+
+            /** NetworkSpec labels. */
+            labels: { [k: string]: string };
+
+            /** NetworkSpec driver. */
+            driver?: (skep.v1.Driver.$Properties|null);
+
+            /** NetworkSpec ipv6Enabled. */
+            ipv6Enabled: boolean;
+
+            /** NetworkSpec internal. */
+            internal: boolean;
+
+            /** NetworkSpec attachable. */
+            attachable: boolean;
+
+            /** NetworkSpec ingress. */
+            ingress: boolean;
+
+            /** NetworkSpec ipam. */
+            ipam?: (skep.v1.Ipam.$Properties|null);
+
+            /** NetworkSpec scope. */
+            scope: string;
+
+            /** NetworkSpec configFrom. */
+            configFrom: string;
+
+            /**
+             * Creates a new NetworkSpec instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NetworkSpec instance
+             */
+            static create(properties: skep.v1.NetworkSpec.$Shape): skep.v1.NetworkSpec & skep.v1.NetworkSpec.$Shape;
+            static create(properties?: skep.v1.NetworkSpec.$Properties): skep.v1.NetworkSpec;
+
+            /**
+             * Encodes the specified NetworkSpec message. Does not implicitly {@link skep.v1.NetworkSpec.verify|verify} messages.
+             * @param message NetworkSpec message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NetworkSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NetworkSpec message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NetworkSpec & skep.v1.NetworkSpec.$Shape} NetworkSpec
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkSpec & skep.v1.NetworkSpec.$Shape;
+        }
+
+        namespace NetworkSpec {
+
+            /** Properties of a NetworkSpec. */
+            interface $Properties {
+
+                /** NetworkSpec name */
+                name?: (string|null);
+
+                /** NetworkSpec labels */
+                labels?: ({ [k: string]: string }|null);
+
+                /** NetworkSpec driver */
+                driver?: (skep.v1.Driver.$Properties|null);
+
+                /** NetworkSpec ipv6Enabled */
+                ipv6Enabled?: (boolean|null);
+
+                /** NetworkSpec internal */
+                internal?: (boolean|null);
+
+                /** NetworkSpec attachable */
+                attachable?: (boolean|null);
+
+                /** NetworkSpec ingress */
+                ingress?: (boolean|null);
+
+                /** NetworkSpec ipam */
+                ipam?: (skep.v1.Ipam.$Properties|null);
+
+                /** NetworkSpec scope */
+                scope?: (string|null);
+
+                /** NetworkSpec configFrom */
+                configFrom?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NetworkSpec. */
+            type $Shape = skep.v1.NetworkSpec.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeAccessMode.
+         * @deprecated Use skep.v1.VolumeAccessMode.$Properties instead.
+         */
+        interface IVolumeAccessMode extends skep.v1.VolumeAccessMode.$Properties {
+        }
+
+        /** Represents a VolumeAccessMode. */
+        class VolumeAccessMode {
+
+            /**
+             * Constructs a new VolumeAccessMode.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeAccessMode.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeAccessMode scope. */
+            scope: string;
+
+            /** VolumeAccessMode sharing. */
+            sharing: string;
+
+            /** VolumeAccessMode mount. */
+            mount: boolean;
+
+            /** VolumeAccessMode fsType. */
+            fsType: string;
+
+            /** VolumeAccessMode mountFlags. */
+            mountFlags: string[];
+
+            /**
+             * Creates a new VolumeAccessMode instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeAccessMode instance
+             */
+            static create(properties: skep.v1.VolumeAccessMode.$Shape): skep.v1.VolumeAccessMode & skep.v1.VolumeAccessMode.$Shape;
+            static create(properties?: skep.v1.VolumeAccessMode.$Properties): skep.v1.VolumeAccessMode;
+
+            /**
+             * Encodes the specified VolumeAccessMode message. Does not implicitly {@link skep.v1.VolumeAccessMode.verify|verify} messages.
+             * @param message VolumeAccessMode message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeAccessMode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeAccessMode message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeAccessMode & skep.v1.VolumeAccessMode.$Shape} VolumeAccessMode
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeAccessMode & skep.v1.VolumeAccessMode.$Shape;
+        }
+
+        namespace VolumeAccessMode {
+
+            /** Properties of a VolumeAccessMode. */
+            interface $Properties {
+
+                /** VolumeAccessMode scope */
+                scope?: (string|null);
+
+                /** VolumeAccessMode sharing */
+                sharing?: (string|null);
+
+                /** VolumeAccessMode mount */
+                mount?: (boolean|null);
+
+                /** VolumeAccessMode fsType */
+                fsType?: (string|null);
+
+                /** VolumeAccessMode mountFlags */
+                mountFlags?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeAccessMode. */
+            type $Shape = skep.v1.VolumeAccessMode.$Properties;
+        }
+
+        /**
+         * Properties of a Topology.
+         * @deprecated Use skep.v1.Topology.$Properties instead.
+         */
+        interface ITopology extends skep.v1.Topology.$Properties {
+        }
+
+        /** Represents a Topology. */
+        class Topology {
+
+            /**
+             * Constructs a new Topology.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Topology.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Topology segments. */
+            segments: { [k: string]: string };
+
+            /**
+             * Creates a new Topology instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Topology instance
+             */
+            static create(properties: skep.v1.Topology.$Shape): skep.v1.Topology & skep.v1.Topology.$Shape;
+            static create(properties?: skep.v1.Topology.$Properties): skep.v1.Topology;
+
+            /**
+             * Encodes the specified Topology message. Does not implicitly {@link skep.v1.Topology.verify|verify} messages.
+             * @param message Topology message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Topology.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Topology message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Topology & skep.v1.Topology.$Shape} Topology
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Topology & skep.v1.Topology.$Shape;
+        }
+
+        namespace Topology {
+
+            /** Properties of a Topology. */
+            interface $Properties {
+
+                /** Topology segments */
+                segments?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Topology. */
+            type $Shape = skep.v1.Topology.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeSecret.
+         * @deprecated Use skep.v1.VolumeSecret.$Properties instead.
+         */
+        interface IVolumeSecret extends skep.v1.VolumeSecret.$Properties {
+        }
+
+        /** Represents a VolumeSecret. */
+        class VolumeSecret {
+
+            /**
+             * Constructs a new VolumeSecret.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeSecret.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeSecret key. */
+            key: string;
+
+            /** VolumeSecret secret. */
+            secret: string;
+
+            /**
+             * Creates a new VolumeSecret instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeSecret instance
+             */
+            static create(properties: skep.v1.VolumeSecret.$Shape): skep.v1.VolumeSecret & skep.v1.VolumeSecret.$Shape;
+            static create(properties?: skep.v1.VolumeSecret.$Properties): skep.v1.VolumeSecret;
+
+            /**
+             * Encodes the specified VolumeSecret message. Does not implicitly {@link skep.v1.VolumeSecret.verify|verify} messages.
+             * @param message VolumeSecret message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeSecret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeSecret message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeSecret & skep.v1.VolumeSecret.$Shape} VolumeSecret
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeSecret & skep.v1.VolumeSecret.$Shape;
+        }
+
+        namespace VolumeSecret {
+
+            /** Properties of a VolumeSecret. */
+            interface $Properties {
+
+                /** VolumeSecret key */
+                key?: (string|null);
+
+                /** VolumeSecret secret */
+                secret?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeSecret. */
+            type $Shape = skep.v1.VolumeSecret.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeSpec.
+         * @deprecated Use skep.v1.VolumeSpec.$Properties instead.
+         */
+        interface IVolumeSpec extends skep.v1.VolumeSpec.$Properties {
+        }
+
+        /** Represents a VolumeSpec. */
+        class VolumeSpec {
+
+            /**
+             * Constructs a new VolumeSpec.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeSpec.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeSpec name. */
+            name: string;
+
+            /** VolumeSpec labels. */
+            labels: { [k: string]: string };
+
+            /** VolumeSpec group. */
+            group: string;
+
+            /** VolumeSpec driver. */
+            driver?: (skep.v1.Driver.$Properties|null);
+
+            /** VolumeSpec accessMode. */
+            accessMode?: (skep.v1.VolumeAccessMode.$Properties|null);
+
+            /** VolumeSpec secrets. */
+            secrets: skep.v1.VolumeSecret.$Properties[];
+
+            /** VolumeSpec requiredBytes. */
+            requiredBytes: number;
+
+            /** VolumeSpec limitBytes. */
+            limitBytes: number;
+
+            /** VolumeSpec availability. */
+            availability: string;
+
+            /** VolumeSpec requisite. */
+            requisite: skep.v1.Topology.$Properties[];
+
+            /** VolumeSpec preferred. */
+            preferred: skep.v1.Topology.$Properties[];
+
+            /**
+             * Creates a new VolumeSpec instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeSpec instance
+             */
+            static create(properties: skep.v1.VolumeSpec.$Shape): skep.v1.VolumeSpec & skep.v1.VolumeSpec.$Shape;
+            static create(properties?: skep.v1.VolumeSpec.$Properties): skep.v1.VolumeSpec;
+
+            /**
+             * Encodes the specified VolumeSpec message. Does not implicitly {@link skep.v1.VolumeSpec.verify|verify} messages.
+             * @param message VolumeSpec message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeSpec message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeSpec & skep.v1.VolumeSpec.$Shape} VolumeSpec
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeSpec & skep.v1.VolumeSpec.$Shape;
+        }
+
+        namespace VolumeSpec {
+
+            /** Properties of a VolumeSpec. */
+            interface $Properties {
+
+                /** VolumeSpec name */
+                name?: (string|null);
+
+                /** VolumeSpec labels */
+                labels?: ({ [k: string]: string }|null);
+
+                /** VolumeSpec group */
+                group?: (string|null);
+
+                /** VolumeSpec driver */
+                driver?: (skep.v1.Driver.$Properties|null);
+
+                /** VolumeSpec accessMode */
+                accessMode?: (skep.v1.VolumeAccessMode.$Properties|null);
+
+                /** VolumeSpec secrets */
+                secrets?: (skep.v1.VolumeSecret.$Properties[]|null);
+
+                /** VolumeSpec requiredBytes */
+                requiredBytes?: (number|null);
+
+                /** VolumeSpec limitBytes */
+                limitBytes?: (number|null);
+
+                /** VolumeSpec availability */
+                availability?: (string|null);
+
+                /** VolumeSpec requisite */
+                requisite?: (skep.v1.Topology.$Properties[]|null);
+
+                /** VolumeSpec preferred */
+                preferred?: (skep.v1.Topology.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeSpec. */
+            type $Shape = skep.v1.VolumeSpec.$Properties;
         }
 
         /**
@@ -7900,6 +14125,959 @@ export namespace skep {
         }
 
         /**
+         * Properties of a CallBatch.
+         * @deprecated Use skep.v1.CallBatch.$Properties instead.
+         */
+        interface ICallBatch extends skep.v1.CallBatch.$Properties {
+        }
+
+        /** Represents a CallBatch. */
+        class CallBatch {
+
+            /**
+             * Constructs a new CallBatch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CallBatch.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallBatch calls. */
+            calls: skep.v1.BatchedCall.$Properties[];
+
+            /**
+             * Creates a new CallBatch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallBatch instance
+             */
+            static create(properties: skep.v1.CallBatch.$Shape): skep.v1.CallBatch & skep.v1.CallBatch.$Shape;
+            static create(properties?: skep.v1.CallBatch.$Properties): skep.v1.CallBatch;
+
+            /**
+             * Encodes the specified CallBatch message. Does not implicitly {@link skep.v1.CallBatch.verify|verify} messages.
+             * @param message CallBatch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CallBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallBatch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CallBatch & skep.v1.CallBatch.$Shape} CallBatch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallBatch & skep.v1.CallBatch.$Shape;
+        }
+
+        namespace CallBatch {
+
+            /** Properties of a CallBatch. */
+            interface $Properties {
+
+                /** CallBatch calls */
+                calls?: (skep.v1.BatchedCall.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallBatch. */
+            type $Shape = skep.v1.CallBatch.$Properties;
+        }
+
+        /**
+         * Properties of a BatchedCall.
+         * @deprecated Use skep.v1.BatchedCall.$Properties instead.
+         */
+        interface IBatchedCall extends skep.v1.BatchedCall.$Properties {
+        }
+
+        /** Represents a BatchedCall. */
+        class BatchedCall {
+
+            /**
+             * Constructs a new BatchedCall.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BatchedCall.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BatchedCall id. */
+            id: number;
+
+            /** BatchedCall path. */
+            path: string;
+
+            /** BatchedCall request. */
+            request: Uint8Array;
+
+            /** BatchedCall onBehalfOf. */
+            onBehalfOf?: (skep.v1.ForwardedCaller.$Properties|null);
+
+            /**
+             * Creates a new BatchedCall instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BatchedCall instance
+             */
+            static create(properties: skep.v1.BatchedCall.$Shape): skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape;
+            static create(properties?: skep.v1.BatchedCall.$Properties): skep.v1.BatchedCall;
+
+            /**
+             * Encodes the specified BatchedCall message. Does not implicitly {@link skep.v1.BatchedCall.verify|verify} messages.
+             * @param message BatchedCall message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BatchedCall.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BatchedCall message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape} BatchedCall
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape;
+        }
+
+        namespace BatchedCall {
+
+            /** Properties of a BatchedCall. */
+            interface $Properties {
+
+                /** BatchedCall id */
+                id?: (number|null);
+
+                /** BatchedCall path */
+                path?: (string|null);
+
+                /** BatchedCall request */
+                request?: (Uint8Array|null);
+
+                /** BatchedCall onBehalfOf */
+                onBehalfOf?: (skep.v1.ForwardedCaller.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BatchedCall. */
+            type $Shape = skep.v1.BatchedCall.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardedCaller.
+         * @deprecated Use skep.v1.ForwardedCaller.$Properties instead.
+         */
+        interface IForwardedCaller extends skep.v1.ForwardedCaller.$Properties {
+        }
+
+        /** Represents a ForwardedCaller. */
+        class ForwardedCaller {
+
+            /**
+             * Constructs a new ForwardedCaller.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ForwardedCaller.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardedCaller caller. */
+            caller?: (skep.v1.CallerIdentity.$Properties|null);
+
+            /** ForwardedCaller remoteAddress. */
+            remoteAddress: string;
+
+            /**
+             * Creates a new ForwardedCaller instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForwardedCaller instance
+             */
+            static create(properties: skep.v1.ForwardedCaller.$Shape): skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape;
+            static create(properties?: skep.v1.ForwardedCaller.$Properties): skep.v1.ForwardedCaller;
+
+            /**
+             * Encodes the specified ForwardedCaller message. Does not implicitly {@link skep.v1.ForwardedCaller.verify|verify} messages.
+             * @param message ForwardedCaller message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ForwardedCaller.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardedCaller message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape} ForwardedCaller
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape;
+        }
+
+        namespace ForwardedCaller {
+
+            /** Properties of a ForwardedCaller. */
+            interface $Properties {
+
+                /** ForwardedCaller caller */
+                caller?: (skep.v1.CallerIdentity.$Properties|null);
+
+                /** ForwardedCaller remoteAddress */
+                remoteAddress?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardedCaller. */
+            type $Shape = skep.v1.ForwardedCaller.$Properties;
+        }
+
+        /**
+         * Properties of a CallerIdentity.
+         * @deprecated Use skep.v1.CallerIdentity.$Properties instead.
+         */
+        interface ICallerIdentity extends skep.v1.CallerIdentity.$Properties {
+        }
+
+        /** Represents a CallerIdentity. */
+        class CallerIdentity {
+
+            /**
+             * Constructs a new CallerIdentity.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CallerIdentity.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallerIdentity nodeId. */
+            nodeId: string;
+
+            /** CallerIdentity role. */
+            role: string;
+
+            /** CallerIdentity clusterId. */
+            clusterId: string;
+
+            /**
+             * Creates a new CallerIdentity instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallerIdentity instance
+             */
+            static create(properties: skep.v1.CallerIdentity.$Shape): skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape;
+            static create(properties?: skep.v1.CallerIdentity.$Properties): skep.v1.CallerIdentity;
+
+            /**
+             * Encodes the specified CallerIdentity message. Does not implicitly {@link skep.v1.CallerIdentity.verify|verify} messages.
+             * @param message CallerIdentity message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CallerIdentity.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallerIdentity message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape} CallerIdentity
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape;
+        }
+
+        namespace CallerIdentity {
+
+            /** Properties of a CallerIdentity. */
+            interface $Properties {
+
+                /** CallerIdentity nodeId */
+                nodeId?: (string|null);
+
+                /** CallerIdentity role */
+                role?: (string|null);
+
+                /** CallerIdentity clusterId */
+                clusterId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallerIdentity. */
+            type $Shape = skep.v1.CallerIdentity.$Properties;
+        }
+
+        /**
+         * Properties of an AnswerBatch.
+         * @deprecated Use skep.v1.AnswerBatch.$Properties instead.
+         */
+        interface IAnswerBatch extends skep.v1.AnswerBatch.$Properties {
+        }
+
+        /** Represents an AnswerBatch. */
+        class AnswerBatch {
+
+            /**
+             * Constructs a new AnswerBatch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AnswerBatch.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AnswerBatch answers. */
+            answers: skep.v1.BatchedAnswer.$Properties[];
+
+            /**
+             * Creates a new AnswerBatch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AnswerBatch instance
+             */
+            static create(properties: skep.v1.AnswerBatch.$Shape): skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape;
+            static create(properties?: skep.v1.AnswerBatch.$Properties): skep.v1.AnswerBatch;
+
+            /**
+             * Encodes the specified AnswerBatch message. Does not implicitly {@link skep.v1.AnswerBatch.verify|verify} messages.
+             * @param message AnswerBatch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AnswerBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AnswerBatch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape} AnswerBatch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape;
+        }
+
+        namespace AnswerBatch {
+
+            /** Properties of an AnswerBatch. */
+            interface $Properties {
+
+                /** AnswerBatch answers */
+                answers?: (skep.v1.BatchedAnswer.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AnswerBatch. */
+            type $Shape = skep.v1.AnswerBatch.$Properties;
+        }
+
+        /**
+         * Properties of a BatchedAnswer.
+         * @deprecated Use skep.v1.BatchedAnswer.$Properties instead.
+         */
+        interface IBatchedAnswer extends skep.v1.BatchedAnswer.$Properties {
+        }
+
+        /** Represents a BatchedAnswer. */
+        class BatchedAnswer {
+
+            /**
+             * Constructs a new BatchedAnswer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BatchedAnswer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BatchedAnswer id. */
+            id: number;
+
+            /** BatchedAnswer response. */
+            response: Uint8Array;
+
+            /** BatchedAnswer failure. */
+            failure?: (skep.v1.CallFailure.$Properties|null);
+
+            /**
+             * Creates a new BatchedAnswer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BatchedAnswer instance
+             */
+            static create(properties: skep.v1.BatchedAnswer.$Shape): skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape;
+            static create(properties?: skep.v1.BatchedAnswer.$Properties): skep.v1.BatchedAnswer;
+
+            /**
+             * Encodes the specified BatchedAnswer message. Does not implicitly {@link skep.v1.BatchedAnswer.verify|verify} messages.
+             * @param message BatchedAnswer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BatchedAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BatchedAnswer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape} BatchedAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape;
+        }
+
+        namespace BatchedAnswer {
+
+            /** Properties of a BatchedAnswer. */
+            interface $Properties {
+
+                /** BatchedAnswer id */
+                id?: (number|null);
+
+                /** BatchedAnswer response */
+                response?: (Uint8Array|null);
+
+                /** BatchedAnswer failure */
+                failure?: (skep.v1.CallFailure.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BatchedAnswer. */
+            type $Shape = skep.v1.BatchedAnswer.$Properties;
+        }
+
+        /**
+         * Properties of a CallFailure.
+         * @deprecated Use skep.v1.CallFailure.$Properties instead.
+         */
+        interface ICallFailure extends skep.v1.CallFailure.$Properties {
+        }
+
+        /** Represents a CallFailure. */
+        class CallFailure {
+
+            /**
+             * Constructs a new CallFailure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CallFailure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallFailure kind. */
+            kind: string;
+
+            /** CallFailure message. */
+            message: string;
+
+            /** CallFailure notApplied. */
+            notApplied: boolean;
+
+            /**
+             * Creates a new CallFailure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallFailure instance
+             */
+            static create(properties: skep.v1.CallFailure.$Shape): skep.v1.CallFailure & skep.v1.CallFailure.$Shape;
+            static create(properties?: skep.v1.CallFailure.$Properties): skep.v1.CallFailure;
+
+            /**
+             * Encodes the specified CallFailure message. Does not implicitly {@link skep.v1.CallFailure.verify|verify} messages.
+             * @param message CallFailure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CallFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallFailure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CallFailure & skep.v1.CallFailure.$Shape} CallFailure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallFailure & skep.v1.CallFailure.$Shape;
+        }
+
+        namespace CallFailure {
+
+            /** Properties of a CallFailure. */
+            interface $Properties {
+
+                /** CallFailure kind */
+                kind?: (string|null);
+
+                /** CallFailure message */
+                message?: (string|null);
+
+                /** CallFailure notApplied */
+                notApplied?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallFailure. */
+            type $Shape = skep.v1.CallFailure.$Properties;
+        }
+
+        /**
+         * Properties of a RootCaCertificateResponse.
+         * @deprecated Use skep.v1.RootCaCertificateResponse.$Properties instead.
+         */
+        interface IRootCaCertificateResponse extends skep.v1.RootCaCertificateResponse.$Properties {
+        }
+
+        /** Represents a RootCaCertificateResponse. */
+        class RootCaCertificateResponse {
+
+            /**
+             * Constructs a new RootCaCertificateResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RootCaCertificateResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RootCaCertificateResponse certificatePem. */
+            certificatePem: string;
+
+            /**
+             * Creates a new RootCaCertificateResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RootCaCertificateResponse instance
+             */
+            static create(properties: skep.v1.RootCaCertificateResponse.$Shape): skep.v1.RootCaCertificateResponse & skep.v1.RootCaCertificateResponse.$Shape;
+            static create(properties?: skep.v1.RootCaCertificateResponse.$Properties): skep.v1.RootCaCertificateResponse;
+
+            /**
+             * Encodes the specified RootCaCertificateResponse message. Does not implicitly {@link skep.v1.RootCaCertificateResponse.verify|verify} messages.
+             * @param message RootCaCertificateResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RootCaCertificateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RootCaCertificateResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RootCaCertificateResponse & skep.v1.RootCaCertificateResponse.$Shape} RootCaCertificateResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootCaCertificateResponse & skep.v1.RootCaCertificateResponse.$Shape;
+        }
+
+        namespace RootCaCertificateResponse {
+
+            /** Properties of a RootCaCertificateResponse. */
+            interface $Properties {
+
+                /** RootCaCertificateResponse certificatePem */
+                certificatePem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RootCaCertificateResponse. */
+            type $Shape = skep.v1.RootCaCertificateResponse.$Properties;
+        }
+
+        /**
+         * Properties of an IssueNodeCertificateRequest.
+         * @deprecated Use skep.v1.IssueNodeCertificateRequest.$Properties instead.
+         */
+        interface IIssueNodeCertificateRequest extends skep.v1.IssueNodeCertificateRequest.$Properties {
+        }
+
+        /** Represents an IssueNodeCertificateRequest. */
+        class IssueNodeCertificateRequest {
+
+            /**
+             * Constructs a new IssueNodeCertificateRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssueNodeCertificateRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssueNodeCertificateRequest csrPem. */
+            csrPem: string;
+
+            /** IssueNodeCertificateRequest token. */
+            token: string;
+
+            /** IssueNodeCertificateRequest availability. */
+            availability: string;
+
+            /** IssueNodeCertificateRequest release. */
+            release?: (string|null);
+
+            /**
+             * Creates a new IssueNodeCertificateRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssueNodeCertificateRequest instance
+             */
+            static create(properties: skep.v1.IssueNodeCertificateRequest.$Shape): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
+            static create(properties?: skep.v1.IssueNodeCertificateRequest.$Properties): skep.v1.IssueNodeCertificateRequest;
+
+            /**
+             * Encodes the specified IssueNodeCertificateRequest message. Does not implicitly {@link skep.v1.IssueNodeCertificateRequest.verify|verify} messages.
+             * @param message IssueNodeCertificateRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssueNodeCertificateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssueNodeCertificateRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape} IssueNodeCertificateRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
+        }
+
+        namespace IssueNodeCertificateRequest {
+
+            /** Properties of an IssueNodeCertificateRequest. */
+            interface $Properties {
+
+                /** IssueNodeCertificateRequest csrPem */
+                csrPem?: (string|null);
+
+                /** IssueNodeCertificateRequest token */
+                token?: (string|null);
+
+                /** IssueNodeCertificateRequest availability */
+                availability?: (string|null);
+
+                /** IssueNodeCertificateRequest release */
+                release?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssueNodeCertificateRequest. */
+            type $Shape = skep.v1.IssueNodeCertificateRequest.$Properties;
+        }
+
+        /**
+         * Properties of an IssueNodeCertificateResponse.
+         * @deprecated Use skep.v1.IssueNodeCertificateResponse.$Properties instead.
+         */
+        interface IIssueNodeCertificateResponse extends skep.v1.IssueNodeCertificateResponse.$Properties {
+        }
+
+        /** Represents an IssueNodeCertificateResponse. */
+        class IssueNodeCertificateResponse {
+
+            /**
+             * Constructs a new IssueNodeCertificateResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssueNodeCertificateResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssueNodeCertificateResponse nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new IssueNodeCertificateResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssueNodeCertificateResponse instance
+             */
+            static create(properties: skep.v1.IssueNodeCertificateResponse.$Shape): skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape;
+            static create(properties?: skep.v1.IssueNodeCertificateResponse.$Properties): skep.v1.IssueNodeCertificateResponse;
+
+            /**
+             * Encodes the specified IssueNodeCertificateResponse message. Does not implicitly {@link skep.v1.IssueNodeCertificateResponse.verify|verify} messages.
+             * @param message IssueNodeCertificateResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssueNodeCertificateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssueNodeCertificateResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape} IssueNodeCertificateResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape;
+        }
+
+        namespace IssueNodeCertificateResponse {
+
+            /** Properties of an IssueNodeCertificateResponse. */
+            interface $Properties {
+
+                /** IssueNodeCertificateResponse nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssueNodeCertificateResponse. */
+            type $Shape = skep.v1.IssueNodeCertificateResponse.$Properties;
+        }
+
+        /**
+         * Properties of a NodeCertificateStatusRequest.
+         * @deprecated Use skep.v1.NodeCertificateStatusRequest.$Properties instead.
+         */
+        interface INodeCertificateStatusRequest extends skep.v1.NodeCertificateStatusRequest.$Properties {
+        }
+
+        /** Represents a NodeCertificateStatusRequest. */
+        class NodeCertificateStatusRequest {
+
+            /**
+             * Constructs a new NodeCertificateStatusRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NodeCertificateStatusRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeCertificateStatusRequest nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new NodeCertificateStatusRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeCertificateStatusRequest instance
+             */
+            static create(properties: skep.v1.NodeCertificateStatusRequest.$Shape): skep.v1.NodeCertificateStatusRequest & skep.v1.NodeCertificateStatusRequest.$Shape;
+            static create(properties?: skep.v1.NodeCertificateStatusRequest.$Properties): skep.v1.NodeCertificateStatusRequest;
+
+            /**
+             * Encodes the specified NodeCertificateStatusRequest message. Does not implicitly {@link skep.v1.NodeCertificateStatusRequest.verify|verify} messages.
+             * @param message NodeCertificateStatusRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NodeCertificateStatusRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeCertificateStatusRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NodeCertificateStatusRequest & skep.v1.NodeCertificateStatusRequest.$Shape} NodeCertificateStatusRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeCertificateStatusRequest & skep.v1.NodeCertificateStatusRequest.$Shape;
+        }
+
+        namespace NodeCertificateStatusRequest {
+
+            /** Properties of a NodeCertificateStatusRequest. */
+            interface $Properties {
+
+                /** NodeCertificateStatusRequest nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeCertificateStatusRequest. */
+            type $Shape = skep.v1.NodeCertificateStatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of a NodeCertificateStatusResponse.
+         * @deprecated Use skep.v1.NodeCertificateStatusResponse.$Properties instead.
+         */
+        interface INodeCertificateStatusResponse extends skep.v1.NodeCertificateStatusResponse.$Properties {
+        }
+
+        /** Represents a NodeCertificateStatusResponse. */
+        class NodeCertificateStatusResponse {
+
+            /**
+             * Constructs a new NodeCertificateStatusResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NodeCertificateStatusResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeCertificateStatusResponse state. */
+            state: string;
+
+            /** NodeCertificateStatusResponse message. */
+            message: string;
+
+            /** NodeCertificateStatusResponse role. */
+            role: string;
+
+            /** NodeCertificateStatusResponse certificatePem. */
+            certificatePem: string;
+
+            /** NodeCertificateStatusResponse rootCaPem. */
+            rootCaPem: string;
+
+            /**
+             * Creates a new NodeCertificateStatusResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeCertificateStatusResponse instance
+             */
+            static create(properties: skep.v1.NodeCertificateStatusResponse.$Shape): skep.v1.NodeCertificateStatusResponse & skep.v1.NodeCertificateStatusResponse.$Shape;
+            static create(properties?: skep.v1.NodeCertificateStatusResponse.$Properties): skep.v1.NodeCertificateStatusResponse;
+
+            /**
+             * Encodes the specified NodeCertificateStatusResponse message. Does not implicitly {@link skep.v1.NodeCertificateStatusResponse.verify|verify} messages.
+             * @param message NodeCertificateStatusResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NodeCertificateStatusResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeCertificateStatusResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NodeCertificateStatusResponse & skep.v1.NodeCertificateStatusResponse.$Shape} NodeCertificateStatusResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeCertificateStatusResponse & skep.v1.NodeCertificateStatusResponse.$Shape;
+        }
+
+        namespace NodeCertificateStatusResponse {
+
+            /** Properties of a NodeCertificateStatusResponse. */
+            interface $Properties {
+
+                /** NodeCertificateStatusResponse state */
+                state?: (string|null);
+
+                /** NodeCertificateStatusResponse message */
+                message?: (string|null);
+
+                /** NodeCertificateStatusResponse role */
+                role?: (string|null);
+
+                /** NodeCertificateStatusResponse certificatePem */
+                certificatePem?: (string|null);
+
+                /** NodeCertificateStatusResponse rootCaPem */
+                rootCaPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeCertificateStatusResponse. */
+            type $Shape = skep.v1.NodeCertificateStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of an UnlockKeyResponse.
+         * @deprecated Use skep.v1.UnlockKeyResponse.$Properties instead.
+         */
+        interface IUnlockKeyResponse extends skep.v1.UnlockKeyResponse.$Properties {
+        }
+
+        /** Represents an UnlockKeyResponse. */
+        class UnlockKeyResponse {
+
+            /**
+             * Constructs a new UnlockKeyResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UnlockKeyResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnlockKeyResponse key. */
+            key: Uint8Array;
+
+            /** UnlockKeyResponse version. */
+            version: number;
+
+            /**
+             * Creates a new UnlockKeyResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UnlockKeyResponse instance
+             */
+            static create(properties: skep.v1.UnlockKeyResponse.$Shape): skep.v1.UnlockKeyResponse & skep.v1.UnlockKeyResponse.$Shape;
+            static create(properties?: skep.v1.UnlockKeyResponse.$Properties): skep.v1.UnlockKeyResponse;
+
+            /**
+             * Encodes the specified UnlockKeyResponse message. Does not implicitly {@link skep.v1.UnlockKeyResponse.verify|verify} messages.
+             * @param message UnlockKeyResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UnlockKeyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnlockKeyResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UnlockKeyResponse & skep.v1.UnlockKeyResponse.$Shape} UnlockKeyResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UnlockKeyResponse & skep.v1.UnlockKeyResponse.$Shape;
+        }
+
+        namespace UnlockKeyResponse {
+
+            /** Properties of an UnlockKeyResponse. */
+            interface $Properties {
+
+                /** UnlockKeyResponse key */
+                key?: (Uint8Array|null);
+
+                /** UnlockKeyResponse version */
+                version?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnlockKeyResponse. */
+            type $Shape = skep.v1.UnlockKeyResponse.$Properties;
+        }
+
+        /**
          * Properties of a RefRequest.
          * @deprecated Use skep.v1.RefRequest.$Properties instead.
          */
@@ -12286,6540 +19464,6 @@ export namespace skep {
 
             /** Shape of a SkippedService. */
             type $Shape = skep.v1.SkippedService.$Properties;
-        }
-
-        /**
-         * Properties of a Node.
-         * @deprecated Use skep.v1.Node.$Properties instead.
-         */
-        interface INode extends skep.v1.Node.$Properties {
-        }
-
-        /** Represents a Node. */
-        class Node {
-
-            /**
-             * Constructs a new Node.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Node.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Node id. */
-            id: string;
-
-            /** Node meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Node spec. */
-            spec?: (skep.v1.NodeSpec.$Properties|null);
-
-            /** Node description. */
-            description?: (skep.v1.NodeDescription.$Properties|null);
-
-            /** Node status. */
-            status?: (skep.v1.NodeStatus.$Properties|null);
-
-            /** Node managerStatus. */
-            managerStatus?: (skep.v1.ManagerStatus.$Properties|null);
-
-            /** Node observedRole. */
-            observedRole: string;
-
-            /** Node certificate. */
-            certificate?: (skep.v1.NodeCertificate.$Properties|null);
-
-            /** Node specChangedAfter. */
-            specChangedAfter?: (number|null);
-
-            /** Node httpAddress. */
-            httpAddress?: (string|null);
-
-            /**
-             * Creates a new Node instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Node instance
-             */
-            static create(properties: skep.v1.Node.$Shape): skep.v1.Node & skep.v1.Node.$Shape;
-            static create(properties?: skep.v1.Node.$Properties): skep.v1.Node;
-
-            /**
-             * Encodes the specified Node message. Does not implicitly {@link skep.v1.Node.verify|verify} messages.
-             * @param message Node message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Node.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Node message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Node & skep.v1.Node.$Shape} Node
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Node & skep.v1.Node.$Shape;
-        }
-
-        namespace Node {
-
-            /** Properties of a Node. */
-            interface $Properties {
-
-                /** Node id */
-                id?: (string|null);
-
-                /** Node meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Node spec */
-                spec?: (skep.v1.NodeSpec.$Properties|null);
-
-                /** Node description */
-                description?: (skep.v1.NodeDescription.$Properties|null);
-
-                /** Node status */
-                status?: (skep.v1.NodeStatus.$Properties|null);
-
-                /** Node managerStatus */
-                managerStatus?: (skep.v1.ManagerStatus.$Properties|null);
-
-                /** Node observedRole */
-                observedRole?: (string|null);
-
-                /** Node certificate */
-                certificate?: (skep.v1.NodeCertificate.$Properties|null);
-
-                /** Node specChangedAfter */
-                specChangedAfter?: (number|null);
-
-                /** Node httpAddress */
-                httpAddress?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Node. */
-            type $Shape = skep.v1.Node.$Properties;
-        }
-
-        /**
-         * Properties of a Service.
-         * @deprecated Use skep.v1.Service.$Properties instead.
-         */
-        interface IService extends skep.v1.Service.$Properties {
-        }
-
-        /** Represents a Service. */
-        class Service {
-
-            /**
-             * Constructs a new Service.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Service.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Service id. */
-            id: string;
-
-            /** Service meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Service spec. */
-            spec?: (skep.v1.ServiceSpec.$Properties|null);
-
-            /** Service previousSpec. */
-            previousSpec?: (skep.v1.ServiceSpec.$Properties|null);
-
-            /** Service specVersion. */
-            specVersion: number;
-
-            /** Service previousSpecVersion. */
-            previousSpecVersion?: (number|null);
-
-            /** Service endpoint. */
-            endpoint?: (skep.v1.Endpoint.$Properties|null);
-
-            /** Service updateStatus. */
-            updateStatus?: (skep.v1.UpdateStatus.$Properties|null);
-
-            /** Service jobStatus. */
-            jobStatus?: (skep.v1.JobStatus.$Properties|null);
-
-            /** Service startOrder. */
-            startOrder?: (skep.v1.StartOrder.$Properties|null);
-
-            /** Service rollbackVersion. */
-            rollbackVersion?: (number|null);
-
-            /** Service decisions. */
-            decisions?: (skep.v1.Decisions.$Properties|null);
-
-            /** Service runs. */
-            runs?: (skep.v1.JobRuns.$Properties|null);
-
-            /** Service move. */
-            move?: (skep.v1.TaskMove.$Properties|null);
-
-            /** Service moveFailures. */
-            moveFailures?: (skep.v1.MoveFailures.$Properties|null);
-
-            /** Service canary. */
-            canary?: (skep.v1.Canary.$Properties|null);
-
-            /** Service sleep. */
-            sleep?: (skep.v1.SleepPhase.$Properties|null);
-
-            /** Service worked. */
-            worked?: (skep.v1.Worked.$Properties|null);
-
-            /**
-             * Creates a new Service instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Service instance
-             */
-            static create(properties: skep.v1.Service.$Shape): skep.v1.Service & skep.v1.Service.$Shape;
-            static create(properties?: skep.v1.Service.$Properties): skep.v1.Service;
-
-            /**
-             * Encodes the specified Service message. Does not implicitly {@link skep.v1.Service.verify|verify} messages.
-             * @param message Service message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Service message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Service & skep.v1.Service.$Shape} Service
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
-        }
-
-        namespace Service {
-
-            /** Properties of a Service. */
-            interface $Properties {
-
-                /** Service id */
-                id?: (string|null);
-
-                /** Service meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Service spec */
-                spec?: (skep.v1.ServiceSpec.$Properties|null);
-
-                /** Service previousSpec */
-                previousSpec?: (skep.v1.ServiceSpec.$Properties|null);
-
-                /** Service specVersion */
-                specVersion?: (number|null);
-
-                /** Service previousSpecVersion */
-                previousSpecVersion?: (number|null);
-
-                /** Service endpoint */
-                endpoint?: (skep.v1.Endpoint.$Properties|null);
-
-                /** Service updateStatus */
-                updateStatus?: (skep.v1.UpdateStatus.$Properties|null);
-
-                /** Service jobStatus */
-                jobStatus?: (skep.v1.JobStatus.$Properties|null);
-
-                /** Service startOrder */
-                startOrder?: (skep.v1.StartOrder.$Properties|null);
-
-                /** Service rollbackVersion */
-                rollbackVersion?: (number|null);
-
-                /** Service decisions */
-                decisions?: (skep.v1.Decisions.$Properties|null);
-
-                /** Service runs */
-                runs?: (skep.v1.JobRuns.$Properties|null);
-
-                /** Service move */
-                move?: (skep.v1.TaskMove.$Properties|null);
-
-                /** Service moveFailures */
-                moveFailures?: (skep.v1.MoveFailures.$Properties|null);
-
-                /** Service canary */
-                canary?: (skep.v1.Canary.$Properties|null);
-
-                /** Service sleep */
-                sleep?: (skep.v1.SleepPhase.$Properties|null);
-
-                /** Service worked */
-                worked?: (skep.v1.Worked.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Service. */
-            type $Shape = skep.v1.Service.$Properties;
-        }
-
-        /**
-         * Properties of a Worked.
-         * @deprecated Use skep.v1.Worked.$Properties instead.
-         */
-        interface IWorked extends skep.v1.Worked.$Properties {
-        }
-
-        /** Represents a Worked. */
-        class Worked {
-
-            /**
-             * Constructs a new Worked.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Worked.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Worked current. */
-            current: boolean;
-
-            /** Worked previous. */
-            previous: boolean;
-
-            /**
-             * Creates a new Worked instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Worked instance
-             */
-            static create(properties: skep.v1.Worked.$Shape): skep.v1.Worked & skep.v1.Worked.$Shape;
-            static create(properties?: skep.v1.Worked.$Properties): skep.v1.Worked;
-
-            /**
-             * Encodes the specified Worked message. Does not implicitly {@link skep.v1.Worked.verify|verify} messages.
-             * @param message Worked message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Worked.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Worked message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Worked & skep.v1.Worked.$Shape} Worked
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Worked & skep.v1.Worked.$Shape;
-        }
-
-        namespace Worked {
-
-            /** Properties of a Worked. */
-            interface $Properties {
-
-                /** Worked current */
-                current?: (boolean|null);
-
-                /** Worked previous */
-                previous?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Worked. */
-            type $Shape = skep.v1.Worked.$Properties;
-        }
-
-        /**
-         * Properties of a SleepPhase.
-         * @deprecated Use skep.v1.SleepPhase.$Properties instead.
-         */
-        interface ISleepPhase extends skep.v1.SleepPhase.$Properties {
-        }
-
-        /** Represents a SleepPhase. */
-        class SleepPhase {
-
-            /**
-             * Constructs a new SleepPhase.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.SleepPhase.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SleepPhase kind. */
-            kind: string;
-
-            /** SleepPhase specVersion. */
-            specVersion: number;
-
-            /**
-             * Creates a new SleepPhase instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SleepPhase instance
-             */
-            static create(properties: skep.v1.SleepPhase.$Shape): skep.v1.SleepPhase & skep.v1.SleepPhase.$Shape;
-            static create(properties?: skep.v1.SleepPhase.$Properties): skep.v1.SleepPhase;
-
-            /**
-             * Encodes the specified SleepPhase message. Does not implicitly {@link skep.v1.SleepPhase.verify|verify} messages.
-             * @param message SleepPhase message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.SleepPhase.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SleepPhase message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.SleepPhase & skep.v1.SleepPhase.$Shape} SleepPhase
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SleepPhase & skep.v1.SleepPhase.$Shape;
-        }
-
-        namespace SleepPhase {
-
-            /** Properties of a SleepPhase. */
-            interface $Properties {
-
-                /** SleepPhase kind */
-                kind?: (string|null);
-
-                /** SleepPhase specVersion */
-                specVersion?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SleepPhase. */
-            type $Shape = skep.v1.SleepPhase.$Properties;
-        }
-
-        /**
-         * Properties of a Canary.
-         * @deprecated Use skep.v1.Canary.$Properties instead.
-         */
-        interface ICanary extends skep.v1.Canary.$Properties {
-        }
-
-        /** Represents a Canary. */
-        class Canary {
-
-            /**
-             * Constructs a new Canary.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Canary.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Canary firstVersion. */
-            firstVersion: number;
-
-            /** Canary version. */
-            version: number;
-
-            /** Canary isWaiting. */
-            isWaiting: boolean;
-
-            /** Canary obstacle. */
-            obstacle: string;
-
-            /** Canary requests. */
-            requests: number;
-
-            /** Canary failures. */
-            failures: number;
-
-            /** Canary watchedMs. */
-            watchedMs: number;
-
-            /**
-             * Creates a new Canary instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Canary instance
-             */
-            static create(properties: skep.v1.Canary.$Shape): skep.v1.Canary & skep.v1.Canary.$Shape;
-            static create(properties?: skep.v1.Canary.$Properties): skep.v1.Canary;
-
-            /**
-             * Encodes the specified Canary message. Does not implicitly {@link skep.v1.Canary.verify|verify} messages.
-             * @param message Canary message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Canary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Canary message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Canary & skep.v1.Canary.$Shape} Canary
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Canary & skep.v1.Canary.$Shape;
-        }
-
-        namespace Canary {
-
-            /** Properties of a Canary. */
-            interface $Properties {
-
-                /** Canary firstVersion */
-                firstVersion?: (number|null);
-
-                /** Canary version */
-                version?: (number|null);
-
-                /** Canary isWaiting */
-                isWaiting?: (boolean|null);
-
-                /** Canary obstacle */
-                obstacle?: (string|null);
-
-                /** Canary requests */
-                requests?: (number|null);
-
-                /** Canary failures */
-                failures?: (number|null);
-
-                /** Canary watchedMs */
-                watchedMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Canary. */
-            type $Shape = skep.v1.Canary.$Properties;
-        }
-
-        /**
-         * Properties of a Decisions.
-         * @deprecated Use skep.v1.Decisions.$Properties instead.
-         */
-        interface IDecisions extends skep.v1.Decisions.$Properties {
-        }
-
-        /** Represents a Decisions. */
-        class Decisions {
-
-            /**
-             * Constructs a new Decisions.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Decisions.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Decisions count. */
-            count: number;
-
-            /** Decisions recent. */
-            recent: skep.v1.Decision.$Properties[];
-
-            /**
-             * Creates a new Decisions instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Decisions instance
-             */
-            static create(properties: skep.v1.Decisions.$Shape): skep.v1.Decisions & skep.v1.Decisions.$Shape;
-            static create(properties?: skep.v1.Decisions.$Properties): skep.v1.Decisions;
-
-            /**
-             * Encodes the specified Decisions message. Does not implicitly {@link skep.v1.Decisions.verify|verify} messages.
-             * @param message Decisions message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Decisions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Decisions message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Decisions & skep.v1.Decisions.$Shape} Decisions
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Decisions & skep.v1.Decisions.$Shape;
-        }
-
-        namespace Decisions {
-
-            /** Properties of a Decisions. */
-            interface $Properties {
-
-                /** Decisions count */
-                count?: (number|null);
-
-                /** Decisions recent */
-                recent?: (skep.v1.Decision.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Decisions. */
-            type $Shape = skep.v1.Decisions.$Properties;
-        }
-
-        /**
-         * Properties of a Decision.
-         * @deprecated Use skep.v1.Decision.$Properties instead.
-         */
-        interface IDecision extends skep.v1.Decision.$Properties {
-        }
-
-        /** Represents a Decision. */
-        class Decision {
-
-            /**
-             * Constructs a new Decision.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Decision.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Decision timeMs. */
-            timeMs: number;
-
-            /** Decision kind. */
-            kind: string;
-
-            /** Decision reason. */
-            reason: string;
-
-            /**
-             * Creates a new Decision instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Decision instance
-             */
-            static create(properties: skep.v1.Decision.$Shape): skep.v1.Decision & skep.v1.Decision.$Shape;
-            static create(properties?: skep.v1.Decision.$Properties): skep.v1.Decision;
-
-            /**
-             * Encodes the specified Decision message. Does not implicitly {@link skep.v1.Decision.verify|verify} messages.
-             * @param message Decision message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Decision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Decision message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Decision & skep.v1.Decision.$Shape} Decision
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Decision & skep.v1.Decision.$Shape;
-        }
-
-        namespace Decision {
-
-            /** Properties of a Decision. */
-            interface $Properties {
-
-                /** Decision timeMs */
-                timeMs?: (number|null);
-
-                /** Decision kind */
-                kind?: (string|null);
-
-                /** Decision reason */
-                reason?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Decision. */
-            type $Shape = skep.v1.Decision.$Properties;
-        }
-
-        /**
-         * Properties of a JobRuns.
-         * @deprecated Use skep.v1.JobRuns.$Properties instead.
-         */
-        interface IJobRuns extends skep.v1.JobRuns.$Properties {
-        }
-
-        /** Represents a JobRuns. */
-        class JobRuns {
-
-            /**
-             * Constructs a new JobRuns.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.JobRuns.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** JobRuns schedule. */
-            schedule: string;
-
-            /** JobRuns cursor. */
-            cursor?: (skep.v1.ScheduleCursor.$Properties|null);
-
-            /** JobRuns recent. */
-            recent: skep.v1.JobRun.$Properties[];
-
-            /**
-             * Creates a new JobRuns instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JobRuns instance
-             */
-            static create(properties: skep.v1.JobRuns.$Shape): skep.v1.JobRuns & skep.v1.JobRuns.$Shape;
-            static create(properties?: skep.v1.JobRuns.$Properties): skep.v1.JobRuns;
-
-            /**
-             * Encodes the specified JobRuns message. Does not implicitly {@link skep.v1.JobRuns.verify|verify} messages.
-             * @param message JobRuns message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.JobRuns.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a JobRuns message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.JobRuns & skep.v1.JobRuns.$Shape} JobRuns
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JobRuns & skep.v1.JobRuns.$Shape;
-        }
-
-        namespace JobRuns {
-
-            /** Properties of a JobRuns. */
-            interface $Properties {
-
-                /** JobRuns schedule */
-                schedule?: (string|null);
-
-                /** JobRuns cursor */
-                cursor?: (skep.v1.ScheduleCursor.$Properties|null);
-
-                /** JobRuns recent */
-                recent?: (skep.v1.JobRun.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a JobRuns. */
-            type $Shape = skep.v1.JobRuns.$Properties;
-        }
-
-        /**
-         * Properties of a ScheduleCursor.
-         * @deprecated Use skep.v1.ScheduleCursor.$Properties instead.
-         */
-        interface IScheduleCursor extends skep.v1.ScheduleCursor.$Properties {
-        }
-
-        /** Represents a ScheduleCursor. */
-        class ScheduleCursor {
-
-            /**
-             * Constructs a new ScheduleCursor.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ScheduleCursor.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ScheduleCursor sinceMs. */
-            sinceMs: number;
-
-            /** ScheduleCursor nextMs. */
-            nextMs: number;
-
-            /** ScheduleCursor handled. */
-            handled: skep.v1.TimeSpan.$Properties[];
-
-            /**
-             * Creates a new ScheduleCursor instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ScheduleCursor instance
-             */
-            static create(properties: skep.v1.ScheduleCursor.$Shape): skep.v1.ScheduleCursor & skep.v1.ScheduleCursor.$Shape;
-            static create(properties?: skep.v1.ScheduleCursor.$Properties): skep.v1.ScheduleCursor;
-
-            /**
-             * Encodes the specified ScheduleCursor message. Does not implicitly {@link skep.v1.ScheduleCursor.verify|verify} messages.
-             * @param message ScheduleCursor message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ScheduleCursor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ScheduleCursor message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ScheduleCursor & skep.v1.ScheduleCursor.$Shape} ScheduleCursor
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleCursor & skep.v1.ScheduleCursor.$Shape;
-        }
-
-        namespace ScheduleCursor {
-
-            /** Properties of a ScheduleCursor. */
-            interface $Properties {
-
-                /** ScheduleCursor sinceMs */
-                sinceMs?: (number|null);
-
-                /** ScheduleCursor nextMs */
-                nextMs?: (number|null);
-
-                /** ScheduleCursor handled */
-                handled?: (skep.v1.TimeSpan.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ScheduleCursor. */
-            type $Shape = skep.v1.ScheduleCursor.$Properties;
-        }
-
-        /**
-         * Properties of a TimeSpan.
-         * @deprecated Use skep.v1.TimeSpan.$Properties instead.
-         */
-        interface ITimeSpan extends skep.v1.TimeSpan.$Properties {
-        }
-
-        /** Represents a TimeSpan. */
-        class TimeSpan {
-
-            /**
-             * Constructs a new TimeSpan.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.TimeSpan.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TimeSpan fromMs. */
-            fromMs: number;
-
-            /** TimeSpan untilMs. */
-            untilMs: number;
-
-            /**
-             * Creates a new TimeSpan instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TimeSpan instance
-             */
-            static create(properties: skep.v1.TimeSpan.$Shape): skep.v1.TimeSpan & skep.v1.TimeSpan.$Shape;
-            static create(properties?: skep.v1.TimeSpan.$Properties): skep.v1.TimeSpan;
-
-            /**
-             * Encodes the specified TimeSpan message. Does not implicitly {@link skep.v1.TimeSpan.verify|verify} messages.
-             * @param message TimeSpan message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.TimeSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TimeSpan message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.TimeSpan & skep.v1.TimeSpan.$Shape} TimeSpan
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TimeSpan & skep.v1.TimeSpan.$Shape;
-        }
-
-        namespace TimeSpan {
-
-            /** Properties of a TimeSpan. */
-            interface $Properties {
-
-                /** TimeSpan fromMs */
-                fromMs?: (number|null);
-
-                /** TimeSpan untilMs */
-                untilMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TimeSpan. */
-            type $Shape = skep.v1.TimeSpan.$Properties;
-        }
-
-        /**
-         * Properties of a JobRun.
-         * @deprecated Use skep.v1.JobRun.$Properties instead.
-         */
-        interface IJobRun extends skep.v1.JobRun.$Properties {
-        }
-
-        /** Represents a JobRun. */
-        class JobRun {
-
-            /**
-             * Constructs a new JobRun.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.JobRun.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** JobRun number. */
-            number: number;
-
-            /** JobRun scheduledMs. */
-            scheduledMs?: (number|null);
-
-            /** JobRun startedAtMs. */
-            startedAtMs: number;
-
-            /** JobRun endedAtMs. */
-            endedAtMs?: (number|null);
-
-            /** JobRun state. */
-            state: string;
-
-            /** JobRun exitCode. */
-            exitCode?: (number|null);
-
-            /** JobRun error. */
-            error: string;
-
-            /**
-             * Creates a new JobRun instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JobRun instance
-             */
-            static create(properties: skep.v1.JobRun.$Shape): skep.v1.JobRun & skep.v1.JobRun.$Shape;
-            static create(properties?: skep.v1.JobRun.$Properties): skep.v1.JobRun;
-
-            /**
-             * Encodes the specified JobRun message. Does not implicitly {@link skep.v1.JobRun.verify|verify} messages.
-             * @param message JobRun message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.JobRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a JobRun message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.JobRun & skep.v1.JobRun.$Shape} JobRun
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JobRun & skep.v1.JobRun.$Shape;
-        }
-
-        namespace JobRun {
-
-            /** Properties of a JobRun. */
-            interface $Properties {
-
-                /** JobRun number */
-                number?: (number|null);
-
-                /** JobRun scheduledMs */
-                scheduledMs?: (number|null);
-
-                /** JobRun startedAtMs */
-                startedAtMs?: (number|null);
-
-                /** JobRun endedAtMs */
-                endedAtMs?: (number|null);
-
-                /** JobRun state */
-                state?: (string|null);
-
-                /** JobRun exitCode */
-                exitCode?: (number|null);
-
-                /** JobRun error */
-                error?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a JobRun. */
-            type $Shape = skep.v1.JobRun.$Properties;
-        }
-
-        /**
-         * Properties of a StartOrder.
-         * @deprecated Use skep.v1.StartOrder.$Properties instead.
-         */
-        interface IStartOrder extends skep.v1.StartOrder.$Properties {
-        }
-
-        /** Represents a StartOrder. */
-        class StartOrder {
-
-            /**
-             * Constructs a new StartOrder.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.StartOrder.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StartOrder readyVersion. */
-            readyVersion?: (number|null);
-
-            /** StartOrder waitsFor. */
-            waitsFor: string;
-
-            /** StartOrder followed. */
-            followed: { [k: string]: number };
-
-            /**
-             * Creates a new StartOrder instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StartOrder instance
-             */
-            static create(properties: skep.v1.StartOrder.$Shape): skep.v1.StartOrder & skep.v1.StartOrder.$Shape;
-            static create(properties?: skep.v1.StartOrder.$Properties): skep.v1.StartOrder;
-
-            /**
-             * Encodes the specified StartOrder message. Does not implicitly {@link skep.v1.StartOrder.verify|verify} messages.
-             * @param message StartOrder message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.StartOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StartOrder message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.StartOrder & skep.v1.StartOrder.$Shape} StartOrder
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StartOrder & skep.v1.StartOrder.$Shape;
-        }
-
-        namespace StartOrder {
-
-            /** Properties of a StartOrder. */
-            interface $Properties {
-
-                /** StartOrder readyVersion */
-                readyVersion?: (number|null);
-
-                /** StartOrder waitsFor */
-                waitsFor?: (string|null);
-
-                /** StartOrder followed */
-                followed?: ({ [k: string]: number }|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StartOrder. */
-            type $Shape = skep.v1.StartOrder.$Properties;
-        }
-
-        /**
-         * Properties of a NetworkAttachment.
-         * @deprecated Use skep.v1.NetworkAttachment.$Properties instead.
-         */
-        interface INetworkAttachment extends skep.v1.NetworkAttachment.$Properties {
-        }
-
-        /** Represents a NetworkAttachment. */
-        class NetworkAttachment {
-
-            /**
-             * Constructs a new NetworkAttachment.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.NetworkAttachment.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NetworkAttachment network. */
-            network?: (skep.v1.Network.$Properties|null);
-
-            /** NetworkAttachment addresses. */
-            addresses: string[];
-
-            /** NetworkAttachment aliases. */
-            aliases: string[];
-
-            /** NetworkAttachment driverOptions. */
-            driverOptions: { [k: string]: string };
-
-            /** NetworkAttachment macAddress. */
-            macAddress?: (string|null);
-
-            /** NetworkAttachment gatewayPriority. */
-            gatewayPriority?: (number|null);
-
-            /**
-             * Creates a new NetworkAttachment instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NetworkAttachment instance
-             */
-            static create(properties: skep.v1.NetworkAttachment.$Shape): skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape;
-            static create(properties?: skep.v1.NetworkAttachment.$Properties): skep.v1.NetworkAttachment;
-
-            /**
-             * Encodes the specified NetworkAttachment message. Does not implicitly {@link skep.v1.NetworkAttachment.verify|verify} messages.
-             * @param message NetworkAttachment message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.NetworkAttachment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NetworkAttachment message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape} NetworkAttachment
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape;
-        }
-
-        namespace NetworkAttachment {
-
-            /** Properties of a NetworkAttachment. */
-            interface $Properties {
-
-                /** NetworkAttachment network */
-                network?: (skep.v1.Network.$Properties|null);
-
-                /** NetworkAttachment addresses */
-                addresses?: (string[]|null);
-
-                /** NetworkAttachment aliases */
-                aliases?: (string[]|null);
-
-                /** NetworkAttachment driverOptions */
-                driverOptions?: ({ [k: string]: string }|null);
-
-                /** NetworkAttachment macAddress */
-                macAddress?: (string|null);
-
-                /** NetworkAttachment gatewayPriority */
-                gatewayPriority?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NetworkAttachment. */
-            type $Shape = skep.v1.NetworkAttachment.$Properties;
-        }
-
-        /**
-         * Properties of a Task.
-         * @deprecated Use skep.v1.Task.$Properties instead.
-         */
-        interface ITask extends skep.v1.Task.$Properties {
-        }
-
-        /** Represents a Task. */
-        class Task {
-
-            /**
-             * Constructs a new Task.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Task.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Task id. */
-            id: string;
-
-            /** Task meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Task spec. */
-            spec?: (skep.v1.TaskSpec.$Properties|null);
-
-            /** Task specVersion. */
-            specVersion: number;
-
-            /** Task serviceId. */
-            serviceId: string;
-
-            /** Task slot. */
-            slot: number;
-
-            /** Task nodeId. */
-            nodeId: string;
-
-            /** Task serviceAnnotations. */
-            serviceAnnotations?: (skep.v1.Annotations.$Properties|null);
-
-            /** Task annotations. */
-            annotations?: (skep.v1.Annotations.$Properties|null);
-
-            /** Task status. */
-            status?: (skep.v1.TaskStatus.$Properties|null);
-
-            /** Task desiredState. */
-            desiredState: number;
-
-            /** Task networks. */
-            networks: skep.v1.NetworkAttachment.$Properties[];
-
-            /** Task endpoint. */
-            endpoint?: (skep.v1.Endpoint.$Properties|null);
-
-            /** Task logDriver. */
-            logDriver?: (skep.v1.Driver.$Properties|null);
-
-            /** Task assignedGenericResources. */
-            assignedGenericResources: skep.v1.GenericResource.$Properties[];
-
-            /** Task jobIteration. */
-            jobIteration?: (number|null);
-
-            /** Task volumes. */
-            volumes?: (skep.v1.TaskVolumes.$Properties|null);
-
-            /** Task inPlace. */
-            inPlace?: (boolean|null);
-
-            /** Task rejection. */
-            rejection?: (skep.v1.TaskRejection.$Properties|null);
-
-            /** Task attempts. */
-            attempts?: (number|null);
-
-            /**
-             * Creates a new Task instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Task instance
-             */
-            static create(properties: skep.v1.Task.$Shape): skep.v1.Task & skep.v1.Task.$Shape;
-            static create(properties?: skep.v1.Task.$Properties): skep.v1.Task;
-
-            /**
-             * Encodes the specified Task message. Does not implicitly {@link skep.v1.Task.verify|verify} messages.
-             * @param message Task message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Task.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Task message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Task & skep.v1.Task.$Shape} Task
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Task & skep.v1.Task.$Shape;
-        }
-
-        namespace Task {
-
-            /** Properties of a Task. */
-            interface $Properties {
-
-                /** Task id */
-                id?: (string|null);
-
-                /** Task meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Task spec */
-                spec?: (skep.v1.TaskSpec.$Properties|null);
-
-                /** Task specVersion */
-                specVersion?: (number|null);
-
-                /** Task serviceId */
-                serviceId?: (string|null);
-
-                /** Task slot */
-                slot?: (number|null);
-
-                /** Task nodeId */
-                nodeId?: (string|null);
-
-                /** Task serviceAnnotations */
-                serviceAnnotations?: (skep.v1.Annotations.$Properties|null);
-
-                /** Task annotations */
-                annotations?: (skep.v1.Annotations.$Properties|null);
-
-                /** Task status */
-                status?: (skep.v1.TaskStatus.$Properties|null);
-
-                /** Task desiredState */
-                desiredState?: (number|null);
-
-                /** Task networks */
-                networks?: (skep.v1.NetworkAttachment.$Properties[]|null);
-
-                /** Task endpoint */
-                endpoint?: (skep.v1.Endpoint.$Properties|null);
-
-                /** Task logDriver */
-                logDriver?: (skep.v1.Driver.$Properties|null);
-
-                /** Task assignedGenericResources */
-                assignedGenericResources?: (skep.v1.GenericResource.$Properties[]|null);
-
-                /** Task jobIteration */
-                jobIteration?: (number|null);
-
-                /** Task volumes */
-                volumes?: (skep.v1.TaskVolumes.$Properties|null);
-
-                /** Task inPlace */
-                inPlace?: (boolean|null);
-
-                /** Task rejection */
-                rejection?: (skep.v1.TaskRejection.$Properties|null);
-
-                /** Task attempts */
-                attempts?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Task. */
-            type $Shape = skep.v1.Task.$Properties;
-        }
-
-        /**
-         * Properties of a TaskRejection.
-         * @deprecated Use skep.v1.TaskRejection.$Properties instead.
-         */
-        interface ITaskRejection extends skep.v1.TaskRejection.$Properties {
-        }
-
-        /** Represents a TaskRejection. */
-        class TaskRejection {
-
-            /**
-             * Constructs a new TaskRejection.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.TaskRejection.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TaskRejection message. */
-            message: string;
-
-            /** TaskRejection err. */
-            err: string;
-
-            /**
-             * Creates a new TaskRejection instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TaskRejection instance
-             */
-            static create(properties: skep.v1.TaskRejection.$Shape): skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape;
-            static create(properties?: skep.v1.TaskRejection.$Properties): skep.v1.TaskRejection;
-
-            /**
-             * Encodes the specified TaskRejection message. Does not implicitly {@link skep.v1.TaskRejection.verify|verify} messages.
-             * @param message TaskRejection message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.TaskRejection.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TaskRejection message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape} TaskRejection
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape;
-        }
-
-        namespace TaskRejection {
-
-            /** Properties of a TaskRejection. */
-            interface $Properties {
-
-                /** TaskRejection message */
-                message?: (string|null);
-
-                /** TaskRejection err */
-                err?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TaskRejection. */
-            type $Shape = skep.v1.TaskRejection.$Properties;
-        }
-
-        /**
-         * Properties of a TaskVolumes.
-         * @deprecated Use skep.v1.TaskVolumes.$Properties instead.
-         */
-        interface ITaskVolumes extends skep.v1.TaskVolumes.$Properties {
-        }
-
-        /** Represents a TaskVolumes. */
-        class TaskVolumes {
-
-            /**
-             * Constructs a new TaskVolumes.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.TaskVolumes.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TaskVolumes attachments. */
-            attachments: skep.v1.VolumeAttachment.$Properties[];
-
-            /**
-             * Creates a new TaskVolumes instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TaskVolumes instance
-             */
-            static create(properties: skep.v1.TaskVolumes.$Shape): skep.v1.TaskVolumes & skep.v1.TaskVolumes.$Shape;
-            static create(properties?: skep.v1.TaskVolumes.$Properties): skep.v1.TaskVolumes;
-
-            /**
-             * Encodes the specified TaskVolumes message. Does not implicitly {@link skep.v1.TaskVolumes.verify|verify} messages.
-             * @param message TaskVolumes message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.TaskVolumes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TaskVolumes message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.TaskVolumes & skep.v1.TaskVolumes.$Shape} TaskVolumes
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskVolumes & skep.v1.TaskVolumes.$Shape;
-        }
-
-        namespace TaskVolumes {
-
-            /** Properties of a TaskVolumes. */
-            interface $Properties {
-
-                /** TaskVolumes attachments */
-                attachments?: (skep.v1.VolumeAttachment.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TaskVolumes. */
-            type $Shape = skep.v1.TaskVolumes.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeAttachment.
-         * @deprecated Use skep.v1.VolumeAttachment.$Properties instead.
-         */
-        interface IVolumeAttachment extends skep.v1.VolumeAttachment.$Properties {
-        }
-
-        /** Represents a VolumeAttachment. */
-        class VolumeAttachment {
-
-            /**
-             * Constructs a new VolumeAttachment.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeAttachment.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeAttachment id. */
-            id: string;
-
-            /** VolumeAttachment source. */
-            source: string;
-
-            /** VolumeAttachment target. */
-            target: string;
-
-            /**
-             * Creates a new VolumeAttachment instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeAttachment instance
-             */
-            static create(properties: skep.v1.VolumeAttachment.$Shape): skep.v1.VolumeAttachment & skep.v1.VolumeAttachment.$Shape;
-            static create(properties?: skep.v1.VolumeAttachment.$Properties): skep.v1.VolumeAttachment;
-
-            /**
-             * Encodes the specified VolumeAttachment message. Does not implicitly {@link skep.v1.VolumeAttachment.verify|verify} messages.
-             * @param message VolumeAttachment message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeAttachment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeAttachment message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeAttachment & skep.v1.VolumeAttachment.$Shape} VolumeAttachment
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeAttachment & skep.v1.VolumeAttachment.$Shape;
-        }
-
-        namespace VolumeAttachment {
-
-            /** Properties of a VolumeAttachment. */
-            interface $Properties {
-
-                /** VolumeAttachment id */
-                id?: (string|null);
-
-                /** VolumeAttachment source */
-                source?: (string|null);
-
-                /** VolumeAttachment target */
-                target?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeAttachment. */
-            type $Shape = skep.v1.VolumeAttachment.$Properties;
-        }
-
-        /**
-         * Properties of a Network.
-         * @deprecated Use skep.v1.Network.$Properties instead.
-         */
-        interface INetwork extends skep.v1.Network.$Properties {
-        }
-
-        /** Represents a Network. */
-        class Network {
-
-            /**
-             * Constructs a new Network.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Network.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Network id. */
-            id: string;
-
-            /** Network meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Network spec. */
-            spec?: (skep.v1.NetworkSpec.$Properties|null);
-
-            /** Network driverState. */
-            driverState?: (skep.v1.Driver.$Properties|null);
-
-            /** Network ipam. */
-            ipam?: (skep.v1.Ipam.$Properties|null);
-
-            /** Network pendingDelete. */
-            pendingDelete: boolean;
-
-            /** Network leases. */
-            leases?: (skep.v1.Leases.$Properties|null);
-
-            /**
-             * Creates a new Network instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Network instance
-             */
-            static create(properties: skep.v1.Network.$Shape): skep.v1.Network & skep.v1.Network.$Shape;
-            static create(properties?: skep.v1.Network.$Properties): skep.v1.Network;
-
-            /**
-             * Encodes the specified Network message. Does not implicitly {@link skep.v1.Network.verify|verify} messages.
-             * @param message Network message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Network.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Network message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Network & skep.v1.Network.$Shape} Network
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Network & skep.v1.Network.$Shape;
-        }
-
-        namespace Network {
-
-            /** Properties of a Network. */
-            interface $Properties {
-
-                /** Network id */
-                id?: (string|null);
-
-                /** Network meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Network spec */
-                spec?: (skep.v1.NetworkSpec.$Properties|null);
-
-                /** Network driverState */
-                driverState?: (skep.v1.Driver.$Properties|null);
-
-                /** Network ipam */
-                ipam?: (skep.v1.Ipam.$Properties|null);
-
-                /** Network pendingDelete */
-                pendingDelete?: (boolean|null);
-
-                /** Network leases */
-                leases?: (skep.v1.Leases.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Network. */
-            type $Shape = skep.v1.Network.$Properties;
-        }
-
-        /**
-         * Properties of a Leases.
-         * @deprecated Use skep.v1.Leases.$Properties instead.
-         */
-        interface ILeases extends skep.v1.Leases.$Properties {
-        }
-
-        /** Represents a Leases. */
-        class Leases {
-
-            /**
-             * Constructs a new Leases.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Leases.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Leases pools. */
-            pools: skep.v1.LeasedPool.$Properties[];
-
-            /** Leases addresses. */
-            addresses: string[];
-
-            /**
-             * Creates a new Leases instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Leases instance
-             */
-            static create(properties: skep.v1.Leases.$Shape): skep.v1.Leases & skep.v1.Leases.$Shape;
-            static create(properties?: skep.v1.Leases.$Properties): skep.v1.Leases;
-
-            /**
-             * Encodes the specified Leases message. Does not implicitly {@link skep.v1.Leases.verify|verify} messages.
-             * @param message Leases message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Leases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Leases message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Leases & skep.v1.Leases.$Shape} Leases
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Leases & skep.v1.Leases.$Shape;
-        }
-
-        namespace Leases {
-
-            /** Properties of a Leases. */
-            interface $Properties {
-
-                /** Leases pools */
-                pools?: (skep.v1.LeasedPool.$Properties[]|null);
-
-                /** Leases addresses */
-                addresses?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Leases. */
-            type $Shape = skep.v1.Leases.$Properties;
-        }
-
-        /**
-         * Properties of a LeasedPool.
-         * @deprecated Use skep.v1.LeasedPool.$Properties instead.
-         */
-        interface ILeasedPool extends skep.v1.LeasedPool.$Properties {
-        }
-
-        /** Represents a LeasedPool. */
-        class LeasedPool {
-
-            /**
-             * Constructs a new LeasedPool.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.LeasedPool.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LeasedPool id. */
-            id: string;
-
-            /** LeasedPool addressSpace. */
-            addressSpace: string;
-
-            /** LeasedPool subnet. */
-            subnet: string;
-
-            /** LeasedPool gateway. */
-            gateway: string;
-
-            /** LeasedPool refused. */
-            refused: boolean;
-
-            /**
-             * Creates a new LeasedPool instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LeasedPool instance
-             */
-            static create(properties: skep.v1.LeasedPool.$Shape): skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape;
-            static create(properties?: skep.v1.LeasedPool.$Properties): skep.v1.LeasedPool;
-
-            /**
-             * Encodes the specified LeasedPool message. Does not implicitly {@link skep.v1.LeasedPool.verify|verify} messages.
-             * @param message LeasedPool message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.LeasedPool.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LeasedPool message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape} LeasedPool
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape;
-        }
-
-        namespace LeasedPool {
-
-            /** Properties of a LeasedPool. */
-            interface $Properties {
-
-                /** LeasedPool id */
-                id?: (string|null);
-
-                /** LeasedPool addressSpace */
-                addressSpace?: (string|null);
-
-                /** LeasedPool subnet */
-                subnet?: (string|null);
-
-                /** LeasedPool gateway */
-                gateway?: (string|null);
-
-                /** LeasedPool refused */
-                refused?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LeasedPool. */
-            type $Shape = skep.v1.LeasedPool.$Properties;
-        }
-
-        /**
-         * Properties of a Secret.
-         * @deprecated Use skep.v1.Secret.$Properties instead.
-         */
-        interface ISecret extends skep.v1.Secret.$Properties {
-        }
-
-        /** Represents a Secret. */
-        class Secret {
-
-            /**
-             * Constructs a new Secret.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Secret.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Secret id. */
-            id: string;
-
-            /** Secret meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Secret spec. */
-            spec?: (skep.v1.SecretSpec.$Properties|null);
-
-            /** Secret internal. */
-            internal: boolean;
-
-            /**
-             * Creates a new Secret instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Secret instance
-             */
-            static create(properties: skep.v1.Secret.$Shape): skep.v1.Secret & skep.v1.Secret.$Shape;
-            static create(properties?: skep.v1.Secret.$Properties): skep.v1.Secret;
-
-            /**
-             * Encodes the specified Secret message. Does not implicitly {@link skep.v1.Secret.verify|verify} messages.
-             * @param message Secret message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Secret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Secret message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Secret & skep.v1.Secret.$Shape} Secret
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Secret & skep.v1.Secret.$Shape;
-        }
-
-        namespace Secret {
-
-            /** Properties of a Secret. */
-            interface $Properties {
-
-                /** Secret id */
-                id?: (string|null);
-
-                /** Secret meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Secret spec */
-                spec?: (skep.v1.SecretSpec.$Properties|null);
-
-                /** Secret internal */
-                internal?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Secret. */
-            type $Shape = skep.v1.Secret.$Properties;
-        }
-
-        /**
-         * Properties of a Config.
-         * @deprecated Use skep.v1.Config.$Properties instead.
-         */
-        interface IConfig extends skep.v1.Config.$Properties {
-        }
-
-        /** Represents a Config. */
-        class Config {
-
-            /**
-             * Constructs a new Config.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Config.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Config id. */
-            id: string;
-
-            /** Config meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Config spec. */
-            spec?: (skep.v1.ConfigSpec.$Properties|null);
-
-            /**
-             * Creates a new Config instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Config instance
-             */
-            static create(properties: skep.v1.Config.$Shape): skep.v1.Config & skep.v1.Config.$Shape;
-            static create(properties?: skep.v1.Config.$Properties): skep.v1.Config;
-
-            /**
-             * Encodes the specified Config message. Does not implicitly {@link skep.v1.Config.verify|verify} messages.
-             * @param message Config message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Config.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Config message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Config & skep.v1.Config.$Shape} Config
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Config & skep.v1.Config.$Shape;
-        }
-
-        namespace Config {
-
-            /** Properties of a Config. */
-            interface $Properties {
-
-                /** Config id */
-                id?: (string|null);
-
-                /** Config meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Config spec */
-                spec?: (skep.v1.ConfigSpec.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Config. */
-            type $Shape = skep.v1.Config.$Properties;
-        }
-
-        /**
-         * Properties of a Volume.
-         * @deprecated Use skep.v1.Volume.$Properties instead.
-         */
-        interface IVolume extends skep.v1.Volume.$Properties {
-        }
-
-        /** Represents a Volume. */
-        class Volume {
-
-            /**
-             * Constructs a new Volume.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Volume.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Volume id. */
-            id: string;
-
-            /** Volume meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Volume spec. */
-            spec?: (skep.v1.VolumeSpec.$Properties|null);
-
-            /** Volume pendingDelete. */
-            pendingDelete: boolean;
-
-            /** Volume info. */
-            info?: (skep.v1.VolumeInfo.$Properties|null);
-
-            /** Volume published. */
-            published: skep.v1.VolumePublish.$Properties[];
-
-            /** Volume problem. */
-            problem: string;
-
-            /**
-             * Creates a new Volume instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Volume instance
-             */
-            static create(properties: skep.v1.Volume.$Shape): skep.v1.Volume & skep.v1.Volume.$Shape;
-            static create(properties?: skep.v1.Volume.$Properties): skep.v1.Volume;
-
-            /**
-             * Encodes the specified Volume message. Does not implicitly {@link skep.v1.Volume.verify|verify} messages.
-             * @param message Volume message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Volume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Volume message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Volume & skep.v1.Volume.$Shape} Volume
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Volume & skep.v1.Volume.$Shape;
-        }
-
-        namespace Volume {
-
-            /** Properties of a Volume. */
-            interface $Properties {
-
-                /** Volume id */
-                id?: (string|null);
-
-                /** Volume meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Volume spec */
-                spec?: (skep.v1.VolumeSpec.$Properties|null);
-
-                /** Volume pendingDelete */
-                pendingDelete?: (boolean|null);
-
-                /** Volume info */
-                info?: (skep.v1.VolumeInfo.$Properties|null);
-
-                /** Volume published */
-                published?: (skep.v1.VolumePublish.$Properties[]|null);
-
-                /** Volume problem */
-                problem?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Volume. */
-            type $Shape = skep.v1.Volume.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeInfo.
-         * @deprecated Use skep.v1.VolumeInfo.$Properties instead.
-         */
-        interface IVolumeInfo extends skep.v1.VolumeInfo.$Properties {
-        }
-
-        /** Represents a VolumeInfo. */
-        class VolumeInfo {
-
-            /**
-             * Constructs a new VolumeInfo.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeInfo.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeInfo capacityBytes. */
-            capacityBytes: number;
-
-            /** VolumeInfo volumeContext. */
-            volumeContext: { [k: string]: string };
-
-            /** VolumeInfo volumeId. */
-            volumeId: string;
-
-            /** VolumeInfo accessibleTopology. */
-            accessibleTopology: skep.v1.Topology.$Properties[];
-
-            /**
-             * Creates a new VolumeInfo instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeInfo instance
-             */
-            static create(properties: skep.v1.VolumeInfo.$Shape): skep.v1.VolumeInfo & skep.v1.VolumeInfo.$Shape;
-            static create(properties?: skep.v1.VolumeInfo.$Properties): skep.v1.VolumeInfo;
-
-            /**
-             * Encodes the specified VolumeInfo message. Does not implicitly {@link skep.v1.VolumeInfo.verify|verify} messages.
-             * @param message VolumeInfo message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeInfo message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeInfo & skep.v1.VolumeInfo.$Shape} VolumeInfo
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeInfo & skep.v1.VolumeInfo.$Shape;
-        }
-
-        namespace VolumeInfo {
-
-            /** Properties of a VolumeInfo. */
-            interface $Properties {
-
-                /** VolumeInfo capacityBytes */
-                capacityBytes?: (number|null);
-
-                /** VolumeInfo volumeContext */
-                volumeContext?: ({ [k: string]: string }|null);
-
-                /** VolumeInfo volumeId */
-                volumeId?: (string|null);
-
-                /** VolumeInfo accessibleTopology */
-                accessibleTopology?: (skep.v1.Topology.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeInfo. */
-            type $Shape = skep.v1.VolumeInfo.$Properties;
-        }
-
-        /**
-         * Properties of a VolumePublish.
-         * @deprecated Use skep.v1.VolumePublish.$Properties instead.
-         */
-        interface IVolumePublish extends skep.v1.VolumePublish.$Properties {
-        }
-
-        /** Represents a VolumePublish. */
-        class VolumePublish {
-
-            /**
-             * Constructs a new VolumePublish.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumePublish.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumePublish nodeId. */
-            nodeId: string;
-
-            /** VolumePublish state. */
-            state: string;
-
-            /** VolumePublish publishContext. */
-            publishContext: { [k: string]: string };
-
-            /** VolumePublish message. */
-            message: string;
-
-            /** VolumePublish csiNodeId. */
-            csiNodeId: string;
-
-            /** VolumePublish readOnly. */
-            readOnly?: (boolean|null);
-
-            /**
-             * Creates a new VolumePublish instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumePublish instance
-             */
-            static create(properties: skep.v1.VolumePublish.$Shape): skep.v1.VolumePublish & skep.v1.VolumePublish.$Shape;
-            static create(properties?: skep.v1.VolumePublish.$Properties): skep.v1.VolumePublish;
-
-            /**
-             * Encodes the specified VolumePublish message. Does not implicitly {@link skep.v1.VolumePublish.verify|verify} messages.
-             * @param message VolumePublish message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumePublish.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumePublish message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumePublish & skep.v1.VolumePublish.$Shape} VolumePublish
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumePublish & skep.v1.VolumePublish.$Shape;
-        }
-
-        namespace VolumePublish {
-
-            /** Properties of a VolumePublish. */
-            interface $Properties {
-
-                /** VolumePublish nodeId */
-                nodeId?: (string|null);
-
-                /** VolumePublish state */
-                state?: (string|null);
-
-                /** VolumePublish publishContext */
-                publishContext?: ({ [k: string]: string }|null);
-
-                /** VolumePublish message */
-                message?: (string|null);
-
-                /** VolumePublish csiNodeId */
-                csiNodeId?: (string|null);
-
-                /** VolumePublish readOnly */
-                readOnly?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumePublish. */
-            type $Shape = skep.v1.VolumePublish.$Properties;
-        }
-
-        /**
-         * Properties of an UnlockKey.
-         * @deprecated Use skep.v1.UnlockKey.$Properties instead.
-         */
-        interface IUnlockKey extends skep.v1.UnlockKey.$Properties {
-        }
-
-        /** Represents an UnlockKey. */
-        class UnlockKey {
-
-            /**
-             * Constructs a new UnlockKey.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.UnlockKey.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** UnlockKey subsystem. */
-            subsystem: string;
-
-            /** UnlockKey key. */
-            key: Uint8Array;
-
-            /**
-             * Creates a new UnlockKey instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UnlockKey instance
-             */
-            static create(properties: skep.v1.UnlockKey.$Shape): skep.v1.UnlockKey & skep.v1.UnlockKey.$Shape;
-            static create(properties?: skep.v1.UnlockKey.$Properties): skep.v1.UnlockKey;
-
-            /**
-             * Encodes the specified UnlockKey message. Does not implicitly {@link skep.v1.UnlockKey.verify|verify} messages.
-             * @param message UnlockKey message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.UnlockKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an UnlockKey message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.UnlockKey & skep.v1.UnlockKey.$Shape} UnlockKey
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UnlockKey & skep.v1.UnlockKey.$Shape;
-        }
-
-        namespace UnlockKey {
-
-            /** Properties of an UnlockKey. */
-            interface $Properties {
-
-                /** UnlockKey subsystem */
-                subsystem?: (string|null);
-
-                /** UnlockKey key */
-                key?: (Uint8Array|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an UnlockKey. */
-            type $Shape = skep.v1.UnlockKey.$Properties;
-        }
-
-        /**
-         * Properties of a JoinTokens.
-         * @deprecated Use skep.v1.JoinTokens.$Properties instead.
-         */
-        interface IJoinTokens extends skep.v1.JoinTokens.$Properties {
-        }
-
-        /** Represents a JoinTokens. */
-        class JoinTokens {
-
-            /**
-             * Constructs a new JoinTokens.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.JoinTokens.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** JoinTokens worker. */
-            worker: string;
-
-            /** JoinTokens manager. */
-            manager: string;
-
-            /**
-             * Creates a new JoinTokens instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JoinTokens instance
-             */
-            static create(properties: skep.v1.JoinTokens.$Shape): skep.v1.JoinTokens & skep.v1.JoinTokens.$Shape;
-            static create(properties?: skep.v1.JoinTokens.$Properties): skep.v1.JoinTokens;
-
-            /**
-             * Encodes the specified JoinTokens message. Does not implicitly {@link skep.v1.JoinTokens.verify|verify} messages.
-             * @param message JoinTokens message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.JoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a JoinTokens message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.JoinTokens & skep.v1.JoinTokens.$Shape} JoinTokens
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JoinTokens & skep.v1.JoinTokens.$Shape;
-        }
-
-        namespace JoinTokens {
-
-            /** Properties of a JoinTokens. */
-            interface $Properties {
-
-                /** JoinTokens worker */
-                worker?: (string|null);
-
-                /** JoinTokens manager */
-                manager?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a JoinTokens. */
-            type $Shape = skep.v1.JoinTokens.$Properties;
-        }
-
-        /**
-         * Properties of a RootRotation.
-         * @deprecated Use skep.v1.RootRotation.$Properties instead.
-         */
-        interface IRootRotation extends skep.v1.RootRotation.$Properties {
-        }
-
-        /** Represents a RootRotation. */
-        class RootRotation {
-
-            /**
-             * Constructs a new RootRotation.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.RootRotation.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RootRotation certPem. */
-            certPem: string;
-
-            /** RootRotation keyPem. */
-            keyPem: string;
-
-            /** RootRotation crossSignedPem. */
-            crossSignedPem: string;
-
-            /**
-             * Creates a new RootRotation instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RootRotation instance
-             */
-            static create(properties: skep.v1.RootRotation.$Shape): skep.v1.RootRotation & skep.v1.RootRotation.$Shape;
-            static create(properties?: skep.v1.RootRotation.$Properties): skep.v1.RootRotation;
-
-            /**
-             * Encodes the specified RootRotation message. Does not implicitly {@link skep.v1.RootRotation.verify|verify} messages.
-             * @param message RootRotation message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.RootRotation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RootRotation message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.RootRotation & skep.v1.RootRotation.$Shape} RootRotation
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootRotation & skep.v1.RootRotation.$Shape;
-        }
-
-        namespace RootRotation {
-
-            /** Properties of a RootRotation. */
-            interface $Properties {
-
-                /** RootRotation certPem */
-                certPem?: (string|null);
-
-                /** RootRotation keyPem */
-                keyPem?: (string|null);
-
-                /** RootRotation crossSignedPem */
-                crossSignedPem?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RootRotation. */
-            type $Shape = skep.v1.RootRotation.$Properties;
-        }
-
-        /**
-         * Properties of a RootCa.
-         * @deprecated Use skep.v1.RootCa.$Properties instead.
-         */
-        interface IRootCa extends skep.v1.RootCa.$Properties {
-        }
-
-        /** Represents a RootCa. */
-        class RootCa {
-
-            /**
-             * Constructs a new RootCa.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.RootCa.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RootCa certPem. */
-            certPem: string;
-
-            /** RootCa keyPem. */
-            keyPem: string;
-
-            /** RootCa digest. */
-            digest: string;
-
-            /** RootCa joinTokens. */
-            joinTokens?: (skep.v1.JoinTokens.$Properties|null);
-
-            /** RootCa rotation. */
-            rotation?: (skep.v1.RootRotation.$Properties|null);
-
-            /** RootCa lastForcedRotation. */
-            lastForcedRotation: number;
-
-            /**
-             * Creates a new RootCa instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RootCa instance
-             */
-            static create(properties: skep.v1.RootCa.$Shape): skep.v1.RootCa & skep.v1.RootCa.$Shape;
-            static create(properties?: skep.v1.RootCa.$Properties): skep.v1.RootCa;
-
-            /**
-             * Encodes the specified RootCa message. Does not implicitly {@link skep.v1.RootCa.verify|verify} messages.
-             * @param message RootCa message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.RootCa.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RootCa message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.RootCa & skep.v1.RootCa.$Shape} RootCa
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootCa & skep.v1.RootCa.$Shape;
-        }
-
-        namespace RootCa {
-
-            /** Properties of a RootCa. */
-            interface $Properties {
-
-                /** RootCa certPem */
-                certPem?: (string|null);
-
-                /** RootCa keyPem */
-                keyPem?: (string|null);
-
-                /** RootCa digest */
-                digest?: (string|null);
-
-                /** RootCa joinTokens */
-                joinTokens?: (skep.v1.JoinTokens.$Properties|null);
-
-                /** RootCa rotation */
-                rotation?: (skep.v1.RootRotation.$Properties|null);
-
-                /** RootCa lastForcedRotation */
-                lastForcedRotation?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RootCa. */
-            type $Shape = skep.v1.RootCa.$Properties;
-        }
-
-        /**
-         * Properties of a BlacklistedCertificate.
-         * @deprecated Use skep.v1.BlacklistedCertificate.$Properties instead.
-         */
-        interface IBlacklistedCertificate extends skep.v1.BlacklistedCertificate.$Properties {
-        }
-
-        /** Represents a BlacklistedCertificate. */
-        class BlacklistedCertificate {
-
-            /**
-             * Constructs a new BlacklistedCertificate.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.BlacklistedCertificate.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BlacklistedCertificate expiryMs. */
-            expiryMs: number;
-
-            /**
-             * Creates a new BlacklistedCertificate instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BlacklistedCertificate instance
-             */
-            static create(properties: skep.v1.BlacklistedCertificate.$Shape): skep.v1.BlacklistedCertificate & skep.v1.BlacklistedCertificate.$Shape;
-            static create(properties?: skep.v1.BlacklistedCertificate.$Properties): skep.v1.BlacklistedCertificate;
-
-            /**
-             * Encodes the specified BlacklistedCertificate message. Does not implicitly {@link skep.v1.BlacklistedCertificate.verify|verify} messages.
-             * @param message BlacklistedCertificate message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.BlacklistedCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BlacklistedCertificate message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.BlacklistedCertificate & skep.v1.BlacklistedCertificate.$Shape} BlacklistedCertificate
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BlacklistedCertificate & skep.v1.BlacklistedCertificate.$Shape;
-        }
-
-        namespace BlacklistedCertificate {
-
-            /** Properties of a BlacklistedCertificate. */
-            interface $Properties {
-
-                /** BlacklistedCertificate expiryMs */
-                expiryMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BlacklistedCertificate. */
-            type $Shape = skep.v1.BlacklistedCertificate.$Properties;
-        }
-
-        /**
-         * Properties of a Cluster.
-         * @deprecated Use skep.v1.Cluster.$Properties instead.
-         */
-        interface ICluster extends skep.v1.Cluster.$Properties {
-        }
-
-        /** Represents a Cluster. */
-        class Cluster {
-
-            /**
-             * Constructs a new Cluster.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Cluster.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Cluster id. */
-            id: string;
-
-            /** Cluster meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Cluster spec. */
-            spec?: (skep.v1.ClusterSpec.$Properties|null);
-
-            /** Cluster rootCa. */
-            rootCa?: (skep.v1.RootCa.$Properties|null);
-
-            /** Cluster unlockKeys. */
-            unlockKeys: skep.v1.UnlockKey.$Properties[];
-
-            /** Cluster blacklistedCertificates. */
-            blacklistedCertificates: { [k: string]: skep.v1.BlacklistedCertificate.$Properties };
-
-            /** Cluster defaultAddressPool. */
-            defaultAddressPool: string[];
-
-            /** Cluster subnetSize. */
-            subnetSize: number;
-
-            /** Cluster dataPathPort. */
-            dataPathPort: number;
-
-            /** Cluster fipsEnabled. */
-            fipsEnabled: boolean;
-
-            /** Cluster managerReleaseMin. */
-            managerReleaseMin?: (string|null);
-
-            /** Cluster scheduleHold. */
-            scheduleHold?: (skep.v1.ScheduleHold.$Properties|null);
-
-            /** Cluster rebalanceRequest. */
-            rebalanceRequest?: (skep.v1.RebalanceRequest.$Properties|null);
-
-            /**
-             * Creates a new Cluster instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Cluster instance
-             */
-            static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
-            static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
-
-            /**
-             * Encodes the specified Cluster message. Does not implicitly {@link skep.v1.Cluster.verify|verify} messages.
-             * @param message Cluster message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Cluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Cluster message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Cluster & skep.v1.Cluster.$Shape} Cluster
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Cluster & skep.v1.Cluster.$Shape;
-        }
-
-        namespace Cluster {
-
-            /** Properties of a Cluster. */
-            interface $Properties {
-
-                /** Cluster id */
-                id?: (string|null);
-
-                /** Cluster meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Cluster spec */
-                spec?: (skep.v1.ClusterSpec.$Properties|null);
-
-                /** Cluster rootCa */
-                rootCa?: (skep.v1.RootCa.$Properties|null);
-
-                /** Cluster unlockKeys */
-                unlockKeys?: (skep.v1.UnlockKey.$Properties[]|null);
-
-                /** Cluster blacklistedCertificates */
-                blacklistedCertificates?: ({ [k: string]: skep.v1.BlacklistedCertificate.$Properties }|null);
-
-                /** Cluster defaultAddressPool */
-                defaultAddressPool?: (string[]|null);
-
-                /** Cluster subnetSize */
-                subnetSize?: (number|null);
-
-                /** Cluster dataPathPort */
-                dataPathPort?: (number|null);
-
-                /** Cluster fipsEnabled */
-                fipsEnabled?: (boolean|null);
-
-                /** Cluster managerReleaseMin */
-                managerReleaseMin?: (string|null);
-
-                /** Cluster scheduleHold */
-                scheduleHold?: (skep.v1.ScheduleHold.$Properties|null);
-
-                /** Cluster rebalanceRequest */
-                rebalanceRequest?: (skep.v1.RebalanceRequest.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Cluster. */
-            type $Shape = skep.v1.Cluster.$Properties;
-        }
-
-        /**
-         * Properties of a RebalanceRequest.
-         * @deprecated Use skep.v1.RebalanceRequest.$Properties instead.
-         */
-        interface IRebalanceRequest extends skep.v1.RebalanceRequest.$Properties {
-        }
-
-        /** Represents a RebalanceRequest. */
-        class RebalanceRequest {
-
-            /**
-             * Constructs a new RebalanceRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.RebalanceRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RebalanceRequest number. */
-            number: number;
-
-            /** RebalanceRequest startedAtMs. */
-            startedAtMs: number;
-
-            /** RebalanceRequest isRunning. */
-            isRunning: boolean;
-
-            /**
-             * Creates a new RebalanceRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RebalanceRequest instance
-             */
-            static create(properties: skep.v1.RebalanceRequest.$Shape): skep.v1.RebalanceRequest & skep.v1.RebalanceRequest.$Shape;
-            static create(properties?: skep.v1.RebalanceRequest.$Properties): skep.v1.RebalanceRequest;
-
-            /**
-             * Encodes the specified RebalanceRequest message. Does not implicitly {@link skep.v1.RebalanceRequest.verify|verify} messages.
-             * @param message RebalanceRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.RebalanceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RebalanceRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.RebalanceRequest & skep.v1.RebalanceRequest.$Shape} RebalanceRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RebalanceRequest & skep.v1.RebalanceRequest.$Shape;
-        }
-
-        namespace RebalanceRequest {
-
-            /** Properties of a RebalanceRequest. */
-            interface $Properties {
-
-                /** RebalanceRequest number */
-                number?: (number|null);
-
-                /** RebalanceRequest startedAtMs */
-                startedAtMs?: (number|null);
-
-                /** RebalanceRequest isRunning */
-                isRunning?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RebalanceRequest. */
-            type $Shape = skep.v1.RebalanceRequest.$Properties;
-        }
-
-        /**
-         * Properties of a TaskMove.
-         * @deprecated Use skep.v1.TaskMove.$Properties instead.
-         */
-        interface ITaskMove extends skep.v1.TaskMove.$Properties {
-        }
-
-        /** Represents a TaskMove. */
-        class TaskMove {
-
-            /**
-             * Constructs a new TaskMove.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.TaskMove.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TaskMove oldTaskId. */
-            oldTaskId: string;
-
-            /** TaskMove newTaskId. */
-            newTaskId: string;
-
-            /**
-             * Creates a new TaskMove instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TaskMove instance
-             */
-            static create(properties: skep.v1.TaskMove.$Shape): skep.v1.TaskMove & skep.v1.TaskMove.$Shape;
-            static create(properties?: skep.v1.TaskMove.$Properties): skep.v1.TaskMove;
-
-            /**
-             * Encodes the specified TaskMove message. Does not implicitly {@link skep.v1.TaskMove.verify|verify} messages.
-             * @param message TaskMove message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.TaskMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TaskMove message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.TaskMove & skep.v1.TaskMove.$Shape} TaskMove
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskMove & skep.v1.TaskMove.$Shape;
-        }
-
-        namespace TaskMove {
-
-            /** Properties of a TaskMove. */
-            interface $Properties {
-
-                /** TaskMove oldTaskId */
-                oldTaskId?: (string|null);
-
-                /** TaskMove newTaskId */
-                newTaskId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TaskMove. */
-            type $Shape = skep.v1.TaskMove.$Properties;
-        }
-
-        /**
-         * Properties of a MoveFailures.
-         * @deprecated Use skep.v1.MoveFailures.$Properties instead.
-         */
-        interface IMoveFailures extends skep.v1.MoveFailures.$Properties {
-        }
-
-        /** Represents a MoveFailures. */
-        class MoveFailures {
-
-            /**
-             * Constructs a new MoveFailures.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.MoveFailures.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** MoveFailures count. */
-            count: number;
-
-            /** MoveFailures lastAtMs. */
-            lastAtMs: number;
-
-            /** MoveFailures request. */
-            request: number;
-
-            /**
-             * Creates a new MoveFailures instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MoveFailures instance
-             */
-            static create(properties: skep.v1.MoveFailures.$Shape): skep.v1.MoveFailures & skep.v1.MoveFailures.$Shape;
-            static create(properties?: skep.v1.MoveFailures.$Properties): skep.v1.MoveFailures;
-
-            /**
-             * Encodes the specified MoveFailures message. Does not implicitly {@link skep.v1.MoveFailures.verify|verify} messages.
-             * @param message MoveFailures message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.MoveFailures.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a MoveFailures message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.MoveFailures & skep.v1.MoveFailures.$Shape} MoveFailures
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveFailures & skep.v1.MoveFailures.$Shape;
-        }
-
-        namespace MoveFailures {
-
-            /** Properties of a MoveFailures. */
-            interface $Properties {
-
-                /** MoveFailures count */
-                count?: (number|null);
-
-                /** MoveFailures lastAtMs */
-                lastAtMs?: (number|null);
-
-                /** MoveFailures request */
-                request?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a MoveFailures. */
-            type $Shape = skep.v1.MoveFailures.$Properties;
-        }
-
-        /**
-         * Properties of a ScheduleHold.
-         * @deprecated Use skep.v1.ScheduleHold.$Properties instead.
-         */
-        interface IScheduleHold extends skep.v1.ScheduleHold.$Properties {
-        }
-
-        /** Represents a ScheduleHold. */
-        class ScheduleHold {
-
-            /**
-             * Constructs a new ScheduleHold.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ScheduleHold.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ScheduleHold isHeld. */
-            isHeld: boolean;
-
-            /** ScheduleHold changedAtMs. */
-            changedAtMs: number;
-
-            /**
-             * Creates a new ScheduleHold instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ScheduleHold instance
-             */
-            static create(properties: skep.v1.ScheduleHold.$Shape): skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape;
-            static create(properties?: skep.v1.ScheduleHold.$Properties): skep.v1.ScheduleHold;
-
-            /**
-             * Encodes the specified ScheduleHold message. Does not implicitly {@link skep.v1.ScheduleHold.verify|verify} messages.
-             * @param message ScheduleHold message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ScheduleHold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ScheduleHold message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape} ScheduleHold
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape;
-        }
-
-        namespace ScheduleHold {
-
-            /** Properties of a ScheduleHold. */
-            interface $Properties {
-
-                /** ScheduleHold isHeld */
-                isHeld?: (boolean|null);
-
-                /** ScheduleHold changedAtMs */
-                changedAtMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ScheduleHold. */
-            type $Shape = skep.v1.ScheduleHold.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeLocation.
-         * @deprecated Use skep.v1.VolumeLocation.$Properties instead.
-         */
-        interface IVolumeLocation extends skep.v1.VolumeLocation.$Properties {
-        }
-
-        /** Represents a VolumeLocation. */
-        class VolumeLocation {
-
-            /**
-             * Constructs a new VolumeLocation.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeLocation.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeLocation id. */
-            id: string;
-
-            /** VolumeLocation meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** VolumeLocation volume. */
-            volume: string;
-
-            /** VolumeLocation serviceId. */
-            serviceId: string;
-
-            /** VolumeLocation serviceName. */
-            serviceName: string;
-
-            /** VolumeLocation slot. */
-            slot: number;
-
-            /** VolumeLocation nodeId. */
-            nodeId: string;
-
-            /** VolumeLocation nodeName. */
-            nodeName: string;
-
-            /** VolumeLocation kind. */
-            kind: string;
-
-            /** VolumeLocation restore. */
-            restore?: (skep.v1.PendingRestore.$Properties|null);
-
-            /**
-             * Creates a new VolumeLocation instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeLocation instance
-             */
-            static create(properties: skep.v1.VolumeLocation.$Shape): skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape;
-            static create(properties?: skep.v1.VolumeLocation.$Properties): skep.v1.VolumeLocation;
-
-            /**
-             * Encodes the specified VolumeLocation message. Does not implicitly {@link skep.v1.VolumeLocation.verify|verify} messages.
-             * @param message VolumeLocation message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeLocation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeLocation message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape} VolumeLocation
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape;
-        }
-
-        namespace VolumeLocation {
-
-            /** Properties of a VolumeLocation. */
-            interface $Properties {
-
-                /** VolumeLocation id */
-                id?: (string|null);
-
-                /** VolumeLocation meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** VolumeLocation volume */
-                volume?: (string|null);
-
-                /** VolumeLocation serviceId */
-                serviceId?: (string|null);
-
-                /** VolumeLocation serviceName */
-                serviceName?: (string|null);
-
-                /** VolumeLocation slot */
-                slot?: (number|null);
-
-                /** VolumeLocation nodeId */
-                nodeId?: (string|null);
-
-                /** VolumeLocation nodeName */
-                nodeName?: (string|null);
-
-                /** VolumeLocation kind */
-                kind?: (string|null);
-
-                /** VolumeLocation restore */
-                restore?: (skep.v1.PendingRestore.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeLocation. */
-            type $Shape = skep.v1.VolumeLocation.$Properties;
-        }
-
-        /**
-         * Properties of a PendingRestore.
-         * @deprecated Use skep.v1.PendingRestore.$Properties instead.
-         */
-        interface IPendingRestore extends skep.v1.PendingRestore.$Properties {
-        }
-
-        /** Represents a PendingRestore. */
-        class PendingRestore {
-
-            /**
-             * Constructs a new PendingRestore.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.PendingRestore.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** PendingRestore backupTimeMs. */
-            backupTimeMs: number;
-
-            /** PendingRestore targetId. */
-            targetId: string;
-
-            /** PendingRestore status. */
-            status: string;
-
-            /**
-             * Creates a new PendingRestore instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PendingRestore instance
-             */
-            static create(properties: skep.v1.PendingRestore.$Shape): skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape;
-            static create(properties?: skep.v1.PendingRestore.$Properties): skep.v1.PendingRestore;
-
-            /**
-             * Encodes the specified PendingRestore message. Does not implicitly {@link skep.v1.PendingRestore.verify|verify} messages.
-             * @param message PendingRestore message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.PendingRestore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a PendingRestore message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape} PendingRestore
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape;
-        }
-
-        namespace PendingRestore {
-
-            /** Properties of a PendingRestore. */
-            interface $Properties {
-
-                /** PendingRestore backupTimeMs */
-                backupTimeMs?: (number|null);
-
-                /** PendingRestore targetId */
-                targetId?: (string|null);
-
-                /** PendingRestore status */
-                status?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a PendingRestore. */
-            type $Shape = skep.v1.PendingRestore.$Properties;
-        }
-
-        /**
-         * Properties of a BackupRecord.
-         * @deprecated Use skep.v1.BackupRecord.$Properties instead.
-         */
-        interface IBackupRecord extends skep.v1.BackupRecord.$Properties {
-        }
-
-        /** Represents a BackupRecord. */
-        class BackupRecord {
-
-            /**
-             * Constructs a new BackupRecord.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.BackupRecord.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BackupRecord id. */
-            id: string;
-
-            /** BackupRecord meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** BackupRecord volume. */
-            volume: string;
-
-            /** BackupRecord nodeId. */
-            nodeId: string;
-
-            /** BackupRecord nodeName. */
-            nodeName: string;
-
-            /** BackupRecord last. */
-            last?: (skep.v1.LastBackup.$Properties|null);
-
-            /** BackupRecord schedule. */
-            schedule?: (skep.v1.ScheduleState.$Properties|null);
-
-            /** BackupRecord problem. */
-            problem: string;
-
-            /**
-             * Creates a new BackupRecord instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BackupRecord instance
-             */
-            static create(properties: skep.v1.BackupRecord.$Shape): skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape;
-            static create(properties?: skep.v1.BackupRecord.$Properties): skep.v1.BackupRecord;
-
-            /**
-             * Encodes the specified BackupRecord message. Does not implicitly {@link skep.v1.BackupRecord.verify|verify} messages.
-             * @param message BackupRecord message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.BackupRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BackupRecord message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape} BackupRecord
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape;
-        }
-
-        namespace BackupRecord {
-
-            /** Properties of a BackupRecord. */
-            interface $Properties {
-
-                /** BackupRecord id */
-                id?: (string|null);
-
-                /** BackupRecord meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** BackupRecord volume */
-                volume?: (string|null);
-
-                /** BackupRecord nodeId */
-                nodeId?: (string|null);
-
-                /** BackupRecord nodeName */
-                nodeName?: (string|null);
-
-                /** BackupRecord last */
-                last?: (skep.v1.LastBackup.$Properties|null);
-
-                /** BackupRecord schedule */
-                schedule?: (skep.v1.ScheduleState.$Properties|null);
-
-                /** BackupRecord problem */
-                problem?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BackupRecord. */
-            type $Shape = skep.v1.BackupRecord.$Properties;
-        }
-
-        /**
-         * Properties of a LastBackup.
-         * @deprecated Use skep.v1.LastBackup.$Properties instead.
-         */
-        interface ILastBackup extends skep.v1.LastBackup.$Properties {
-        }
-
-        /** Represents a LastBackup. */
-        class LastBackup {
-
-            /**
-             * Constructs a new LastBackup.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.LastBackup.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LastBackup repository. */
-            repository: string;
-
-            /** LastBackup secret. */
-            secret: string;
-
-            /** LastBackup series. */
-            series: string;
-
-            /** LastBackup id. */
-            id: string;
-
-            /** LastBackup timeMs. */
-            timeMs: number;
-
-            /**
-             * Creates a new LastBackup instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LastBackup instance
-             */
-            static create(properties: skep.v1.LastBackup.$Shape): skep.v1.LastBackup & skep.v1.LastBackup.$Shape;
-            static create(properties?: skep.v1.LastBackup.$Properties): skep.v1.LastBackup;
-
-            /**
-             * Encodes the specified LastBackup message. Does not implicitly {@link skep.v1.LastBackup.verify|verify} messages.
-             * @param message LastBackup message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.LastBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LastBackup message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.LastBackup & skep.v1.LastBackup.$Shape} LastBackup
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LastBackup & skep.v1.LastBackup.$Shape;
-        }
-
-        namespace LastBackup {
-
-            /** Properties of a LastBackup. */
-            interface $Properties {
-
-                /** LastBackup repository */
-                repository?: (string|null);
-
-                /** LastBackup secret */
-                secret?: (string|null);
-
-                /** LastBackup series */
-                series?: (string|null);
-
-                /** LastBackup id */
-                id?: (string|null);
-
-                /** LastBackup timeMs */
-                timeMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LastBackup. */
-            type $Shape = skep.v1.LastBackup.$Properties;
-        }
-
-        /**
-         * Properties of a ScheduleState.
-         * @deprecated Use skep.v1.ScheduleState.$Properties instead.
-         */
-        interface IScheduleState extends skep.v1.ScheduleState.$Properties {
-        }
-
-        /** Represents a ScheduleState. */
-        class ScheduleState {
-
-            /**
-             * Constructs a new ScheduleState.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ScheduleState.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ScheduleState settings. */
-            settings?: (skep.v1.BackupSettings.$Properties|null);
-
-            /** ScheduleState secretId. */
-            secretId: string;
-
-            /** ScheduleState endedMs. */
-            endedMs: number;
-
-            /** ScheduleState goodMs. */
-            goodMs: number;
-
-            /** ScheduleState tookMs. */
-            tookMs: number;
-
-            /** ScheduleState tries. */
-            tries: number;
-
-            /** ScheduleState error. */
-            error: string;
-
-            /** ScheduleState isOverdue. */
-            isOverdue: boolean;
-
-            /**
-             * Creates a new ScheduleState instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ScheduleState instance
-             */
-            static create(properties: skep.v1.ScheduleState.$Shape): skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape;
-            static create(properties?: skep.v1.ScheduleState.$Properties): skep.v1.ScheduleState;
-
-            /**
-             * Encodes the specified ScheduleState message. Does not implicitly {@link skep.v1.ScheduleState.verify|verify} messages.
-             * @param message ScheduleState message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ScheduleState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ScheduleState message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape} ScheduleState
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape;
-        }
-
-        namespace ScheduleState {
-
-            /** Properties of a ScheduleState. */
-            interface $Properties {
-
-                /** ScheduleState settings */
-                settings?: (skep.v1.BackupSettings.$Properties|null);
-
-                /** ScheduleState secretId */
-                secretId?: (string|null);
-
-                /** ScheduleState endedMs */
-                endedMs?: (number|null);
-
-                /** ScheduleState goodMs */
-                goodMs?: (number|null);
-
-                /** ScheduleState tookMs */
-                tookMs?: (number|null);
-
-                /** ScheduleState tries */
-                tries?: (number|null);
-
-                /** ScheduleState error */
-                error?: (string|null);
-
-                /** ScheduleState isOverdue */
-                isOverdue?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ScheduleState. */
-            type $Shape = skep.v1.ScheduleState.$Properties;
-        }
-
-        /**
-         * Properties of a BackupSettings.
-         * @deprecated Use skep.v1.BackupSettings.$Properties instead.
-         */
-        interface IBackupSettings extends skep.v1.BackupSettings.$Properties {
-        }
-
-        /** Represents a BackupSettings. */
-        class BackupSettings {
-
-            /**
-             * Constructs a new BackupSettings.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.BackupSettings.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BackupSettings schedule. */
-            schedule: string;
-
-            /** BackupSettings repository. */
-            repository: string;
-
-            /** BackupSettings keep. */
-            keep: number;
-
-            /** BackupSettings credentialsFrom. */
-            credentialsFrom: string;
-
-            /**
-             * Creates a new BackupSettings instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BackupSettings instance
-             */
-            static create(properties: skep.v1.BackupSettings.$Shape): skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape;
-            static create(properties?: skep.v1.BackupSettings.$Properties): skep.v1.BackupSettings;
-
-            /**
-             * Encodes the specified BackupSettings message. Does not implicitly {@link skep.v1.BackupSettings.verify|verify} messages.
-             * @param message BackupSettings message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.BackupSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BackupSettings message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape} BackupSettings
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape;
-        }
-
-        namespace BackupSettings {
-
-            /** Properties of a BackupSettings. */
-            interface $Properties {
-
-                /** BackupSettings schedule */
-                schedule?: (string|null);
-
-                /** BackupSettings repository */
-                repository?: (string|null);
-
-                /** BackupSettings keep */
-                keep?: (number|null);
-
-                /** BackupSettings credentialsFrom */
-                credentialsFrom?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BackupSettings. */
-            type $Shape = skep.v1.BackupSettings.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeMove.
-         * @deprecated Use skep.v1.VolumeMove.$Properties instead.
-         */
-        interface IVolumeMove extends skep.v1.VolumeMove.$Properties {
-        }
-
-        /** Represents a VolumeMove. */
-        class VolumeMove {
-
-            /**
-             * Constructs a new VolumeMove.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeMove.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeMove id. */
-            id: string;
-
-            /** VolumeMove meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** VolumeMove volumes. */
-            volumes: string[];
-
-            /** VolumeMove services. */
-            services: string[];
-
-            /** VolumeMove sourceId. */
-            sourceId: string;
-
-            /** VolumeMove sourceName. */
-            sourceName: string;
-
-            /** VolumeMove targetId. */
-            targetId: string;
-
-            /** VolumeMove targetName. */
-            targetName: string;
-
-            /** VolumeMove cause. */
-            cause: string;
-
-            /** VolumeMove phase. */
-            phase: string;
-
-            /** VolumeMove error. */
-            error: string;
-
-            /** VolumeMove totalBytes. */
-            totalBytes: number;
-
-            /** VolumeMove copiedBytes. */
-            copiedBytes: number;
-
-            /** VolumeMove pausedAtMs. */
-            pausedAtMs?: (number|null);
-
-            /** VolumeMove endedAtMs. */
-            endedAtMs?: (number|null);
-
-            /** VolumeMove uncleanNodeIds. */
-            uncleanNodeIds: string[];
-
-            /** VolumeMove triedNodeIds. */
-            triedNodeIds: string[];
-
-            /** VolumeMove takeover. */
-            takeover?: (skep.v1.Takeover.$Properties|null);
-
-            /**
-             * Creates a new VolumeMove instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeMove instance
-             */
-            static create(properties: skep.v1.VolumeMove.$Shape): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
-            static create(properties?: skep.v1.VolumeMove.$Properties): skep.v1.VolumeMove;
-
-            /**
-             * Encodes the specified VolumeMove message. Does not implicitly {@link skep.v1.VolumeMove.verify|verify} messages.
-             * @param message VolumeMove message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeMove message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape} VolumeMove
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
-        }
-
-        namespace VolumeMove {
-
-            /** Properties of a VolumeMove. */
-            interface $Properties {
-
-                /** VolumeMove id */
-                id?: (string|null);
-
-                /** VolumeMove meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** VolumeMove volumes */
-                volumes?: (string[]|null);
-
-                /** VolumeMove services */
-                services?: (string[]|null);
-
-                /** VolumeMove sourceId */
-                sourceId?: (string|null);
-
-                /** VolumeMove sourceName */
-                sourceName?: (string|null);
-
-                /** VolumeMove targetId */
-                targetId?: (string|null);
-
-                /** VolumeMove targetName */
-                targetName?: (string|null);
-
-                /** VolumeMove cause */
-                cause?: (string|null);
-
-                /** VolumeMove phase */
-                phase?: (string|null);
-
-                /** VolumeMove error */
-                error?: (string|null);
-
-                /** VolumeMove totalBytes */
-                totalBytes?: (number|null);
-
-                /** VolumeMove copiedBytes */
-                copiedBytes?: (number|null);
-
-                /** VolumeMove pausedAtMs */
-                pausedAtMs?: (number|null);
-
-                /** VolumeMove endedAtMs */
-                endedAtMs?: (number|null);
-
-                /** VolumeMove uncleanNodeIds */
-                uncleanNodeIds?: (string[]|null);
-
-                /** VolumeMove triedNodeIds */
-                triedNodeIds?: (string[]|null);
-
-                /** VolumeMove takeover */
-                takeover?: (skep.v1.Takeover.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeMove. */
-            type $Shape = skep.v1.VolumeMove.$Properties;
-        }
-
-        /**
-         * Properties of a Takeover.
-         * @deprecated Use skep.v1.Takeover.$Properties instead.
-         */
-        interface ITakeover extends skep.v1.Takeover.$Properties {
-        }
-
-        /** Represents a Takeover. */
-        class Takeover {
-
-            /**
-             * Constructs a new Takeover.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Takeover.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Takeover standbyId. */
-            standbyId: string;
-
-            /** Takeover momentMs. */
-            momentMs: number;
-
-            /** Takeover isSetAside. */
-            isSetAside: boolean;
-
-            /** Takeover keptAside. */
-            keptAside: skep.v1.KeptVolume.$Properties[];
-
-            /**
-             * Creates a new Takeover instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Takeover instance
-             */
-            static create(properties: skep.v1.Takeover.$Shape): skep.v1.Takeover & skep.v1.Takeover.$Shape;
-            static create(properties?: skep.v1.Takeover.$Properties): skep.v1.Takeover;
-
-            /**
-             * Encodes the specified Takeover message. Does not implicitly {@link skep.v1.Takeover.verify|verify} messages.
-             * @param message Takeover message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Takeover.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Takeover message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Takeover & skep.v1.Takeover.$Shape} Takeover
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Takeover & skep.v1.Takeover.$Shape;
-        }
-
-        namespace Takeover {
-
-            /** Properties of a Takeover. */
-            interface $Properties {
-
-                /** Takeover standbyId */
-                standbyId?: (string|null);
-
-                /** Takeover momentMs */
-                momentMs?: (number|null);
-
-                /** Takeover isSetAside */
-                isSetAside?: (boolean|null);
-
-                /** Takeover keptAside */
-                keptAside?: (skep.v1.KeptVolume.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Takeover. */
-            type $Shape = skep.v1.Takeover.$Properties;
-        }
-
-        /**
-         * Properties of a KeptVolume.
-         * @deprecated Use skep.v1.KeptVolume.$Properties instead.
-         */
-        interface IKeptVolume extends skep.v1.KeptVolume.$Properties {
-        }
-
-        /** Represents a KeptVolume. */
-        class KeptVolume {
-
-            /**
-             * Constructs a new KeptVolume.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.KeptVolume.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** KeptVolume name. */
-            name: string;
-
-            /** KeptVolume hasChanged. */
-            hasChanged: boolean;
-
-            /**
-             * Creates a new KeptVolume instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns KeptVolume instance
-             */
-            static create(properties: skep.v1.KeptVolume.$Shape): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
-            static create(properties?: skep.v1.KeptVolume.$Properties): skep.v1.KeptVolume;
-
-            /**
-             * Encodes the specified KeptVolume message. Does not implicitly {@link skep.v1.KeptVolume.verify|verify} messages.
-             * @param message KeptVolume message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.KeptVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a KeptVolume message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape} KeptVolume
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
-        }
-
-        namespace KeptVolume {
-
-            /** Properties of a KeptVolume. */
-            interface $Properties {
-
-                /** KeptVolume name */
-                name?: (string|null);
-
-                /** KeptVolume hasChanged */
-                hasChanged?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a KeptVolume. */
-            type $Shape = skep.v1.KeptVolume.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeStandby.
-         * @deprecated Use skep.v1.VolumeStandby.$Properties instead.
-         */
-        interface IVolumeStandby extends skep.v1.VolumeStandby.$Properties {
-        }
-
-        /** Represents a VolumeStandby. */
-        class VolumeStandby {
-
-            /**
-             * Constructs a new VolumeStandby.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeStandby.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeStandby id. */
-            id: string;
-
-            /** VolumeStandby meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** VolumeStandby volumes. */
-            volumes: string[];
-
-            /** VolumeStandby primaryId. */
-            primaryId: string;
-
-            /** VolumeStandby primaryName. */
-            primaryName: string;
-
-            /** VolumeStandby everyMs. */
-            everyMs: number;
-
-            /** VolumeStandby targetId. */
-            targetId: string;
-
-            /** VolumeStandby targetName. */
-            targetName: string;
-
-            /** VolumeStandby last. */
-            last?: (skep.v1.StandbyCopy.$Properties|null);
-
-            /** VolumeStandby holderIds. */
-            holderIds: string[];
-
-            /** VolumeStandby error. */
-            error: string;
-
-            /** VolumeStandby notice. */
-            notice: string;
-
-            /** VolumeStandby isOverdue. */
-            isOverdue: boolean;
-
-            /**
-             * Creates a new VolumeStandby instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeStandby instance
-             */
-            static create(properties: skep.v1.VolumeStandby.$Shape): skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape;
-            static create(properties?: skep.v1.VolumeStandby.$Properties): skep.v1.VolumeStandby;
-
-            /**
-             * Encodes the specified VolumeStandby message. Does not implicitly {@link skep.v1.VolumeStandby.verify|verify} messages.
-             * @param message VolumeStandby message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeStandby.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeStandby message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape} VolumeStandby
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape;
-        }
-
-        namespace VolumeStandby {
-
-            /** Properties of a VolumeStandby. */
-            interface $Properties {
-
-                /** VolumeStandby id */
-                id?: (string|null);
-
-                /** VolumeStandby meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** VolumeStandby volumes */
-                volumes?: (string[]|null);
-
-                /** VolumeStandby primaryId */
-                primaryId?: (string|null);
-
-                /** VolumeStandby primaryName */
-                primaryName?: (string|null);
-
-                /** VolumeStandby everyMs */
-                everyMs?: (number|null);
-
-                /** VolumeStandby targetId */
-                targetId?: (string|null);
-
-                /** VolumeStandby targetName */
-                targetName?: (string|null);
-
-                /** VolumeStandby last */
-                last?: (skep.v1.StandbyCopy.$Properties|null);
-
-                /** VolumeStandby holderIds */
-                holderIds?: (string[]|null);
-
-                /** VolumeStandby error */
-                error?: (string|null);
-
-                /** VolumeStandby notice */
-                notice?: (string|null);
-
-                /** VolumeStandby isOverdue */
-                isOverdue?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeStandby. */
-            type $Shape = skep.v1.VolumeStandby.$Properties;
-        }
-
-        /**
-         * Properties of a StandbyCopy.
-         * @deprecated Use skep.v1.StandbyCopy.$Properties instead.
-         */
-        interface IStandbyCopy extends skep.v1.StandbyCopy.$Properties {
-        }
-
-        /** Represents a StandbyCopy. */
-        class StandbyCopy {
-
-            /**
-             * Constructs a new StandbyCopy.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.StandbyCopy.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StandbyCopy nodeId. */
-            nodeId: string;
-
-            /** StandbyCopy nodeName. */
-            nodeName: string;
-
-            /** StandbyCopy volumes. */
-            volumes: string[];
-
-            /** StandbyCopy momentMs. */
-            momentMs: number;
-
-            /**
-             * Creates a new StandbyCopy instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StandbyCopy instance
-             */
-            static create(properties: skep.v1.StandbyCopy.$Shape): skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape;
-            static create(properties?: skep.v1.StandbyCopy.$Properties): skep.v1.StandbyCopy;
-
-            /**
-             * Encodes the specified StandbyCopy message. Does not implicitly {@link skep.v1.StandbyCopy.verify|verify} messages.
-             * @param message StandbyCopy message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.StandbyCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StandbyCopy message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape} StandbyCopy
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape;
-        }
-
-        namespace StandbyCopy {
-
-            /** Properties of a StandbyCopy. */
-            interface $Properties {
-
-                /** StandbyCopy nodeId */
-                nodeId?: (string|null);
-
-                /** StandbyCopy nodeName */
-                nodeName?: (string|null);
-
-                /** StandbyCopy volumes */
-                volumes?: (string[]|null);
-
-                /** StandbyCopy momentMs */
-                momentMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StandbyCopy. */
-            type $Shape = skep.v1.StandbyCopy.$Properties;
-        }
-
-        /**
-         * Properties of a HttpCertificate.
-         * @deprecated Use skep.v1.HttpCertificate.$Properties instead.
-         */
-        interface IHttpCertificate extends skep.v1.HttpCertificate.$Properties {
-        }
-
-        /** Represents a HttpCertificate. */
-        class HttpCertificate {
-
-            /**
-             * Constructs a new HttpCertificate.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.HttpCertificate.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** HttpCertificate id. */
-            id: string;
-
-            /** HttpCertificate meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** HttpCertificate source. */
-            source: string;
-
-            /** HttpCertificate issued. */
-            issued?: (skep.v1.IssuedCertificate.$Properties|null);
-
-            /** HttpCertificate order. */
-            order?: (skep.v1.AcmeOrder.$Properties|null);
-
-            /** HttpCertificate renewal. */
-            renewal?: (skep.v1.RenewalWindow.$Properties|null);
-
-            /** HttpCertificate error. */
-            error: string;
-
-            /** HttpCertificate failures. */
-            failures: number;
-
-            /** HttpCertificate nextAttemptAtMs. */
-            nextAttemptAtMs: number;
-
-            /** HttpCertificate unusedSinceMs. */
-            unusedSinceMs: number;
-
-            /** HttpCertificate isExpiring. */
-            isExpiring: boolean;
-
-            /** HttpCertificate failedSettings. */
-            failedSettings: string;
-
-            /**
-             * Creates a new HttpCertificate instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HttpCertificate instance
-             */
-            static create(properties: skep.v1.HttpCertificate.$Shape): skep.v1.HttpCertificate & skep.v1.HttpCertificate.$Shape;
-            static create(properties?: skep.v1.HttpCertificate.$Properties): skep.v1.HttpCertificate;
-
-            /**
-             * Encodes the specified HttpCertificate message. Does not implicitly {@link skep.v1.HttpCertificate.verify|verify} messages.
-             * @param message HttpCertificate message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.HttpCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a HttpCertificate message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.HttpCertificate & skep.v1.HttpCertificate.$Shape} HttpCertificate
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HttpCertificate & skep.v1.HttpCertificate.$Shape;
-        }
-
-        namespace HttpCertificate {
-
-            /** Properties of a HttpCertificate. */
-            interface $Properties {
-
-                /** HttpCertificate id */
-                id?: (string|null);
-
-                /** HttpCertificate meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** HttpCertificate source */
-                source?: (string|null);
-
-                /** HttpCertificate issued */
-                issued?: (skep.v1.IssuedCertificate.$Properties|null);
-
-                /** HttpCertificate order */
-                order?: (skep.v1.AcmeOrder.$Properties|null);
-
-                /** HttpCertificate renewal */
-                renewal?: (skep.v1.RenewalWindow.$Properties|null);
-
-                /** HttpCertificate error */
-                error?: (string|null);
-
-                /** HttpCertificate failures */
-                failures?: (number|null);
-
-                /** HttpCertificate nextAttemptAtMs */
-                nextAttemptAtMs?: (number|null);
-
-                /** HttpCertificate unusedSinceMs */
-                unusedSinceMs?: (number|null);
-
-                /** HttpCertificate isExpiring */
-                isExpiring?: (boolean|null);
-
-                /** HttpCertificate failedSettings */
-                failedSettings?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a HttpCertificate. */
-            type $Shape = skep.v1.HttpCertificate.$Properties;
-        }
-
-        /**
-         * Properties of an IssuedCertificate.
-         * @deprecated Use skep.v1.IssuedCertificate.$Properties instead.
-         */
-        interface IIssuedCertificate extends skep.v1.IssuedCertificate.$Properties {
-        }
-
-        /** Represents an IssuedCertificate. */
-        class IssuedCertificate {
-
-            /**
-             * Constructs a new IssuedCertificate.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.IssuedCertificate.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** IssuedCertificate source. */
-            source: string;
-
-            /** IssuedCertificate origin. */
-            origin: string;
-
-            /** IssuedCertificate chainPem. */
-            chainPem: string;
-
-            /** IssuedCertificate keyPem. */
-            keyPem: string;
-
-            /** IssuedCertificate notBeforeMs. */
-            notBeforeMs: number;
-
-            /** IssuedCertificate notAfterMs. */
-            notAfterMs: number;
-
-            /**
-             * Creates a new IssuedCertificate instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns IssuedCertificate instance
-             */
-            static create(properties: skep.v1.IssuedCertificate.$Shape): skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape;
-            static create(properties?: skep.v1.IssuedCertificate.$Properties): skep.v1.IssuedCertificate;
-
-            /**
-             * Encodes the specified IssuedCertificate message. Does not implicitly {@link skep.v1.IssuedCertificate.verify|verify} messages.
-             * @param message IssuedCertificate message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.IssuedCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an IssuedCertificate message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape} IssuedCertificate
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape;
-        }
-
-        namespace IssuedCertificate {
-
-            /** Properties of an IssuedCertificate. */
-            interface $Properties {
-
-                /** IssuedCertificate source */
-                source?: (string|null);
-
-                /** IssuedCertificate origin */
-                origin?: (string|null);
-
-                /** IssuedCertificate chainPem */
-                chainPem?: (string|null);
-
-                /** IssuedCertificate keyPem */
-                keyPem?: (string|null);
-
-                /** IssuedCertificate notBeforeMs */
-                notBeforeMs?: (number|null);
-
-                /** IssuedCertificate notAfterMs */
-                notAfterMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an IssuedCertificate. */
-            type $Shape = skep.v1.IssuedCertificate.$Properties;
-        }
-
-        /**
-         * Properties of an AcmeOrder.
-         * @deprecated Use skep.v1.AcmeOrder.$Properties instead.
-         */
-        interface IAcmeOrder extends skep.v1.AcmeOrder.$Properties {
-        }
-
-        /** Represents an AcmeOrder. */
-        class AcmeOrder {
-
-            /**
-             * Constructs a new AcmeOrder.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.AcmeOrder.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** AcmeOrder accountUrl. */
-            accountUrl: string;
-
-            /** AcmeOrder url. */
-            url: string;
-
-            /** AcmeOrder keyPem. */
-            keyPem: string;
-
-            /** AcmeOrder startedAtMs. */
-            startedAtMs: number;
-
-            /**
-             * Creates a new AcmeOrder instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AcmeOrder instance
-             */
-            static create(properties: skep.v1.AcmeOrder.$Shape): skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape;
-            static create(properties?: skep.v1.AcmeOrder.$Properties): skep.v1.AcmeOrder;
-
-            /**
-             * Encodes the specified AcmeOrder message. Does not implicitly {@link skep.v1.AcmeOrder.verify|verify} messages.
-             * @param message AcmeOrder message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.AcmeOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an AcmeOrder message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape} AcmeOrder
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape;
-        }
-
-        namespace AcmeOrder {
-
-            /** Properties of an AcmeOrder. */
-            interface $Properties {
-
-                /** AcmeOrder accountUrl */
-                accountUrl?: (string|null);
-
-                /** AcmeOrder url */
-                url?: (string|null);
-
-                /** AcmeOrder keyPem */
-                keyPem?: (string|null);
-
-                /** AcmeOrder startedAtMs */
-                startedAtMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an AcmeOrder. */
-            type $Shape = skep.v1.AcmeOrder.$Properties;
-        }
-
-        /**
-         * Properties of a RenewalWindow.
-         * @deprecated Use skep.v1.RenewalWindow.$Properties instead.
-         */
-        interface IRenewalWindow extends skep.v1.RenewalWindow.$Properties {
-        }
-
-        /** Represents a RenewalWindow. */
-        class RenewalWindow {
-
-            /**
-             * Constructs a new RenewalWindow.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.RenewalWindow.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RenewalWindow startMs. */
-            startMs: number;
-
-            /** RenewalWindow endMs. */
-            endMs: number;
-
-            /** RenewalWindow renewAtMs. */
-            renewAtMs: number;
-
-            /** RenewalWindow checkAtMs. */
-            checkAtMs: number;
-
-            /**
-             * Creates a new RenewalWindow instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RenewalWindow instance
-             */
-            static create(properties: skep.v1.RenewalWindow.$Shape): skep.v1.RenewalWindow & skep.v1.RenewalWindow.$Shape;
-            static create(properties?: skep.v1.RenewalWindow.$Properties): skep.v1.RenewalWindow;
-
-            /**
-             * Encodes the specified RenewalWindow message. Does not implicitly {@link skep.v1.RenewalWindow.verify|verify} messages.
-             * @param message RenewalWindow message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.RenewalWindow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RenewalWindow message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.RenewalWindow & skep.v1.RenewalWindow.$Shape} RenewalWindow
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RenewalWindow & skep.v1.RenewalWindow.$Shape;
-        }
-
-        namespace RenewalWindow {
-
-            /** Properties of a RenewalWindow. */
-            interface $Properties {
-
-                /** RenewalWindow startMs */
-                startMs?: (number|null);
-
-                /** RenewalWindow endMs */
-                endMs?: (number|null);
-
-                /** RenewalWindow renewAtMs */
-                renewAtMs?: (number|null);
-
-                /** RenewalWindow checkAtMs */
-                checkAtMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RenewalWindow. */
-            type $Shape = skep.v1.RenewalWindow.$Properties;
-        }
-
-        /**
-         * Properties of an AcmeAccount.
-         * @deprecated Use skep.v1.AcmeAccount.$Properties instead.
-         */
-        interface IAcmeAccount extends skep.v1.AcmeAccount.$Properties {
-        }
-
-        /** Represents an AcmeAccount. */
-        class AcmeAccount {
-
-            /**
-             * Constructs a new AcmeAccount.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.AcmeAccount.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** AcmeAccount id. */
-            id: string;
-
-            /** AcmeAccount meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** AcmeAccount keyPem. */
-            keyPem: string;
-
-            /** AcmeAccount thumbprint. */
-            thumbprint: string;
-
-            /** AcmeAccount url. */
-            url: string;
-
-            /** AcmeAccount email. */
-            email: string;
-
-            /** AcmeAccount error. */
-            error: string;
-
-            /** AcmeAccount failures. */
-            failures: number;
-
-            /** AcmeAccount nextAttemptAtMs. */
-            nextAttemptAtMs: number;
-
-            /** AcmeAccount failedSettings. */
-            failedSettings: string;
-
-            /** AcmeAccount ordersPaidUntilMs. */
-            ordersPaidUntilMs: number;
-
-            /**
-             * Creates a new AcmeAccount instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AcmeAccount instance
-             */
-            static create(properties: skep.v1.AcmeAccount.$Shape): skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape;
-            static create(properties?: skep.v1.AcmeAccount.$Properties): skep.v1.AcmeAccount;
-
-            /**
-             * Encodes the specified AcmeAccount message. Does not implicitly {@link skep.v1.AcmeAccount.verify|verify} messages.
-             * @param message AcmeAccount message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.AcmeAccount.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an AcmeAccount message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape} AcmeAccount
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape;
-        }
-
-        namespace AcmeAccount {
-
-            /** Properties of an AcmeAccount. */
-            interface $Properties {
-
-                /** AcmeAccount id */
-                id?: (string|null);
-
-                /** AcmeAccount meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** AcmeAccount keyPem */
-                keyPem?: (string|null);
-
-                /** AcmeAccount thumbprint */
-                thumbprint?: (string|null);
-
-                /** AcmeAccount url */
-                url?: (string|null);
-
-                /** AcmeAccount email */
-                email?: (string|null);
-
-                /** AcmeAccount error */
-                error?: (string|null);
-
-                /** AcmeAccount failures */
-                failures?: (number|null);
-
-                /** AcmeAccount nextAttemptAtMs */
-                nextAttemptAtMs?: (number|null);
-
-                /** AcmeAccount failedSettings */
-                failedSettings?: (string|null);
-
-                /** AcmeAccount ordersPaidUntilMs */
-                ordersPaidUntilMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an AcmeAccount. */
-            type $Shape = skep.v1.AcmeAccount.$Properties;
-        }
-
-        /**
-         * Properties of a HttpAuthority.
-         * @deprecated Use skep.v1.HttpAuthority.$Properties instead.
-         */
-        interface IHttpAuthority extends skep.v1.HttpAuthority.$Properties {
-        }
-
-        /** Represents a HttpAuthority. */
-        class HttpAuthority {
-
-            /**
-             * Constructs a new HttpAuthority.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.HttpAuthority.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** HttpAuthority id. */
-            id: string;
-
-            /** HttpAuthority meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** HttpAuthority certPem. */
-            certPem: string;
-
-            /** HttpAuthority keyPem. */
-            keyPem: string;
-
-            /**
-             * Creates a new HttpAuthority instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HttpAuthority instance
-             */
-            static create(properties: skep.v1.HttpAuthority.$Shape): skep.v1.HttpAuthority & skep.v1.HttpAuthority.$Shape;
-            static create(properties?: skep.v1.HttpAuthority.$Properties): skep.v1.HttpAuthority;
-
-            /**
-             * Encodes the specified HttpAuthority message. Does not implicitly {@link skep.v1.HttpAuthority.verify|verify} messages.
-             * @param message HttpAuthority message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.HttpAuthority.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a HttpAuthority message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.HttpAuthority & skep.v1.HttpAuthority.$Shape} HttpAuthority
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HttpAuthority & skep.v1.HttpAuthority.$Shape;
-        }
-
-        namespace HttpAuthority {
-
-            /** Properties of a HttpAuthority. */
-            interface $Properties {
-
-                /** HttpAuthority id */
-                id?: (string|null);
-
-                /** HttpAuthority meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** HttpAuthority certPem */
-                certPem?: (string|null);
-
-                /** HttpAuthority keyPem */
-                keyPem?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a HttpAuthority. */
-            type $Shape = skep.v1.HttpAuthority.$Properties;
-        }
-
-        /**
-         * Properties of a Stack.
-         * @deprecated Use skep.v1.Stack.$Properties instead.
-         */
-        interface IStack extends skep.v1.Stack.$Properties {
-        }
-
-        /** Represents a Stack. */
-        class Stack {
-
-            /**
-             * Constructs a new Stack.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Stack.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Stack id. */
-            id: string;
-
-            /** Stack meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Stack revisions. */
-            revisions: skep.v1.Revision.$Properties[];
-
-            /** Stack openUntilMs. */
-            openUntilMs: number;
-
-            /**
-             * Creates a new Stack instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Stack instance
-             */
-            static create(properties: skep.v1.Stack.$Shape): skep.v1.Stack & skep.v1.Stack.$Shape;
-            static create(properties?: skep.v1.Stack.$Properties): skep.v1.Stack;
-
-            /**
-             * Encodes the specified Stack message. Does not implicitly {@link skep.v1.Stack.verify|verify} messages.
-             * @param message Stack message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Stack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Stack message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Stack & skep.v1.Stack.$Shape} Stack
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Stack & skep.v1.Stack.$Shape;
-        }
-
-        namespace Stack {
-
-            /** Properties of a Stack. */
-            interface $Properties {
-
-                /** Stack id */
-                id?: (string|null);
-
-                /** Stack meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Stack revisions */
-                revisions?: (skep.v1.Revision.$Properties[]|null);
-
-                /** Stack openUntilMs */
-                openUntilMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Stack. */
-            type $Shape = skep.v1.Stack.$Properties;
-        }
-
-        /**
-         * Properties of a Revision.
-         * @deprecated Use skep.v1.Revision.$Properties instead.
-         */
-        interface IRevision extends skep.v1.Revision.$Properties {
-        }
-
-        /** Represents a Revision. */
-        class Revision {
-
-            /**
-             * Constructs a new Revision.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Revision.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Revision number. */
-            number: number;
-
-            /** Revision timeMs. */
-            timeMs: number;
-
-            /** Revision actor. */
-            actor?: (skep.v1.Actor.$Properties|null);
-
-            /** Revision cause. */
-            cause: string;
-
-            /** Revision rollbackTo. */
-            rollbackTo?: (number|null);
-
-            /** Revision commit. */
-            commit?: (string|null);
-
-            /** Revision outcome. */
-            outcome: string;
-
-            /** Revision message. */
-            message: string;
-
-            /** Revision endedAtMs. */
-            endedAtMs?: (number|null);
-
-            /** Revision summary. */
-            summary?: (string|null);
-
-            /** Revision isScaling. */
-            isScaling?: (boolean|null);
-
-            /**
-             * Creates a new Revision instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Revision instance
-             */
-            static create(properties: skep.v1.Revision.$Shape): skep.v1.Revision & skep.v1.Revision.$Shape;
-            static create(properties?: skep.v1.Revision.$Properties): skep.v1.Revision;
-
-            /**
-             * Encodes the specified Revision message. Does not implicitly {@link skep.v1.Revision.verify|verify} messages.
-             * @param message Revision message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Revision message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Revision & skep.v1.Revision.$Shape} Revision
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Revision & skep.v1.Revision.$Shape;
-        }
-
-        namespace Revision {
-
-            /** Properties of a Revision. */
-            interface $Properties {
-
-                /** Revision number */
-                number?: (number|null);
-
-                /** Revision timeMs */
-                timeMs?: (number|null);
-
-                /** Revision actor */
-                actor?: (skep.v1.Actor.$Properties|null);
-
-                /** Revision cause */
-                cause?: (string|null);
-
-                /** Revision rollbackTo */
-                rollbackTo?: (number|null);
-
-                /** Revision commit */
-                commit?: (string|null);
-
-                /** Revision outcome */
-                outcome?: (string|null);
-
-                /** Revision message */
-                message?: (string|null);
-
-                /** Revision endedAtMs */
-                endedAtMs?: (number|null);
-
-                /** Revision summary */
-                summary?: (string|null);
-
-                /** Revision isScaling */
-                isScaling?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Revision. */
-            type $Shape = skep.v1.Revision.$Properties;
-        }
-
-        /**
-         * Properties of an Actor.
-         * @deprecated Use skep.v1.Actor.$Properties instead.
-         */
-        interface IActor extends skep.v1.Actor.$Properties {
-        }
-
-        /** Represents an Actor. */
-        class Actor {
-
-            /**
-             * Constructs a new Actor.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Actor.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Actor kind. */
-            kind: string;
-
-            /** Actor name. */
-            name?: (string|null);
-
-            /**
-             * Creates a new Actor instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Actor instance
-             */
-            static create(properties: skep.v1.Actor.$Shape): skep.v1.Actor & skep.v1.Actor.$Shape;
-            static create(properties?: skep.v1.Actor.$Properties): skep.v1.Actor;
-
-            /**
-             * Encodes the specified Actor message. Does not implicitly {@link skep.v1.Actor.verify|verify} messages.
-             * @param message Actor message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Actor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an Actor message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Actor & skep.v1.Actor.$Shape} Actor
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Actor & skep.v1.Actor.$Shape;
-        }
-
-        namespace Actor {
-
-            /** Properties of an Actor. */
-            interface $Properties {
-
-                /** Actor kind */
-                kind?: (string|null);
-
-                /** Actor name */
-                name?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an Actor. */
-            type $Shape = skep.v1.Actor.$Properties;
-        }
-
-        /**
-         * Properties of a StackEntry.
-         * @deprecated Use skep.v1.StackEntry.$Properties instead.
-         */
-        interface IStackEntry extends skep.v1.StackEntry.$Properties {
-        }
-
-        /** Represents a StackEntry. */
-        class StackEntry {
-
-            /**
-             * Constructs a new StackEntry.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.StackEntry.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StackEntry id. */
-            id: string;
-
-            /** StackEntry meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** StackEntry stack. */
-            stack: string;
-
-            /** StackEntry revision. */
-            revision: number;
-
-            /** StackEntry kind. */
-            kind: string;
-
-            /** StackEntry name. */
-            name: string;
-
-            /** StackEntry action. */
-            action: string;
-
-            /** StackEntry differences. */
-            differences: string[];
-
-            /** StackEntry objectId. */
-            objectId: string;
-
-            /** StackEntry isPruned. */
-            isPruned: boolean;
-
-            /** StackEntry service. */
-            service?: (skep.v1.ServiceSpec.$Properties|null);
-
-            /** StackEntry networkNames. */
-            networkNames: { [k: string]: string };
-
-            /** StackEntry network. */
-            network?: (skep.v1.NetworkSpec.$Properties|null);
-
-            /**
-             * Creates a new StackEntry instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StackEntry instance
-             */
-            static create(properties: skep.v1.StackEntry.$Shape): skep.v1.StackEntry & skep.v1.StackEntry.$Shape;
-            static create(properties?: skep.v1.StackEntry.$Properties): skep.v1.StackEntry;
-
-            /**
-             * Encodes the specified StackEntry message. Does not implicitly {@link skep.v1.StackEntry.verify|verify} messages.
-             * @param message StackEntry message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.StackEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StackEntry message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.StackEntry & skep.v1.StackEntry.$Shape} StackEntry
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackEntry & skep.v1.StackEntry.$Shape;
-        }
-
-        namespace StackEntry {
-
-            /** Properties of a StackEntry. */
-            interface $Properties {
-
-                /** StackEntry id */
-                id?: (string|null);
-
-                /** StackEntry meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** StackEntry stack */
-                stack?: (string|null);
-
-                /** StackEntry revision */
-                revision?: (number|null);
-
-                /** StackEntry kind */
-                kind?: (string|null);
-
-                /** StackEntry name */
-                name?: (string|null);
-
-                /** StackEntry action */
-                action?: (string|null);
-
-                /** StackEntry differences */
-                differences?: (string[]|null);
-
-                /** StackEntry objectId */
-                objectId?: (string|null);
-
-                /** StackEntry isPruned */
-                isPruned?: (boolean|null);
-
-                /** StackEntry service */
-                service?: (skep.v1.ServiceSpec.$Properties|null);
-
-                /** StackEntry networkNames */
-                networkNames?: ({ [k: string]: string }|null);
-
-                /** StackEntry network */
-                network?: (skep.v1.NetworkSpec.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StackEntry. */
-            type $Shape = skep.v1.StackEntry.$Properties;
-        }
-
-        /**
-         * Properties of a Problem.
-         * @deprecated Use skep.v1.Problem.$Properties instead.
-         */
-        interface IProblem extends skep.v1.Problem.$Properties {
-        }
-
-        /** Represents a Problem. */
-        class Problem {
-
-            /**
-             * Constructs a new Problem.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Problem.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Problem id. */
-            id: string;
-
-            /** Problem meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** Problem code. */
-            code: string;
-
-            /** Problem subject. */
-            subject?: (skep.v1.ProblemSubject.$Properties|null);
-
-            /** Problem level. */
-            level: string;
-
-            /** Problem message. */
-            message: string;
-
-            /** Problem remedy. */
-            remedy: string;
-
-            /** Problem sinceMs. */
-            sinceMs: number;
-
-            /** Problem endedMs. */
-            endedMs?: (number|null);
-
-            /** Problem nodeId. */
-            nodeId: string;
-
-            /** Problem causeId. */
-            causeId: string;
-
-            /**
-             * Creates a new Problem instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Problem instance
-             */
-            static create(properties: skep.v1.Problem.$Shape): skep.v1.Problem & skep.v1.Problem.$Shape;
-            static create(properties?: skep.v1.Problem.$Properties): skep.v1.Problem;
-
-            /**
-             * Encodes the specified Problem message. Does not implicitly {@link skep.v1.Problem.verify|verify} messages.
-             * @param message Problem message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Problem.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Problem message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Problem & skep.v1.Problem.$Shape} Problem
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Problem & skep.v1.Problem.$Shape;
-        }
-
-        namespace Problem {
-
-            /** Properties of a Problem. */
-            interface $Properties {
-
-                /** Problem id */
-                id?: (string|null);
-
-                /** Problem meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** Problem code */
-                code?: (string|null);
-
-                /** Problem subject */
-                subject?: (skep.v1.ProblemSubject.$Properties|null);
-
-                /** Problem level */
-                level?: (string|null);
-
-                /** Problem message */
-                message?: (string|null);
-
-                /** Problem remedy */
-                remedy?: (string|null);
-
-                /** Problem sinceMs */
-                sinceMs?: (number|null);
-
-                /** Problem endedMs */
-                endedMs?: (number|null);
-
-                /** Problem nodeId */
-                nodeId?: (string|null);
-
-                /** Problem causeId */
-                causeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Problem. */
-            type $Shape = skep.v1.Problem.$Properties;
-        }
-
-        /**
-         * Properties of a ProblemSubject.
-         * @deprecated Use skep.v1.ProblemSubject.$Properties instead.
-         */
-        interface IProblemSubject extends skep.v1.ProblemSubject.$Properties {
-        }
-
-        /** Represents a ProblemSubject. */
-        class ProblemSubject {
-
-            /**
-             * Constructs a new ProblemSubject.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ProblemSubject.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ProblemSubject kind. */
-            kind: string;
-
-            /** ProblemSubject id. */
-            id: string;
-
-            /** ProblemSubject name. */
-            name: string;
-
-            /**
-             * Creates a new ProblemSubject instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ProblemSubject instance
-             */
-            static create(properties: skep.v1.ProblemSubject.$Shape): skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape;
-            static create(properties?: skep.v1.ProblemSubject.$Properties): skep.v1.ProblemSubject;
-
-            /**
-             * Encodes the specified ProblemSubject message. Does not implicitly {@link skep.v1.ProblemSubject.verify|verify} messages.
-             * @param message ProblemSubject message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ProblemSubject.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ProblemSubject message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape} ProblemSubject
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ProblemSubject & skep.v1.ProblemSubject.$Shape;
-        }
-
-        namespace ProblemSubject {
-
-            /** Properties of a ProblemSubject. */
-            interface $Properties {
-
-                /** ProblemSubject kind */
-                kind?: (string|null);
-
-                /** ProblemSubject id */
-                id?: (string|null);
-
-                /** ProblemSubject name */
-                name?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ProblemSubject. */
-            type $Shape = skep.v1.ProblemSubject.$Properties;
-        }
-
-        /**
-         * Properties of a ServiceRestarts.
-         * @deprecated Use skep.v1.ServiceRestarts.$Properties instead.
-         */
-        interface IServiceRestarts extends skep.v1.ServiceRestarts.$Properties {
-        }
-
-        /** Represents a ServiceRestarts. */
-        class ServiceRestarts {
-
-            /**
-             * Constructs a new ServiceRestarts.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ServiceRestarts.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ServiceRestarts id. */
-            id: string;
-
-            /** ServiceRestarts meta. */
-            meta?: (skep.v1.Meta.$Properties|null);
-
-            /** ServiceRestarts total. */
-            total: number;
-
-            /** ServiceRestarts recent. */
-            recent: skep.v1.Restart.$Properties[];
-
-            /**
-             * Creates a new ServiceRestarts instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ServiceRestarts instance
-             */
-            static create(properties: skep.v1.ServiceRestarts.$Shape): skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape;
-            static create(properties?: skep.v1.ServiceRestarts.$Properties): skep.v1.ServiceRestarts;
-
-            /**
-             * Encodes the specified ServiceRestarts message. Does not implicitly {@link skep.v1.ServiceRestarts.verify|verify} messages.
-             * @param message ServiceRestarts message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ServiceRestarts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ServiceRestarts message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape} ServiceRestarts
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceRestarts & skep.v1.ServiceRestarts.$Shape;
-        }
-
-        namespace ServiceRestarts {
-
-            /** Properties of a ServiceRestarts. */
-            interface $Properties {
-
-                /** ServiceRestarts id */
-                id?: (string|null);
-
-                /** ServiceRestarts meta */
-                meta?: (skep.v1.Meta.$Properties|null);
-
-                /** ServiceRestarts total */
-                total?: (number|null);
-
-                /** ServiceRestarts recent */
-                recent?: (skep.v1.Restart.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ServiceRestarts. */
-            type $Shape = skep.v1.ServiceRestarts.$Properties;
-        }
-
-        /**
-         * Properties of a Restart.
-         * @deprecated Use skep.v1.Restart.$Properties instead.
-         */
-        interface IRestart extends skep.v1.Restart.$Properties {
-        }
-
-        /** Represents a Restart. */
-        class Restart {
-
-            /**
-             * Constructs a new Restart.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Restart.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Restart timeMs. */
-            timeMs: number;
-
-            /** Restart slot. */
-            slot: number;
-
-            /** Restart nodeId. */
-            nodeId: string;
-
-            /** Restart specVersion. */
-            specVersion: number;
-
-            /** Restart error. */
-            error: string;
-
-            /**
-             * Creates a new Restart instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Restart instance
-             */
-            static create(properties: skep.v1.Restart.$Shape): skep.v1.Restart & skep.v1.Restart.$Shape;
-            static create(properties?: skep.v1.Restart.$Properties): skep.v1.Restart;
-
-            /**
-             * Encodes the specified Restart message. Does not implicitly {@link skep.v1.Restart.verify|verify} messages.
-             * @param message Restart message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Restart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Restart message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Restart & skep.v1.Restart.$Shape} Restart
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Restart & skep.v1.Restart.$Shape;
-        }
-
-        namespace Restart {
-
-            /** Properties of a Restart. */
-            interface $Properties {
-
-                /** Restart timeMs */
-                timeMs?: (number|null);
-
-                /** Restart slot */
-                slot?: (number|null);
-
-                /** Restart nodeId */
-                nodeId?: (string|null);
-
-                /** Restart specVersion */
-                specVersion?: (number|null);
-
-                /** Restart error */
-                error?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Restart. */
-            type $Shape = skep.v1.Restart.$Properties;
-        }
-
-        /**
-         * Properties of a StoreAction.
-         * @deprecated Use skep.v1.StoreAction.$Properties instead.
-         */
-        interface IStoreAction extends skep.v1.StoreAction.$Properties {
-        }
-
-        /** Represents a StoreAction. */
-        class StoreAction {
-
-            /**
-             * Constructs a new StoreAction.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.StoreAction.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StoreAction action. */
-            action: string;
-
-            /** StoreAction table. */
-            table: string;
-
-            /** StoreAction id. */
-            id: string;
-
-            /** StoreAction node. */
-            node?: (skep.v1.Node.$Properties|null);
-
-            /** StoreAction service. */
-            service?: (skep.v1.Service.$Properties|null);
-
-            /** StoreAction task. */
-            task?: (skep.v1.Task.$Properties|null);
-
-            /** StoreAction network. */
-            network?: (skep.v1.Network.$Properties|null);
-
-            /** StoreAction secret. */
-            secret?: (skep.v1.Secret.$Properties|null);
-
-            /** StoreAction config. */
-            config?: (skep.v1.Config.$Properties|null);
-
-            /** StoreAction volume. */
-            volume?: (skep.v1.Volume.$Properties|null);
-
-            /** StoreAction cluster. */
-            cluster?: (skep.v1.Cluster.$Properties|null);
-
-            /** StoreAction volumeLocation. */
-            volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
-
-            /** StoreAction volumeMove. */
-            volumeMove?: (skep.v1.VolumeMove.$Properties|null);
-
-            /** StoreAction volumeBackup. */
-            volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
-
-            /** StoreAction volumeStandby. */
-            volumeStandby?: (skep.v1.VolumeStandby.$Properties|null);
-
-            /** StoreAction httpCertificate. */
-            httpCertificate?: (skep.v1.HttpCertificate.$Properties|null);
-
-            /** StoreAction acmeAccount. */
-            acmeAccount?: (skep.v1.AcmeAccount.$Properties|null);
-
-            /** StoreAction httpAuthority. */
-            httpAuthority?: (skep.v1.HttpAuthority.$Properties|null);
-
-            /** StoreAction progress. */
-            progress?: (skep.v1.TaskProgress.$Properties|null);
-
-            /** StoreAction stack. */
-            stack?: (skep.v1.Stack.$Properties|null);
-
-            /** StoreAction stackEntry. */
-            stackEntry?: (skep.v1.StackEntry.$Properties|null);
-
-            /** StoreAction problem. */
-            problem?: (skep.v1.Problem.$Properties|null);
-
-            /** StoreAction serviceRestarts. */
-            serviceRestarts?: (skep.v1.ServiceRestarts.$Properties|null);
-
-            /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts");
-
-            /**
-             * Creates a new StoreAction instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StoreAction instance
-             */
-            static create(properties: skep.v1.StoreAction.$Shape): skep.v1.StoreAction & skep.v1.StoreAction.$Shape;
-            static create(properties?: skep.v1.StoreAction.$Properties): skep.v1.StoreAction;
-
-            /**
-             * Encodes the specified StoreAction message. Does not implicitly {@link skep.v1.StoreAction.verify|verify} messages.
-             * @param message StoreAction message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.StoreAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StoreAction message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.StoreAction & skep.v1.StoreAction.$Shape} StoreAction
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreAction & skep.v1.StoreAction.$Shape;
-        }
-
-        namespace StoreAction {
-
-            /** Properties of a StoreAction. */
-            interface $Properties {
-
-                /** StoreAction action */
-                action?: (string|null);
-
-                /** StoreAction table */
-                table?: (string|null);
-
-                /** StoreAction id */
-                id?: (string|null);
-
-                /** StoreAction node */
-                node?: (skep.v1.Node.$Properties|null);
-
-                /** StoreAction service */
-                service?: (skep.v1.Service.$Properties|null);
-
-                /** StoreAction task */
-                task?: (skep.v1.Task.$Properties|null);
-
-                /** StoreAction network */
-                network?: (skep.v1.Network.$Properties|null);
-
-                /** StoreAction secret */
-                secret?: (skep.v1.Secret.$Properties|null);
-
-                /** StoreAction config */
-                config?: (skep.v1.Config.$Properties|null);
-
-                /** StoreAction volume */
-                volume?: (skep.v1.Volume.$Properties|null);
-
-                /** StoreAction cluster */
-                cluster?: (skep.v1.Cluster.$Properties|null);
-
-                /** StoreAction volumeLocation */
-                volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
-
-                /** StoreAction volumeMove */
-                volumeMove?: (skep.v1.VolumeMove.$Properties|null);
-
-                /** StoreAction volumeBackup */
-                volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
-
-                /** StoreAction volumeStandby */
-                volumeStandby?: (skep.v1.VolumeStandby.$Properties|null);
-
-                /** StoreAction httpCertificate */
-                httpCertificate?: (skep.v1.HttpCertificate.$Properties|null);
-
-                /** StoreAction acmeAccount */
-                acmeAccount?: (skep.v1.AcmeAccount.$Properties|null);
-
-                /** StoreAction httpAuthority */
-                httpAuthority?: (skep.v1.HttpAuthority.$Properties|null);
-
-                /** StoreAction progress */
-                progress?: (skep.v1.TaskProgress.$Properties|null);
-
-                /** StoreAction stack */
-                stack?: (skep.v1.Stack.$Properties|null);
-
-                /** StoreAction stackEntry */
-                stackEntry?: (skep.v1.StackEntry.$Properties|null);
-
-                /** StoreAction problem */
-                problem?: (skep.v1.Problem.$Properties|null);
-
-                /** StoreAction serviceRestarts */
-                serviceRestarts?: (skep.v1.ServiceRestarts.$Properties|null);
-
-                /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts");
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Narrowed shape of a StoreAction. */
-            type $Shape = {
-              action?: string|null;
-              table?: string|null;
-              id?: string|null;
-              node?: skep.v1.Node.$Shape|null;
-              service?: skep.v1.Service.$Shape|null;
-              task?: skep.v1.Task.$Shape|null;
-              network?: skep.v1.Network.$Shape|null;
-              secret?: skep.v1.Secret.$Shape|null;
-              config?: skep.v1.Config.$Shape|null;
-              volume?: skep.v1.Volume.$Shape|null;
-              cluster?: skep.v1.Cluster.$Shape|null;
-              volumeLocation?: skep.v1.VolumeLocation.$Shape|null;
-              volumeMove?: skep.v1.VolumeMove.$Shape|null;
-              volumeBackup?: skep.v1.BackupRecord.$Shape|null;
-              volumeStandby?: skep.v1.VolumeStandby.$Shape|null;
-              httpCertificate?: skep.v1.HttpCertificate.$Shape|null;
-              acmeAccount?: skep.v1.AcmeAccount.$Shape|null;
-              httpAuthority?: skep.v1.HttpAuthority.$Shape|null;
-              progress?: skep.v1.TaskProgress.$Shape|null;
-              stack?: skep.v1.Stack.$Shape|null;
-              stackEntry?: skep.v1.StackEntry.$Shape|null;
-              problem?: skep.v1.Problem.$Shape|null;
-              serviceRestarts?: skep.v1.ServiceRestarts.$Shape|null;
-              $unknowns?: Uint8Array[];
-            } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; problem?: null; serviceRestarts?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; problem?: null; serviceRestarts?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape })
-            );
-        }
-
-        /**
-         * Properties of a TaskProgress.
-         * @deprecated Use skep.v1.TaskProgress.$Properties instead.
-         */
-        interface ITaskProgress extends skep.v1.TaskProgress.$Properties {
-        }
-
-        /** Represents a TaskProgress. */
-        class TaskProgress {
-
-            /**
-             * Constructs a new TaskProgress.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.TaskProgress.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TaskProgress updatedAtMs. */
-            updatedAtMs: number;
-
-            /** TaskProgress desiredState. */
-            desiredState: number;
-
-            /** TaskProgress nodeId. */
-            nodeId?: (string|null);
-
-            /** TaskProgress status. */
-            status?: (skep.v1.TaskStatus.$Properties|null);
-
-            /**
-             * Creates a new TaskProgress instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TaskProgress instance
-             */
-            static create(properties: skep.v1.TaskProgress.$Shape): skep.v1.TaskProgress & skep.v1.TaskProgress.$Shape;
-            static create(properties?: skep.v1.TaskProgress.$Properties): skep.v1.TaskProgress;
-
-            /**
-             * Encodes the specified TaskProgress message. Does not implicitly {@link skep.v1.TaskProgress.verify|verify} messages.
-             * @param message TaskProgress message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.TaskProgress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TaskProgress message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.TaskProgress & skep.v1.TaskProgress.$Shape} TaskProgress
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskProgress & skep.v1.TaskProgress.$Shape;
-        }
-
-        namespace TaskProgress {
-
-            /** Properties of a TaskProgress. */
-            interface $Properties {
-
-                /** TaskProgress updatedAtMs */
-                updatedAtMs?: (number|null);
-
-                /** TaskProgress desiredState */
-                desiredState?: (number|null);
-
-                /** TaskProgress nodeId */
-                nodeId?: (string|null);
-
-                /** TaskProgress status */
-                status?: (skep.v1.TaskStatus.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TaskProgress. */
-            type $Shape = skep.v1.TaskProgress.$Properties;
-        }
-
-        /**
-         * Properties of a StoreChange.
-         * @deprecated Use skep.v1.StoreChange.$Properties instead.
-         */
-        interface IStoreChange extends skep.v1.StoreChange.$Properties {
-        }
-
-        /** Represents a StoreChange. */
-        class StoreChange {
-
-            /**
-             * Constructs a new StoreChange.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.StoreChange.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StoreChange actions. */
-            actions: skep.v1.StoreAction.$Properties[];
-
-            /** StoreChange timeMs. */
-            timeMs: number;
-
-            /** StoreChange released. */
-            released: skep.v1.ReleasedAddress.$Properties[];
-
-            /** StoreChange writeId. */
-            writeId?: (string|null);
-
-            /**
-             * Creates a new StoreChange instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StoreChange instance
-             */
-            static create(properties: skep.v1.StoreChange.$Shape): skep.v1.StoreChange & skep.v1.StoreChange.$Shape;
-            static create(properties?: skep.v1.StoreChange.$Properties): skep.v1.StoreChange;
-
-            /**
-             * Encodes the specified StoreChange message. Does not implicitly {@link skep.v1.StoreChange.verify|verify} messages.
-             * @param message StoreChange message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.StoreChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StoreChange message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.StoreChange & skep.v1.StoreChange.$Shape} StoreChange
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreChange & skep.v1.StoreChange.$Shape;
-        }
-
-        namespace StoreChange {
-
-            /** Properties of a StoreChange. */
-            interface $Properties {
-
-                /** StoreChange actions */
-                actions?: (skep.v1.StoreAction.$Properties[]|null);
-
-                /** StoreChange timeMs */
-                timeMs?: (number|null);
-
-                /** StoreChange released */
-                released?: (skep.v1.ReleasedAddress.$Properties[]|null);
-
-                /** StoreChange writeId */
-                writeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StoreChange. */
-            type $Shape = {
-              actions?: skep.v1.StoreAction.$Shape[]|null;
-              timeMs?: number|null;
-              released?: skep.v1.ReleasedAddress.$Shape[]|null;
-              writeId?: string|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a ReleasedAddress.
-         * @deprecated Use skep.v1.ReleasedAddress.$Properties instead.
-         */
-        interface IReleasedAddress extends skep.v1.ReleasedAddress.$Properties {
-        }
-
-        /** Represents a ReleasedAddress. */
-        class ReleasedAddress {
-
-            /**
-             * Constructs a new ReleasedAddress.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ReleasedAddress.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ReleasedAddress networkId. */
-            networkId: string;
-
-            /** ReleasedAddress address. */
-            address: string;
-
-            /**
-             * Creates a new ReleasedAddress instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReleasedAddress instance
-             */
-            static create(properties: skep.v1.ReleasedAddress.$Shape): skep.v1.ReleasedAddress & skep.v1.ReleasedAddress.$Shape;
-            static create(properties?: skep.v1.ReleasedAddress.$Properties): skep.v1.ReleasedAddress;
-
-            /**
-             * Encodes the specified ReleasedAddress message. Does not implicitly {@link skep.v1.ReleasedAddress.verify|verify} messages.
-             * @param message ReleasedAddress message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ReleasedAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ReleasedAddress message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ReleasedAddress & skep.v1.ReleasedAddress.$Shape} ReleasedAddress
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReleasedAddress & skep.v1.ReleasedAddress.$Shape;
-        }
-
-        namespace ReleasedAddress {
-
-            /** Properties of a ReleasedAddress. */
-            interface $Properties {
-
-                /** ReleasedAddress networkId */
-                networkId?: (string|null);
-
-                /** ReleasedAddress address */
-                address?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ReleasedAddress. */
-            type $Shape = skep.v1.ReleasedAddress.$Properties;
-        }
-
-        /**
-         * Properties of a NetworkSpec.
-         * @deprecated Use skep.v1.NetworkSpec.$Properties instead.
-         */
-        interface INetworkSpec extends skep.v1.NetworkSpec.$Properties {
-        }
-
-        /** Represents a NetworkSpec. */
-        class NetworkSpec {
-
-            /**
-             * Constructs a new NetworkSpec.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.NetworkSpec.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NetworkSpec name. */
-            name: string;
-
-            /** NetworkSpec labels. */
-            labels: { [k: string]: string };
-
-            /** NetworkSpec driver. */
-            driver?: (skep.v1.Driver.$Properties|null);
-
-            /** NetworkSpec ipv6Enabled. */
-            ipv6Enabled: boolean;
-
-            /** NetworkSpec internal. */
-            internal: boolean;
-
-            /** NetworkSpec attachable. */
-            attachable: boolean;
-
-            /** NetworkSpec ingress. */
-            ingress: boolean;
-
-            /** NetworkSpec ipam. */
-            ipam?: (skep.v1.Ipam.$Properties|null);
-
-            /** NetworkSpec scope. */
-            scope: string;
-
-            /** NetworkSpec configFrom. */
-            configFrom: string;
-
-            /**
-             * Creates a new NetworkSpec instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NetworkSpec instance
-             */
-            static create(properties: skep.v1.NetworkSpec.$Shape): skep.v1.NetworkSpec & skep.v1.NetworkSpec.$Shape;
-            static create(properties?: skep.v1.NetworkSpec.$Properties): skep.v1.NetworkSpec;
-
-            /**
-             * Encodes the specified NetworkSpec message. Does not implicitly {@link skep.v1.NetworkSpec.verify|verify} messages.
-             * @param message NetworkSpec message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.NetworkSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NetworkSpec message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.NetworkSpec & skep.v1.NetworkSpec.$Shape} NetworkSpec
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkSpec & skep.v1.NetworkSpec.$Shape;
-        }
-
-        namespace NetworkSpec {
-
-            /** Properties of a NetworkSpec. */
-            interface $Properties {
-
-                /** NetworkSpec name */
-                name?: (string|null);
-
-                /** NetworkSpec labels */
-                labels?: ({ [k: string]: string }|null);
-
-                /** NetworkSpec driver */
-                driver?: (skep.v1.Driver.$Properties|null);
-
-                /** NetworkSpec ipv6Enabled */
-                ipv6Enabled?: (boolean|null);
-
-                /** NetworkSpec internal */
-                internal?: (boolean|null);
-
-                /** NetworkSpec attachable */
-                attachable?: (boolean|null);
-
-                /** NetworkSpec ingress */
-                ingress?: (boolean|null);
-
-                /** NetworkSpec ipam */
-                ipam?: (skep.v1.Ipam.$Properties|null);
-
-                /** NetworkSpec scope */
-                scope?: (string|null);
-
-                /** NetworkSpec configFrom */
-                configFrom?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NetworkSpec. */
-            type $Shape = skep.v1.NetworkSpec.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeAccessMode.
-         * @deprecated Use skep.v1.VolumeAccessMode.$Properties instead.
-         */
-        interface IVolumeAccessMode extends skep.v1.VolumeAccessMode.$Properties {
-        }
-
-        /** Represents a VolumeAccessMode. */
-        class VolumeAccessMode {
-
-            /**
-             * Constructs a new VolumeAccessMode.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeAccessMode.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeAccessMode scope. */
-            scope: string;
-
-            /** VolumeAccessMode sharing. */
-            sharing: string;
-
-            /** VolumeAccessMode mount. */
-            mount: boolean;
-
-            /** VolumeAccessMode fsType. */
-            fsType: string;
-
-            /** VolumeAccessMode mountFlags. */
-            mountFlags: string[];
-
-            /**
-             * Creates a new VolumeAccessMode instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeAccessMode instance
-             */
-            static create(properties: skep.v1.VolumeAccessMode.$Shape): skep.v1.VolumeAccessMode & skep.v1.VolumeAccessMode.$Shape;
-            static create(properties?: skep.v1.VolumeAccessMode.$Properties): skep.v1.VolumeAccessMode;
-
-            /**
-             * Encodes the specified VolumeAccessMode message. Does not implicitly {@link skep.v1.VolumeAccessMode.verify|verify} messages.
-             * @param message VolumeAccessMode message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeAccessMode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeAccessMode message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeAccessMode & skep.v1.VolumeAccessMode.$Shape} VolumeAccessMode
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeAccessMode & skep.v1.VolumeAccessMode.$Shape;
-        }
-
-        namespace VolumeAccessMode {
-
-            /** Properties of a VolumeAccessMode. */
-            interface $Properties {
-
-                /** VolumeAccessMode scope */
-                scope?: (string|null);
-
-                /** VolumeAccessMode sharing */
-                sharing?: (string|null);
-
-                /** VolumeAccessMode mount */
-                mount?: (boolean|null);
-
-                /** VolumeAccessMode fsType */
-                fsType?: (string|null);
-
-                /** VolumeAccessMode mountFlags */
-                mountFlags?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeAccessMode. */
-            type $Shape = skep.v1.VolumeAccessMode.$Properties;
-        }
-
-        /**
-         * Properties of a Topology.
-         * @deprecated Use skep.v1.Topology.$Properties instead.
-         */
-        interface ITopology extends skep.v1.Topology.$Properties {
-        }
-
-        /** Represents a Topology. */
-        class Topology {
-
-            /**
-             * Constructs a new Topology.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Topology.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Topology segments. */
-            segments: { [k: string]: string };
-
-            /**
-             * Creates a new Topology instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Topology instance
-             */
-            static create(properties: skep.v1.Topology.$Shape): skep.v1.Topology & skep.v1.Topology.$Shape;
-            static create(properties?: skep.v1.Topology.$Properties): skep.v1.Topology;
-
-            /**
-             * Encodes the specified Topology message. Does not implicitly {@link skep.v1.Topology.verify|verify} messages.
-             * @param message Topology message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Topology.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Topology message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Topology & skep.v1.Topology.$Shape} Topology
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Topology & skep.v1.Topology.$Shape;
-        }
-
-        namespace Topology {
-
-            /** Properties of a Topology. */
-            interface $Properties {
-
-                /** Topology segments */
-                segments?: ({ [k: string]: string }|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Topology. */
-            type $Shape = skep.v1.Topology.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeSecret.
-         * @deprecated Use skep.v1.VolumeSecret.$Properties instead.
-         */
-        interface IVolumeSecret extends skep.v1.VolumeSecret.$Properties {
-        }
-
-        /** Represents a VolumeSecret. */
-        class VolumeSecret {
-
-            /**
-             * Constructs a new VolumeSecret.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeSecret.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeSecret key. */
-            key: string;
-
-            /** VolumeSecret secret. */
-            secret: string;
-
-            /**
-             * Creates a new VolumeSecret instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeSecret instance
-             */
-            static create(properties: skep.v1.VolumeSecret.$Shape): skep.v1.VolumeSecret & skep.v1.VolumeSecret.$Shape;
-            static create(properties?: skep.v1.VolumeSecret.$Properties): skep.v1.VolumeSecret;
-
-            /**
-             * Encodes the specified VolumeSecret message. Does not implicitly {@link skep.v1.VolumeSecret.verify|verify} messages.
-             * @param message VolumeSecret message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeSecret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeSecret message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeSecret & skep.v1.VolumeSecret.$Shape} VolumeSecret
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeSecret & skep.v1.VolumeSecret.$Shape;
-        }
-
-        namespace VolumeSecret {
-
-            /** Properties of a VolumeSecret. */
-            interface $Properties {
-
-                /** VolumeSecret key */
-                key?: (string|null);
-
-                /** VolumeSecret secret */
-                secret?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeSecret. */
-            type $Shape = skep.v1.VolumeSecret.$Properties;
-        }
-
-        /**
-         * Properties of a VolumeSpec.
-         * @deprecated Use skep.v1.VolumeSpec.$Properties instead.
-         */
-        interface IVolumeSpec extends skep.v1.VolumeSpec.$Properties {
-        }
-
-        /** Represents a VolumeSpec. */
-        class VolumeSpec {
-
-            /**
-             * Constructs a new VolumeSpec.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.VolumeSpec.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** VolumeSpec name. */
-            name: string;
-
-            /** VolumeSpec labels. */
-            labels: { [k: string]: string };
-
-            /** VolumeSpec group. */
-            group: string;
-
-            /** VolumeSpec driver. */
-            driver?: (skep.v1.Driver.$Properties|null);
-
-            /** VolumeSpec accessMode. */
-            accessMode?: (skep.v1.VolumeAccessMode.$Properties|null);
-
-            /** VolumeSpec secrets. */
-            secrets: skep.v1.VolumeSecret.$Properties[];
-
-            /** VolumeSpec requiredBytes. */
-            requiredBytes: number;
-
-            /** VolumeSpec limitBytes. */
-            limitBytes: number;
-
-            /** VolumeSpec availability. */
-            availability: string;
-
-            /** VolumeSpec requisite. */
-            requisite: skep.v1.Topology.$Properties[];
-
-            /** VolumeSpec preferred. */
-            preferred: skep.v1.Topology.$Properties[];
-
-            /**
-             * Creates a new VolumeSpec instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeSpec instance
-             */
-            static create(properties: skep.v1.VolumeSpec.$Shape): skep.v1.VolumeSpec & skep.v1.VolumeSpec.$Shape;
-            static create(properties?: skep.v1.VolumeSpec.$Properties): skep.v1.VolumeSpec;
-
-            /**
-             * Encodes the specified VolumeSpec message. Does not implicitly {@link skep.v1.VolumeSpec.verify|verify} messages.
-             * @param message VolumeSpec message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.VolumeSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a VolumeSpec message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.VolumeSpec & skep.v1.VolumeSpec.$Shape} VolumeSpec
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeSpec & skep.v1.VolumeSpec.$Shape;
-        }
-
-        namespace VolumeSpec {
-
-            /** Properties of a VolumeSpec. */
-            interface $Properties {
-
-                /** VolumeSpec name */
-                name?: (string|null);
-
-                /** VolumeSpec labels */
-                labels?: ({ [k: string]: string }|null);
-
-                /** VolumeSpec group */
-                group?: (string|null);
-
-                /** VolumeSpec driver */
-                driver?: (skep.v1.Driver.$Properties|null);
-
-                /** VolumeSpec accessMode */
-                accessMode?: (skep.v1.VolumeAccessMode.$Properties|null);
-
-                /** VolumeSpec secrets */
-                secrets?: (skep.v1.VolumeSecret.$Properties[]|null);
-
-                /** VolumeSpec requiredBytes */
-                requiredBytes?: (number|null);
-
-                /** VolumeSpec limitBytes */
-                limitBytes?: (number|null);
-
-                /** VolumeSpec availability */
-                availability?: (string|null);
-
-                /** VolumeSpec requisite */
-                requisite?: (skep.v1.Topology.$Properties[]|null);
-
-                /** VolumeSpec preferred */
-                preferred?: (skep.v1.Topology.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a VolumeSpec. */
-            type $Shape = skep.v1.VolumeSpec.$Properties;
         }
 
         /**

@@ -46,6 +46,12 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),
 
+    getAlerts: () => client.getAlerts({}),
+    addAlertChannel: (spec) => done(client.addAlertChannel(spec)),
+    removeAlertChannel: (ref) => done(client.removeAlertChannel({ ref })),
+    testAlertChannel: (ref) => done(client.testAlertChannel({ ref })),
+    silenceAlerts: (target, durationMs) => done(client.silenceAlerts({ target, durationMs })),
+
     listNetworks: () => all(client.listNetworks({})),
     getNetwork: (ref) => client.getNetwork({ ref }),
     createNetwork: (spec) => client.createNetwork({ spec }),

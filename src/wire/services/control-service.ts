@@ -1,3 +1,4 @@
+import type { AlertChannelSpec, AlertOverview } from '#model/alert.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/change-plan.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
@@ -167,6 +168,16 @@ export const controlService = service('Control', {
   promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
+  getAlerts: unary(emptyCodec, codec<AlertOverview>(skep.v1.AlertOverview), managers, readOnly),
+  addAlertChannel: unary(codec<AlertChannelSpec>(skep.v1.AlertChannelSpec), emptyCodec, managers),
+  removeAlertChannel: actOnRef,
+  testAlertChannel: actOnRef,
+  silenceAlerts: unary(
+    codec<{ target: string; durationMs: number }>(skep.v1.SilenceAlertsRequest),
+    emptyCodec,
+    managers,
+  ),
+
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
   createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers),
@@ -260,6 +271,12 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     planPromotion: (request) => control.planPromotion(request),
     promoteVolume: (request) => control.promoteVolume(request),
     planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
+
+    getAlerts: () => control.getAlerts(),
+    addAlertChannel: (spec) => done(control.addAlertChannel(spec)),
+    removeAlertChannel: ({ ref }) => done(control.removeAlertChannel(ref)),
+    testAlertChannel: ({ ref }) => done(control.testAlertChannel(ref)),
+    silenceAlerts: ({ target, durationMs }) => done(control.silenceAlerts(target, durationMs)),
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),

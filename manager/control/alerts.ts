@@ -1,0 +1,95 @@
+import { conflict, internal, messageOf, notFound, StatusError } from '#base/errors.js'
+import {
+  alertsFeature,
+  alertsSince,
+  type AlertChannel,
+  type AlertChannelSpec,
+  type AlertOverview,
+} from '#model/alert.js'
+import { swarmSubject } from '#model/problem.js'
+import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
+import { isPending } from '../monitoring/alerts/lifecycle.js'
+import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'
+import { setSilence } from '../monitoring/alerts/silences.js'
+import { validateFileAnnotations } from '../specs/annotations-validate.js'
+import { useRelease } from '../store/releases.js'
+import type { ReadTx } from '../store/store.js'
+import type { ControlDeps } from './deps.js'
+
+const channelsMax = 20
+
+/** The control API's methods for alert channels and silences. */
+export class AlertControl {
+  constructor(private readonly deps: ControlDeps) {}
+
+  overview(): AlertOverview {
+    const view = this.deps.store.view()
+    const alerts = view.list('alert')
+    return {
+      channels: view.list('alertChannel').map((channel) => ({
+        name: channel.name,
+        kind: kindOfChannel(channel),
+        origin: originOf(channel),
+        pending: alerts.filter((alert) => isPending(alert, channel)).length,
+        ...(channel.error !== undefined && { error: channel.error }),
+      })),
+      silences: view.list('alertSilence').filter(({ untilMs }) => untilMs > this.deps.clock.nowMs()),
+    }
+  }
+
+  async add(spec: AlertChannelSpec): Promise<void> {
+    const { name } = spec
+    validateFileAnnotations({ name, labels: {} })
+    checkChannelUrl(spec)
+    await this.deps.store.update((tx) => {
+      if (tx.byName('alertChannel', name))
+        throw conflict(`alert channel ${name} already exists: choose another name, or run "skep alert rm ${name}"`)
+      if (tx.count('alertChannel') >= channelsMax)
+        throw conflict(`a swarm may have ${channelsMax} alert channels: remove one first`)
+      useRelease(tx, alertsSince, alertsFeature)
+      tx.create('alertChannel', { ...spec, id: this.deps.ids.objectId() })
+    })
+  }
+
+  remove(name: string): Promise<void> {
+    return this.deps.store.update((tx) => tx.remove('alertChannel', findChannel(tx, name).id))
+  }
+
+  async test(name: string): Promise<void> {
+    const { store, clock, alertSender } = this.deps
+    const channel = findChannel(store.view(), name)
+    if (!alertSender) throw new StatusError('unsupported', 'this manager sends no alerts')
+    try {
+      await notify({ store, clock, alertSender }, channel, channel.isHeartbeat ? [] : [this.createTestAlert(channel)])
+    } catch (thrown) {
+      await recordOutcome(store, channel.id, thrown)
+      throw internal(`cannot send to the alert channel ${channel.name}: ${messageOf(thrown)}`)
+    }
+    await recordOutcome(store, channel.id)
+  }
+
+  silence(target: string, durationMs: number): Promise<void> {
+    return this.deps.store.update((tx) => setSilence(tx, target, durationMs, this.deps.clock.nowMs()))
+  }
+
+  /** Each has a new id, because Alertmanager would merge it with the previous test. */
+  private createTestAlert({ name }: AlertChannel): OutgoingAlert {
+    return {
+      id: `test/${this.deps.ids.objectId()}`,
+      status: 'firing',
+      code: 'test',
+      subject: swarmSubject,
+      message: `this is only a test of the alert channel ${name}`,
+      remedy: '',
+      affected: '',
+      sinceMs: this.deps.clock.nowMs(),
+      isFirst: true,
+    }
+  }
+}
+
+function findChannel(tx: ReadTx, name: string): AlertChannel {
+  const channel = tx.byName('alertChannel', name)
+  if (!channel) throw notFound(`alert channel ${name} not found: "skep alert ls" shows the channels`)
+  return channel
+}

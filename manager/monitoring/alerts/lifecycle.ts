@@ -1,0 +1,43 @@
+import type { Alert, AlertChannel } from '#model/alert.js'
+
+/** A problem must last this long to fire, and stay away this long to be resolved. */
+export const holdMs = 60_000
+const reminderMs = 24 * 3_600_000
+
+export type AlertState = Omit<Alert, 'meta'>
+/** What is known about a problem while it lasts. */
+export type Condition = Omit<AlertState, 'status' | 'endedMs' | 'announcedAtMs' | 'delivered'>
+
+/** The alert of a problem that lasts. It is `old` while the problem is too young to fire. */
+export function whileOpen(old: AlertState | undefined, condition: Condition, nowMs: number): AlertState | undefined {
+  if (old?.status === 'firing') {
+    // Alertmanager tells alerts apart by their labels, so the subject keeps its first name.
+    const { status, subject, sinceMs, delivered } = old
+    const announcedAtMs = nowMs - old.announcedAtMs >= reminderMs ? nowMs : old.announcedAtMs
+    return { ...condition, status, subject, sinceMs, delivered, announcedAtMs }
+  }
+  if (nowMs - condition.sinceMs < holdMs) return old
+  // A channel that has missed the earlier end still waits for one, also if the alert is now silenced.
+  const waiting = Object.entries(old?.delivered ?? {}).filter(([, atMs]) => atMs !== old?.announcedAtMs)
+  return { ...condition, status: 'firing', announcedAtMs: nowMs, delivered: Object.fromEntries(waiting) }
+}
+
+/** The alert of a problem that has ended. */
+export function afterEnd(old: AlertState, endedMs: number, nowMs: number): AlertState {
+  if (old.status === 'resolved') return old
+  if (nowMs - endedMs < holdMs) return { ...old, endedMs }
+  return { ...old, endedMs, status: 'resolved', announcedAtMs: nowMs, effectIds: [] }
+}
+
+/** Whether the channel has yet to receive the alert as it is now. Whoever has heard of a problem also hears its end. */
+export function isPending(alert: AlertState, channel: AlertChannel): boolean {
+  const deliveredMs = alert.delivered[channel.id]
+  if (channel.isHeartbeat || deliveredMs === alert.announcedAtMs) return false
+  if (alert.status === 'resolved' && deliveredMs !== undefined) return true
+  return !alert.isSilenced && channel.meta.createdAtMs < (alert.endedMs ?? Infinity)
+}
+
+/** Notes that the channel has received `sent`, which may be an earlier state of the alert. */
+export function withDelivery<T extends AlertState>(alert: T, channelId: string, sent: AlertState): T {
+  return { ...alert, delivered: { ...alert.delivered, [channelId]: sent.announcedAtMs } }
+}

@@ -1,0 +1,60 @@
+import { TimeLimit, type Clock } from '#base/clock.js'
+import { messageOf } from '#base/errors.js'
+import type { AlertChannel, AlertChannelSpec, AlertContent } from '#model/alert.js'
+import type { Store } from '../../store/store.js'
+
+const sendTimeoutMs = 15_000
+
+export interface OutgoingAlert extends AlertContent {
+  /** Whether the channel has received nothing about this alert before. */
+  isFirst: boolean
+}
+
+/** One message to one channel. A heartbeat has no alerts. */
+export interface Notification {
+  swarmId: string
+  timeMs: number
+  alerts: OutgoingAlert[]
+}
+
+/** A manager's way to the receivers. */
+export interface AlertSender {
+  /** Resolves once the receiver has accepted the message. Its errors contain nothing secret of the URL. */
+  send(channel: AlertChannelSpec, notification: Notification, signal: AbortSignal): Promise<void>
+}
+
+/** A receiver has refused a message, and may have said when to try again. */
+export class RefusalError extends Error {
+  constructor(
+    message: string,
+    readonly retryAfterMs = 0,
+  ) {
+    super(message)
+  }
+}
+
+/** Sends one message within a time limit. */
+export async function notify(
+  { store, clock, alertSender }: { store: Store; clock: Clock; alertSender: AlertSender },
+  channel: AlertChannel,
+  alerts: OutgoingAlert[],
+  signal?: AbortSignal,
+): Promise<void> {
+  const swarmId = store.view().list('cluster')[0]?.id ?? ''
+  using limit = new TimeLimit(
+    clock,
+    sendTimeoutMs,
+    () => new Error(`no answer within ${sendTimeoutMs / 1000}s`),
+    signal,
+  )
+  await alertSender.send(channel, { swarmId, timeMs: clock.nowMs(), alerts }, limit.signal)
+}
+
+/** Stores whether the channel works, if that has changed. `failure` is undefined after a success. */
+export function recordOutcome(store: Store, channelId: string, failure?: unknown): Promise<void> {
+  const error = failure === undefined ? '' : messageOf(failure).slice(0, 300) || 'unknown error'
+  return store.update((tx) => {
+    const channel = tx.get('alertChannel', channelId)
+    if (channel && channel.error !== error) tx.update('alertChannel', { ...channel, error })
+  })
+}

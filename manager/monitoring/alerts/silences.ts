@@ -1,0 +1,60 @@
+import { conflict, invalid, notFound } from '#base/errors.js'
+import { alertsFeature, alertsSince, wholeSwarm } from '#model/alert.js'
+import { nodeName } from '#model/node.js'
+import type { Problem } from '#model/problem.js'
+import { problemCodes } from '#model/problem-codes.js'
+import { stackLabel } from '#model/stack.js'
+import { useRelease } from '../../store/releases.js'
+import { resolve } from '../../store/resolve.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+
+const silencesMax = 200
+const silenceDaysMax = 30
+
+/** A node's silence covers all that the node causes, and a stack's silence covers its services. */
+export function isSilenced(
+  tx: ReadTx,
+  { code, subject, nodeId }: Pick<Problem, 'code' | 'subject' | 'nodeId'>,
+  nowMs: number,
+): boolean {
+  const node = tx.get('node', subject.kind === 'node' ? subject.id : nodeId)
+  const stack = subject.kind === 'service' ? tx.get('service', subject.id)?.spec.labels[stackLabel] : undefined
+  const targets = [wholeSwarm, code, `${subject.kind}/${subject.name}`]
+  if (node) targets.push(`node/${nodeName(node)}`)
+  if (stack !== undefined) targets.push(`stack/${stack}`)
+  return targets.some((target) => (tx.get('alertSilence', target)?.untilMs ?? 0) > nowMs)
+}
+
+/** Begins or replaces the target's silence. A duration of 0 ends it. */
+export function setSilence(tx: WriteTx, target: string, durationMs: number, nowMs: number): void {
+  if (!(durationMs >= 0 && durationMs <= silenceDaysMax * 86_400_000))
+    throw invalid(`invalid duration: a silence may last up to ${silenceDaysMax} days (${silenceDaysMax * 24}h)`)
+  // The subject of an existing silence may be gone.
+  const id = tx.get('alertSilence', target) ? target : resolveTarget(tx, target)
+  const old = tx.get('alertSilence', id)
+  if (durationMs === 0) {
+    if (!old) throw notFound(`${id} has no silence: "skep alert ls" shows the silences`)
+    return tx.remove('alertSilence', id)
+  }
+  const untilMs = nowMs + durationMs
+  if (old) return tx.update('alertSilence', { ...old, untilMs })
+  for (const other of tx.list('alertSilence')) if (other.untilMs <= nowMs) tx.remove('alertSilence', other.id)
+  if (tx.count('alertSilence') >= silencesMax)
+    throw conflict(`a swarm may have ${silencesMax} silences: silence a stack, a code or the whole swarm instead`)
+  useRelease(tx, alertsSince, alertsFeature)
+  tx.create('alertSilence', { id, untilMs })
+}
+
+function resolveTarget(tx: ReadTx, target: string): string {
+  if (target === wholeSwarm || Object.hasOwn(problemCodes, target)) return target
+  const [, kind, name = ''] = /^(node|service|stack|volume|route|alert)\/([!-~]{1,300})$/.exec(target) ?? []
+  if (kind === undefined)
+    throw invalid(
+      `cannot silence ${JSON.stringify(target.slice(0, 100))}: give node/NAME, service/NAME, stack/NAME, volume/NAME, route/NAME, alert/NAME, or the code of a problem`,
+    )
+  if (kind === 'node') return `node/${nodeName(resolve(tx, 'node', name))}`
+  if (kind === 'service') return `service/${resolve(tx, 'service', name).spec.name}`
+  if (kind === 'stack' && !tx.list('service').some(({ spec }) => spec.labels[stackLabel] === name))
+    throw notFound(`stack ${name} not found`)
+  return target
+}

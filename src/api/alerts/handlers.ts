@@ -1,0 +1,64 @@
+import { rfc3339 } from '#base/clock.js'
+import type { AlertOverview } from '#model/alert.js'
+import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/alert-json.js'
+import { complete, count, flag, maybe, text } from '#model/json-check.js'
+import type { ApiDeps } from '../backends.js'
+import { explainOldLeader } from '../changes/old-leader.js'
+import type { Handler, Route } from '../route.js'
+
+const channelSpec = complete<AlertChannelSpecJson>({ Name: text, URL: text, Heartbeat: maybe(flag) })
+const silenceSpec = complete<AlertSilenceSpecJson>({ Target: text, Seconds: count })
+
+/** Not in Docker's API: the channels that problems are sent to, and silences. */
+export function alertRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  const explain = explainOldLeader('sends no alerts')
+
+  const list: Handler = async (exchange) => {
+    exchange.json(200, encodeOverview(await swarm.control().getAlerts().catch(explain)))
+  }
+
+  const add: Handler = async (exchange) => {
+    const { Name: name, URL: url, Heartbeat: isHeartbeat = false } = await exchange.readJson(channelSpec)
+    await swarm.control().addAlertChannel({ name, url, isHeartbeat }).catch(explain)
+    exchange.empty(201)
+  }
+
+  const remove: Handler = async (exchange) => {
+    await swarm.control().removeAlertChannel(exchange.param('name')).catch(explain)
+    exchange.empty(204)
+  }
+
+  const test: Handler = async (exchange) => {
+    await swarm.control().testAlertChannel(exchange.param('name')).catch(explain)
+    exchange.empty(204)
+  }
+
+  const silence: Handler = async (exchange) => {
+    const { Target: target, Seconds: seconds } = await exchange.readJson(silenceSpec)
+    const durationMs = seconds * 1000
+    await swarm.control().silenceAlerts(target, durationMs).catch(explain)
+    exchange.empty(204)
+  }
+
+  return [
+    { method: 'GET', path: '/skep/v1/alerts', handle: list },
+    { method: 'POST', path: '/skep/v1/alerts/channels', handle: add },
+    { method: 'DELETE', path: '/skep/v1/alerts/channels/:name', handle: remove },
+    { method: 'POST', path: '/skep/v1/alerts/channels/:name/test', handle: test },
+    { method: 'POST', path: '/skep/v1/alerts/silences', handle: silence },
+  ]
+}
+
+function encodeOverview({ channels, silences }: AlertOverview): AlertsJson {
+  return {
+    Channels: channels.map(({ name, kind, origin, pending, error }) => ({
+      Name: name,
+      Kind: kind,
+      Origin: origin,
+      State: error === undefined ? 'untested' : error === '' ? 'ok' : 'failing',
+      Pending: pending,
+      Error: error ?? '',
+    })),
+    Silences: silences.map(({ id, untilMs }) => ({ Target: id, Until: rfc3339(untilMs) })),
+  }
+}

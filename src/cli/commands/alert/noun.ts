@@ -1,0 +1,107 @@
+import { invalid } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { shortDuration } from '#base/human-duration.js'
+import { wholeSwarm } from '#model/alert.js'
+import type { AlertChannelJson } from '#model/alert-json.js'
+import { readTextStream } from '#sys/read-text.js'
+import { noun, verb } from '../../command.js'
+import { forEachArgument } from '../../each.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { naturalOrder } from '../../table.js'
+import { escapeControls } from '../../terminal-text.js'
+
+const add = verb({
+  name: 'add',
+  aliases: ['create'],
+  summary: 'Send problems to a webhook, Alertmanager or a mail address',
+  details:
+    'An http(s) URL gets a JSON webhook, unless it ends in /api/v2/alerts, which is Alertmanager. Mail goes to smtp(s)://USER:PASSWORD@HOST?from=ADDRESS&to=ADDRESS. With "-", the URL is read from standard input.',
+  usage: 'NAME URL|-',
+  minArgs: 2,
+  flags: { heartbeat: flag.bool('Send no alerts, but call the URL every minute while the swarm is alive') },
+  async run({ context, args: [name = '', given = ''], flags }) {
+    const url = given === '-' ? await readTextStream(context.stdin, 'standard input') : given
+    await context.api.alerts.add({ Name: name, URL: url.trim(), Heartbeat: flags.heartbeat })
+    context.stdout.write(`${name}\n`)
+  },
+})
+
+const listing: Listing<AlertChannelJson> = {
+  columns: {
+    Name: { header: 'NAME', value: (channel) => channel.Name },
+    Kind: { header: 'KIND', value: (channel) => channel.Kind },
+    Origin: { header: 'RECEIVER', value: (channel) => channel.Origin },
+    State: { header: 'STATE', value: (channel) => channel.State },
+    Pending: { header: 'PENDING', value: (channel) => String(channel.Pending) },
+    Error: { header: 'ERROR', value: (channel) => channel.Error },
+  },
+  table: ['Name', 'Kind', 'Origin', 'State', 'Pending', 'Error'],
+  quiet: 'Name',
+}
+
+const ls = verb({
+  name: 'ls',
+  aliases: ['list'],
+  summary: 'List alert channels and silences',
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display names', { short: 'q' }) },
+  async run({ context, flags }) {
+    const { Channels: channels, Silences: silences } = await context.api.alerts.list()
+    channels.sort((a, b) => naturalOrder(a.Name, b.Name))
+    printListing(context, channels, listing, flags)
+    for (const { Target, Until } of silences)
+      context.stderr.write(`${escapeControls(`${Target} is silenced until ${Until.replace(/\.\d+/, '')}`)}\n`)
+  },
+})
+
+const rm = verb({
+  name: 'rm',
+  aliases: ['remove'],
+  summary: 'Remove one or more alert channels',
+  usage: 'NAME [NAME...]',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: {},
+  run: ({ context, args }) =>
+    forEachArgument(context, args, async (name) => {
+      await context.api.alerts.remove(name)
+      return name
+    }),
+})
+
+const test = verb({
+  name: 'test',
+  summary: 'Send a test message from the leader to the given channels, or to all',
+  usage: '[NAME...]',
+  maxArgs: Infinity,
+  flags: {},
+  async run({ context, args }) {
+    const { alerts } = context.api
+    const names = args.length > 0 ? args : (await alerts.list()).Channels.map(({ Name }) => Name).sort(naturalOrder)
+    if (names.length === 0) throw invalid('the swarm has no alert channel: add one with "skep alert add NAME URL"')
+    return forEachArgument(context, names, async (name) => {
+      await alerts.test(name)
+      return `${name}: delivered`
+    })
+  },
+})
+
+const silence = verb({
+  name: 'silence',
+  summary: 'Hold back alerts for a while',
+  details:
+    'A target is node/NAME, service/NAME, stack/NAME, volume/NAME, route/NAME, alert/NAME, or the code of a problem. Without one, the whole swarm is silenced. The silence of a node covers the problems that it causes for services.',
+  usage: '[TARGET...]',
+  maxArgs: Infinity,
+  flags: { for: flag.duration('How long the silence lasts; 0 ends it', { default: 3600e9 }) },
+  async run({ context, args, flags }) {
+    if (flags.for < 0) throw invalid('--for must not be negative: 0 ends a silence')
+    return forEachArgument(context, args.length > 0 ? args : [wholeSwarm], async (target) => {
+      await context.api.alerts.silence({ Target: target, Seconds: Math.ceil(flags.for / 1e9) })
+      return flags.for === 0
+        ? `${target} is no longer silenced`
+        : `${target} is silenced for ${shortDuration(flags.for)}`
+    })
+  },
+})
+
+export const alert = noun('alert', 'Manage where problems are sent', [add, ls, rm, silence, test])

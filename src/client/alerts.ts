@@ -1,0 +1,43 @@
+import { invalid, messageOf, StatusError } from '#base/errors.js'
+import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/alert-json.js'
+import type { Client } from './client.js'
+
+/** Not in Docker's API: alert channels and silences. Each call throws `unsupported` if the daemon or the leader is too old. */
+export class AlertsClient {
+  constructor(private readonly client: Client) {}
+
+  list(): Promise<AlertsJson> {
+    return this.call('GET', '')
+  }
+
+  add(spec: AlertChannelSpecJson): Promise<void> {
+    return this.call('POST', '/channels', spec)
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.call('DELETE', channelPath(name))
+  }
+
+  async test(name: string): Promise<void> {
+    await this.call('POST', `${channelPath(name)}/test`)
+  }
+
+  silence(spec: AlertSilenceSpecJson): Promise<void> {
+    return this.call('POST', '/silences', spec)
+  }
+
+  private async call<T>(method: string, path: string, body?: object): Promise<T> {
+    try {
+      return await this.client.json(method, `/skep/v1/alerts${path}`, body && { body })
+    } catch (thrown) {
+      if (messageOf(thrown) !== 'page not found') throw thrown
+      const message = 'this daemon sends no alerts: upgrade the managers to skep 0.3.0 or later'
+      throw new StatusError('unsupported', message, { cause: thrown })
+    }
+  }
+}
+
+function channelPath(name: string): string {
+  if (name === '') throw invalid('invalid name of an alert channel: value is empty')
+  return `/channels/${encodeURIComponent(name)}`
+}

@@ -1,0 +1,38 @@
+/** The body of `POST /skep/v1/alerts/channels`. */
+export interface AlertChannelSpecJson {
+  Name: string
+  URL: string
+  Heartbeat?: boolean
+}
+
+export interface AlertChannelJson {
+  Name: string
+  Kind: 'webhook' | 'alertmanager' | 'smtp' | 'heartbeat'
+  /** The scheme and host of the URL. The rest is secret. */
+  Origin: string
+  State: 'untested' | 'ok' | 'failing'
+  /** How many alerts wait for their delivery. */
+  Pending: number
+  /** Empty unless it is failing. */
+  Error: string
+}
+
+/** The body of `POST /skep/v1/alerts/silences`. */
+export interface AlertSilenceSpecJson {
+  /** `swarm`, the code of a problem, or a subject such as `node/host2`. */
+  Target: string
+  /** 0 ends the silence. */
+  Seconds: number
+}
+
+export interface AlertSilenceJson {
+  Target: string
+  /** In RFC 3339. */
+  Until: string
+}
+
+/** The answer of `GET /skep/v1/alerts`. */
+export interface AlertsJson {
+  Channels: AlertChannelJson[]
+  Silences: AlertSilenceJson[]
+}

@@ -1,0 +1,89 @@
+import { strict as assert } from 'node:assert'
+import { connect } from '#library/connect.js'
+import { FakeDaemon, fakeDeps } from '#test/support/fake-backends.js'
+import { node } from '#test/support/objects.js'
+import { AlertSwarm } from '../manager/monitoring/alerts/alert-swarm.js'
+import { runLine } from './support/run-line.js'
+
+describe('skep alert', () => {
+  let swarm: AlertSwarm
+  let daemon: FakeDaemon
+  const run = (line: string, stdin = '') => runLine(`alert ${line}`, { host: daemon.host, stdin })
+
+  beforeEach(async () => {
+    swarm = await AlertSwarm.start()
+    const deps = fakeDeps()
+    Object.assign(deps.swarm, { state: 'manager', control: () => swarm.control })
+    daemon = await FakeDaemon.start(deps)
+  })
+  afterEach(() => Promise.all([daemon[Symbol.asyncDispose](), swarm[Symbol.asyncDispose]()]))
+
+  it('adds, tests, lists and removes channels, and shows no secret of their URLs', async () => {
+    assert.equal(
+      (await run('add mail -', 'smtps://me:secret@mail.test?from=a@b.test&to=c+d@b.test\n')).stdout,
+      'mail\n',
+    )
+    await run('add --heartbeat beat https://beat.test/secret?secret')
+    swarm.faults.set('mail', new Error('refused'))
+    assert.deepEqual(await run('test'), {
+      code: 1,
+      stdout: 'beat: delivered\nops: delivered\n',
+      stderr: 'Error response from daemon: cannot send to the alert channel mail: refused\n',
+    })
+    await run('add am http://am.test:9093/api/v2/alerts')
+    assert.equal((await run('rm ops')).stdout, 'ops\n')
+    assert.deepEqual((await run('ls')).stdout.replace(/ +/g, ' ').split(/ ?\n/), [
+      'NAME KIND RECEIVER STATE PENDING ERROR',
+      'am alertmanager http://am.test:9093 untested 0',
+      'beat heartbeat https://beat.test ok 0',
+      'mail smtp smtps://mail.test failing 0 refused',
+      '',
+    ])
+    assert.doesNotMatch(JSON.stringify(await connect({ host: daemon.host }).alerts.list()), /secret/)
+  })
+
+  it('shows silences until they are ended or expire', async () => {
+    assert.equal((await run('silence')).stdout, 'swarm is silenced for 1h\n')
+    await run('silence --for 2h node/H2 service/web')
+    assert.equal((await run('silence --for 0 service/web')).stdout, 'service/web is no longer silenced\n')
+    swarm.clock.jump(3_600_000)
+    assert.equal((await run('ls')).stderr, 'node/h2 is silenced until 2023-11-15T00:13:20Z\n')
+  })
+
+  it('stores nothing while a manager is too old', async () => {
+    await swarm.store.update((tx) => {
+      const old = node('old')
+      tx.create('node', { ...old, spec: { ...old.spec, role: 'manager' } })
+      for (const { managerReleaseMin: _, ...cluster } of tx.list('cluster')) tx.update('cluster', cluster)
+    })
+    for (const line of ['add x https://example.test', 'silence'])
+      assert.match((await run(line)).stderr, /needs skep 0.3.0 on all managers: first upgrade old/)
+  })
+
+  const mail = 'smtp://me:secret@mail.test?from=a@b.test&to=c@b.test'
+  const refusals = {
+    'add OPS https://example.test/secret': 'already exists',
+    'add https://example.test/secret x': 'invalid name',
+    'add x example.test/secret': 'must begin with https://',
+    'add x https://example.test:secret': 'check its host and port',
+    'add x https://me:secret%@example.test': 'as %25',
+    'add x smtp://me:secret@mail.test': '"from" must be one mail address',
+    [`add x "${mail}%0d%0aDATA"`]: '"to" must be one mail address',
+    [`add x "${mail}&sendmail=true"`]: 'only the parameters from, to and tls',
+    [`add x "${mail}&tls=off"`]: 'the password in clear text',
+    'add --heartbeat x https://example.test/api/v2/alerts': 'notices that heartbeats stop',
+    'rm x': 'alert channel x not found',
+    'test x': 'alert channel x not found',
+    'silence web': 'give node/NAME, service/NAME',
+    'silence node/h9': 'node h9 not found',
+    'silence stack/x': 'stack x not found',
+    'silence --for 721h': 'up to 30 days',
+    'silence --for 0': 'swarm has no silence',
+  }
+  for (const [line, error] of Object.entries(refusals)) {
+    it(`refuses "alert ${line}"`, async () => {
+      const { code, stderr } = await run(line)
+      assert.ok(code === 1 && stderr.includes(error) && !stderr.includes('secret'), stderr)
+    })
+  }
+})

@@ -1,0 +1,215 @@
+import { strict as assert } from 'node:assert'
+import { resolvedAlertsMax } from '#manager/monitoring/alerts/alert-loop.js'
+import { channelFaults } from '#manager/monitoring/alerts/channel-faults.js'
+import { RefusalError } from '#manager/monitoring/alerts/notification.js'
+import { AlertSwarm } from './alert-swarm.js'
+
+const dayMs = 86_400_000
+
+describe('alerts', () => {
+  let swarm: AlertSwarm
+  const hears = async (seconds: number, ...messages: string[]): Promise<void> =>
+    assert.deepEqual(await swarm.pass(seconds), messages)
+  const faults = (): string[] => channelFaults(swarm.store.view()).map(({ message }) => message)
+
+  async function killHost(): Promise<void> {
+    await swarm.open('node/h2')
+    await swarm.open('service/web', { causeId: 'node/h2', nodeId: 'h2' })
+    await swarm.open('stack/shop', { causeId: 'service/web' })
+  }
+
+  /** Its services are still down afterwards. */
+  async function reviveHost(): Promise<void> {
+    await swarm.end('node/h2')
+    await swarm.change('service/web', { causeId: '', nodeId: '' })
+  }
+
+  beforeEach(async () => {
+    swarm = await AlertSwarm.start()
+  })
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  it('sends a problem after a minute, again each day, and its end after a minute', async () => {
+    await swarm.open('service/web')
+    await hears(55)
+    await hears(10, 'ops: firing service/web')
+    await swarm.change('service/web', { message: 'other numbers' })
+    await hears(300)
+    swarm.clock.jump(dayMs)
+    await hears(300, 'ops: firing service/web')
+    await swarm.end('service/web')
+    await hears(55)
+    await hears(20, 'ops: resolved service/web')
+    assert.equal(swarm.store.view().count('alert'), 0)
+  })
+
+  it('neither sends nor writes for a warning or a short problem', async () => {
+    await swarm.open('node/h2', { level: 'warning' })
+    await swarm.open('service/web')
+    await hears(50)
+    await swarm.end('service/web')
+    const { index } = swarm.store.view()
+    await hears(300)
+    assert.equal(swarm.store.view().index, index)
+  })
+
+  it('takes a problem that comes and goes for one, and resolves it when it becomes a warning', async () => {
+    await swarm.open('service/web')
+    await hears(65, 'ops: firing service/web')
+    for (let n = 0; n < 3; n++) {
+      await swarm.end('service/web')
+      await hears(45)
+      await swarm.open('service/web')
+      await hears(20)
+    }
+    await swarm.change('service/web', { level: 'warning' })
+    await hears(75, 'ops: resolved service/web')
+  })
+
+  it('sends one message for a dead host, and its service only if that does not recover', async () => {
+    await killHost()
+    await hears(120, 'ops: firing node/h2 (service web, stack shop)')
+    await reviveHost()
+    await hears(55)
+    await hears(20, 'ops: firing service/web (stack shop)', 'ops: resolved node/h2 (service web, stack shop)')
+  })
+
+  it('hides no problem behind a warning, or in a circle of causes', async () => {
+    await swarm.open('node/h2', { level: 'warning' })
+    await swarm.open('service/a', { causeId: 'service/b' })
+    await swarm.open('service/b', { causeId: 'service/a' })
+    await swarm.open('service/c', { causeId: 'node/h2' })
+    await hears(65, 'ops: firing service/a, firing service/b, firing service/c')
+  })
+
+  it('sends what does not fit into a chat message in the next one', async () => {
+    for (const name of 'abc') await swarm.open(`service/${name}`, { message: 'x'.repeat(600) })
+    await hears(75, 'ops: firing service/a, firing service/b', 'ops: firing service/c')
+  })
+
+  it('lets a new leader send what was not delivered, and nothing else', async () => {
+    await swarm.add('slow')
+    swarm.faults.set('slow', 'hang')
+    await swarm.open('service/web')
+    await hears(65, 'ops: firing service/web')
+    swarm.faults.clear()
+    await swarm.restartLoops()
+    await hears(120, 'slow: firing service/web')
+  })
+
+  it('lets a new leader check an old problem before it is sent', async () => {
+    await swarm.open('service/web', { sinceMs: swarm.clock.nowMs() - dayMs })
+    await swarm.restartLoops()
+    await hears(10)
+    await swarm.end('service/web')
+    await hears(120)
+  })
+
+  it('takes a channel that hangs for a problem, and later tells it what it has missed', async () => {
+    swarm.faults.set('ops', 'hang')
+    await swarm.open('service/web')
+    await hears(90)
+    assert.deepEqual(faults(), ['cannot send to the alert channel ops: no answer within 15s'])
+    await swarm.store.update((tx) => tx.remove('problem', 'service/web'))
+    await hears(300)
+    await swarm.add('later')
+    swarm.faults.clear()
+    await hears(90, 'ops: resolved service/web')
+    assert.deepEqual([faults(), swarm.store.view().count('alert')], [[], 0])
+  })
+
+  it('waits as long as a receiver asks', async () => {
+    swarm.faults.set('ops', new RefusalError('429', 300_000))
+    await swarm.open('service/web')
+    await hears(350)
+    assert.equal(swarm.attempts, 1)
+    swarm.faults.clear()
+    await hears(30, 'ops: firing service/web')
+  })
+
+  it('bounds what waits for a channel that refuses, and forgets it with the channel', async () => {
+    swarm.faults.set('ops', new Error('refused'))
+    const ids = Array.from({ length: resolvedAlertsMax + 5 }, (_, n) => `service/s${n}`)
+    const passUntil = async (count: number): Promise<void> => {
+      for (let n = 0; n < 100 && swarm.store.view().count('alert') !== count; n++) await hears(5)
+      assert.equal(swarm.store.view().count('alert'), count)
+    }
+    for (const id of ids) await swarm.open(id)
+    await passUntil(ids.length)
+    for (const id of ids) await swarm.end(id)
+    await passUntil(resolvedAlertsMax)
+    await swarm.control.removeAlertChannel('ops')
+    await passUntil(0)
+  })
+
+  it('repeats an alert to Alertmanager each minute without a write, also during a silence', async () => {
+    await swarm.add('am', { path: '/api/v2/alerts' })
+    await swarm.open('service/web')
+    await hears(65, 'am: firing service/web', 'ops: firing service/web')
+    await swarm.control.silenceAlerts('swarm', dayMs)
+    await hears(20)
+    const { index } = swarm.store.view()
+    await hears(120, 'am: firing service/web', 'am: firing service/web')
+    assert.equal(swarm.store.view().index, index)
+  })
+
+  for (const target of ['swarm', 'service/web', 'stack/shop', 'node/h2', 'service-down']) {
+    it(`holds back a service's problem until the silence of ${target} expires`, async () => {
+      await swarm.control.silenceAlerts(target, 200_000)
+      await swarm.open('service/web', { nodeId: 'h2' })
+      await hears(195)
+      await hears(15, 'ops: firing service/web')
+    })
+  }
+
+  it('says nothing of the maintenance of a silenced node, also if the silence ends before its services are back', async () => {
+    await swarm.control.silenceAlerts('node/h2', dayMs)
+    await killHost()
+    await swarm.open('service/other')
+    await hears(120, 'ops: firing service/other')
+    await reviveHost()
+    await swarm.control.silenceAlerts('node/h2', 0)
+    await hears(30)
+    for (const id of ['service/web', 'stack/shop']) await swarm.end(id)
+    await hears(120)
+  })
+
+  it('sends the end, but no reminder, of a problem that was silenced after it was sent', async () => {
+    await swarm.open('service/web')
+    await hears(65, 'ops: firing service/web')
+    await swarm.control.silenceAlerts('service/web', 2 * dayMs)
+    swarm.clock.jump(dayMs)
+    await hears(30)
+    await swarm.end('service/web')
+    await hears(70, 'ops: resolved service/web')
+  })
+
+  for (const need of ['hasQuorum', 'areProblemsCurrent'] as const) {
+    it(`sends heartbeats without a write, and only while ${need}`, async () => {
+      await swarm.control.removeAlertChannel('ops')
+      await swarm.add('beat', { isHeartbeat: true })
+      await swarm.control.silenceAlerts('swarm', dayMs)
+      await hears(30, 'beat: heartbeat')
+      const { index } = swarm.store.view()
+      await hears(120, 'beat: heartbeat', 'beat: heartbeat')
+      swarm[need] = false
+      await hears(180)
+      swarm[need] = true
+      await hears(20, 'beat: heartbeat')
+      assert.equal(swarm.store.view().index, index)
+    })
+  }
+
+  it('lets a manager report a minute without a leader and its end, but no election', async () => {
+    swarm.raft.fail()
+    swarm.hasQuorum = false
+    await hears(45)
+    swarm.hasQuorum = true
+    await hears(10)
+    swarm.hasQuorum = false
+    await hears(55)
+    await hears(200, 'ops: firing no-leader/h1')
+    swarm.hasQuorum = true
+    await hears(200, 'ops: resolved no-leader/h1')
+  })
+})
