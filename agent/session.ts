@@ -46,6 +46,8 @@ export interface SessionDeps {
   onBegun?: () => void
   /** The node object changed. */
   onNode?: (node: Node) => void
+  /** Gets the swarm's switch for automatic cleanup, before the first assignments of a session. */
+  onCleanup?: (isOn: boolean) => void
   /** A manager asks this node a question for a user. Rejects with the reason if there is no answer. */
   onQuestion?: (kind: string, body: Uint8Array) => Promise<Uint8Array>
   /** The managers refuse this host, because another one has its identity. No further session starts. */
@@ -374,13 +376,14 @@ export class Session {
     throw new StatusError('unavailable', 'the manager ended the session')
   }
 
-  private async take({ node, managers, rootCaPem, questions }: SessionMessage): Promise<void> {
+  private async take({ node, managers, rootCaPem, cleanup, questions }: SessionMessage): Promise<void> {
     const { identity, log } = this.deps
     if (rootCaPem !== undefined && rootCaPem !== '') await identity.trustRoots(rootCaPem)
     if (managers.length > 0) {
       this.deps.managers.update(managers)
       this.deps.onManagers?.(managers)
     }
+    if (cleanup !== undefined) this.deps.onCleanup?.(cleanup)
     for (const question of questions) void this.answer(question)
     if (!node) return
     const { state, role } = node.certificate

@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
 import { httpRoutesSince } from '#model/http-route.js'
@@ -32,8 +33,11 @@ export class ClusterControl {
     return clusterOf(this.deps.store.view())
   }
 
-  async update(version: number, spec: ClusterSpec, rotate: TokenRotation): Promise<Cluster> {
+  async update(version: number, given: ClusterSpec, rotate: TokenRotation): Promise<Cluster> {
     const before = this.get()
+    // A manager of an older release passes a spec on without the fields that it does not know.
+    const { cleanup = before.spec.cleanup } = given
+    const spec = { ...given, ...(cleanup && { cleanup }) }
     validateCluster(before.spec, spec)
     // Creating keys takes time, so the transaction begins afterwards.
     const rootCa = await nextRootCa(before, spec, this.deps.clock.nowMs())
@@ -59,6 +63,7 @@ export class ClusterControl {
       if (spec.http) useRelease(tx, httpRoutesSince, httpSettingsFeature)
       if (spec.rebalance === 'auto') useRelease(tx, rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) useRelease(tx, stacksSince, stacksFeature)
+      if (spec.cleanup !== cluster.spec.cleanup) useRelease(tx, cleanupSince, cleanupSetting)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')
     })

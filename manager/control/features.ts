@@ -1,3 +1,4 @@
+import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { Control } from '#model/control.js'
 import { httpRoutesSince } from '#model/http-route.js'
 import { schedulesSince } from '#model/job-runs.js'
@@ -29,6 +30,8 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       if (spec.swarmCronjob) checkManagersHave(store.view(), schedulesSince, cronjobFeature)
       if (spec.rebalance === 'auto') checkManagersHave(store.view(), rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) checkManagersHave(store.view(), stacksSince, stacksFeature)
+      if (spec.cleanup && spec.cleanup !== store.view().list('cluster')[0]?.spec.cleanup)
+        checkManagersHave(store.view(), cleanupSince, cleanupSetting)
       return control.updateCluster(version, spec, rotate)
     },
     async rebalance() {

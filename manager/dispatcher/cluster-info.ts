@@ -24,6 +24,10 @@ export function rootCaOf(tx: ReadTx): string {
   return [rootCa?.certPem, rootCa?.rotation?.certPem].filter((pem) => pem !== undefined && pem !== '').join('\n')
 }
 
+export function isCleanupOn(tx: ReadTx): boolean {
+  return tx.list('cluster')[0]?.spec.cleanup === 'auto'
+}
+
 /** The managers get at most this many heartbeats per second. */
 const heartbeatsPerSecondMax = 150
 

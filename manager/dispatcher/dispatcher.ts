@@ -331,7 +331,7 @@ export class Dispatcher {
     const view = this.deps.store.view()
     this.liveness.readPeriod(view)
     finishSteps(this.networkTables.read(view))
-    this.news.queueForAll({ node: true, managers: true, root: true })
+    this.news.queueForAll({ node: true, managers: true, cluster: true })
     this.assignmentStreams.startOver(view)
   }
 
@@ -342,7 +342,7 @@ export class Dispatcher {
       if (event.table === 'node') this.nodeChanged(event)
       else if (event.table === 'cluster') {
         this.liveness.readPeriod(view)
-        this.news.queueForAll({ root: true })
+        this.news.queueForAll({ cluster: true })
       }
     }
     this.assignmentStreams.observe(view, batch)

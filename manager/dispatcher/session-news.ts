@@ -1,11 +1,11 @@
 import type { SessionMessage } from '#wire/services/dispatcher-service.js'
 import type { Store } from '../store/store.js'
-import { managersOf, rootCaOf } from './cluster-info.js'
+import { isCleanupOn, managersOf, rootCaOf } from './cluster-info.js'
 import type { NodeQuestions } from './node-questions.js'
 import type { Session, Sessions } from './sessions.js'
 
-/** The names of the fields that a session message may update. */
-type News = { node: boolean; managers: boolean; root: boolean }
+/** The objects about which a session message may have news. */
+type News = { node: boolean; managers: boolean; cluster: boolean }
 
 /** The changes that each node's session stream has yet to send. */
 export class SessionNews {
@@ -15,7 +15,7 @@ export class SessionNews {
 
   /** The news of a new stream, which replaces the node's earlier one. Its first message has all fields. */
   begin(nodeId: string): News {
-    const news = { node: true, managers: true, root: true }
+    const news = { node: true, managers: true, cluster: true }
     this.byNode.set(nodeId, news)
     return news
   }
@@ -38,15 +38,16 @@ export class SessionNews {
   /** The fields that have changed, with their current values. */
   takeMessage(session: Session, news: News): SessionMessage | undefined {
     const view = this.deps.store.view()
-    const { node: sendsNode, managers: sendsManagers, root: sendsRoot } = news
-    if (!sendsNode && !sendsManagers && !sendsRoot && !this.deps.questions.hasUnsent(session.nodeId)) return undefined
-    Object.assign(news, { node: false, managers: false, root: false })
+    const { node: sendsNode, managers: sendsManagers, cluster: sendsCluster } = news
+    if (!sendsNode && !sendsManagers && !sendsCluster && !this.deps.questions.hasUnsent(session.nodeId))
+      return undefined
+    Object.assign(news, { node: false, managers: false, cluster: false })
     const node = view.get('node', session.nodeId)
     return {
       sessionId: session.id,
       ...(sendsNode && node && { node }),
       managers: sendsManagers ? managersOf(view) : [],
-      ...(sendsRoot && { rootCaPem: rootCaOf(view) }),
+      ...(sendsCluster && { rootCaPem: rootCaOf(view), cleanup: isCleanupOn(view) }),
       questions: this.deps.questions.take(session.nodeId),
     }
   }

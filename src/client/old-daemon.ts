@@ -1,4 +1,5 @@
 import { StatusError } from '#base/errors.js'
+import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { ServiceSpec, SwarmSpec } from '#model/engine-api/swarm.js'
 import type { SystemVersion } from '#model/engine-api/system.js'
 import { firstRelease, isAtLeast } from '#model/release.js'
@@ -18,6 +19,7 @@ export function checkDaemonKnowsSwarm(client: Client, { Skep: settings }: SwarmS
     '--rebalance auto': settings?.Rebalance === 'auto',
   }
   const features = Object.entries(isUsed).flatMap(([name, used]) => (used ? [{ name, since: '0.2.0' }] : []))
+  if (settings?.Cleanup === 'auto') features.unshift({ name: `${cleanupSetting} auto`, since: cleanupSince })
   return checkDaemonKnows(client, features)
 }
 

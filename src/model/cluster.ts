@@ -103,6 +103,11 @@ export const clusterSpec = message('ClusterSpec', {
   rebalance: optional(11, 'Skep.Rebalance', oneOf('auto', 'off')),
   /** How many revisions of each stack are kept. Absent for the default. */
   stackHistoryLimit: optional(12, 'Skep.StackHistoryLimit', revisionCount),
+  /**
+   * With `auto`, nodes remove the images that services no longer need, and rotate the logs of tasks. A new swarm gets
+   * `auto`. Absent if nobody has chosen yet, which acts as `off`.
+   */
+  cleanup: optional(13, 'Skep.Cleanup', oneOf('auto', 'off')),
 })
 export interface ClusterSpec extends ModelOf<typeof clusterSpec.fields> {}
 

@@ -58,6 +58,8 @@ export interface AgentSide {
   /** The description of this host, with its certificate (followed by intermediates) and the roots, all PEM. */
   describe(certPem: string, trustRootPem: string): Promise<NodeDescription>
   onNode(node: Node): void
+  /** Gets the swarm's switch for automatic cleanup. */
+  onCleanup?(isOn: boolean): void
   /** A session has begun, perhaps with a new leader. */
   onSession?(): void
   /** Answers a question of a user on another node. */

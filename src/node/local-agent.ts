@@ -45,6 +45,7 @@ import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { version } from '#sys/version.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
+import { CleanupSwitch } from './cleanup/cleanup-switch.js'
 import type { CopiedVolumes } from './copied-volumes.js'
 import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
@@ -71,6 +72,7 @@ const stepsAtOnce = 16
 export class LocalAgent implements AgentSide, Disposable {
   readonly reporter = new Reporter()
   readonly contact: ManagerContact
+  readonly cleanup: CleanupSwitch
   readonly peers = new HostPeers()
   readonly consumer: AgentSide['consumer'] = {
     onAssignments: async (assignments) => {
@@ -106,6 +108,7 @@ export class LocalAgent implements AgentSide, Disposable {
 
   constructor(private readonly deps: LocalAgentDeps) {
     this.contact = new ManagerContact({ ...deps, records: deps.parts.db.bucket('manager-contact') })
+    this.cleanup = new CleanupSwitch(deps.parts.db, deps.log)
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
     const { images, registries, events, db } = deps.parts
     const imageDeps = { clock: deps.clock, log: deps.log.child({ part: 'images' }) }
@@ -269,6 +272,7 @@ export class LocalAgent implements AgentSide, Disposable {
     await this.cluster.end()
     this.deps.parts.attached.follow('none')
     this.swarm = undefined
+    this.cleanup.set(false)
     await this.files.destroy()
   }
 
@@ -314,6 +318,10 @@ export class LocalAgent implements AgentSide, Disposable {
 
   onNode(_node: Node): void {
     // Availability and labels concern the managers, who decide what runs here.
+  }
+
+  onCleanup(isOn: boolean): void {
+    this.cleanup.set(isOn)
   }
 
   onSession(): void {

@@ -142,6 +142,7 @@ export class SwarmMembership {
       }),
       advertiseAddress: advertised.host,
       onNode: (node) => agent.onNode(node),
+      onCleanup: (isOn) => agent.onCleanup?.(isOn),
       onBegun: () => agent.onSession?.(),
       onQuestion: (kind, body) => answers.answer(kind, body),
       onCopy: deps.onCopy,

@@ -67,7 +67,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
     cluster: {
       id: clusterId,
       // The key is stored with the root only.
-      spec: { ...spec, ca: { ...spec.ca, signingCaKeyPem: '' } },
+      spec: { ...spec, cleanup: spec.cleanup ?? 'auto', ca: { ...spec.ca, signingCaKeyPem: '' } },
       ...(spec.swarmCronjob && { managerReleaseMin: schedulesSince }),
       ...(spec.rebalance === 'auto' && { managerReleaseMin: rebalanceSince }),
       ...(spec.http && { managerReleaseMin: httpRoutesSince }),

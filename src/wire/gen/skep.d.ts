@@ -14048,6 +14048,9 @@ export namespace skep {
             /** ClusterSpec stackHistoryLimit. */
             stackHistoryLimit?: (number|null);
 
+            /** ClusterSpec cleanup. */
+            cleanup?: (string|null);
+
             /**
              * Creates a new ClusterSpec instance using the specified properties.
              * @param [properties] Properties to set
@@ -14115,6 +14118,9 @@ export namespace skep {
 
                 /** ClusterSpec stackHistoryLimit */
                 stackHistoryLimit?: (number|null);
+
+                /** ClusterSpec cleanup */
+                cleanup?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19651,6 +19657,9 @@ export namespace skep {
             /** SessionMessage rootCaPem. */
             rootCaPem?: (string|null);
 
+            /** SessionMessage cleanup. */
+            cleanup?: (boolean|null);
+
             /** SessionMessage questions. */
             questions: skep.v1.NodeQuestion.$Properties[];
 
@@ -19697,6 +19706,9 @@ export namespace skep {
 
                 /** SessionMessage rootCaPem */
                 rootCaPem?: (string|null);
+
+                /** SessionMessage cleanup */
+                cleanup?: (boolean|null);
 
                 /** SessionMessage questions */
                 questions?: (skep.v1.NodeQuestion.$Properties[]|null);
@@ -21857,6 +21869,9 @@ export namespace skep {
             /** ListNeedsRequest volumes. */
             volumes: string[];
 
+            /** ListNeedsRequest forCleanup. */
+            forCleanup?: (boolean|null);
+
             /**
              * Creates a new ListNeedsRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -21892,6 +21907,9 @@ export namespace skep {
                 /** ListNeedsRequest volumes */
                 volumes?: (string[]|null);
 
+                /** ListNeedsRequest forCleanup */
+                forCleanup?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -21924,6 +21942,9 @@ export namespace skep {
 
             /** ServiceNeeds images. */
             images: string[];
+
+            /** ServiceNeeds allowsCleanup. */
+            allowsCleanup?: (boolean|null);
 
             /**
              * Creates a new ServiceNeeds instance using the specified properties.
@@ -21962,6 +21983,9 @@ export namespace skep {
 
                 /** ServiceNeeds images */
                 images?: (string[]|null);
+
+                /** ServiceNeeds allowsCleanup */
+                allowsCleanup?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

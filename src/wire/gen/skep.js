@@ -21847,6 +21847,7 @@ export const skep = $root.skep = (() => {
             ClusterSpec.prototype.swarmCronjob = null;
             ClusterSpec.prototype.rebalance = null;
             ClusterSpec.prototype.stackHistoryLimit = null;
+            ClusterSpec.prototype.cleanup = null;
 
             let $oneOfFields;
 
@@ -21859,6 +21860,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ClusterSpec.prototype, "_stackHistoryLimit", {
                 get: $util.oneOfGetter($oneOfFields = ["stackHistoryLimit"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ClusterSpec.prototype, "_cleanup", {
+                get: $util.oneOfGetter($oneOfFields = ["cleanup"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -21898,6 +21905,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(90).string(message.rebalance);
                 if (message.stackHistoryLimit != null)
                     writer.uint32(96).uint64(message.stackHistoryLimit);
+                if (message.cleanup != null)
+                    writer.uint32(106).string(message.cleanup);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22036,6 +22045,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stackHistoryLimit = reader.uint64();
                             message._stackHistoryLimit = "stackHistoryLimit";
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.cleanup = reader.stringVerify();
+                            message._cleanup = "cleanup";
                             continue;
                         }
                     }
@@ -30046,6 +30062,7 @@ export const skep = $root.skep = (() => {
             SessionMessage.prototype.node = null;
             SessionMessage.prototype.managers = $util.emptyArray;
             SessionMessage.prototype.rootCaPem = null;
+            SessionMessage.prototype.cleanup = null;
             SessionMessage.prototype.questions = $util.emptyArray;
 
             let $oneOfFields;
@@ -30053,6 +30070,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(SessionMessage.prototype, "_rootCaPem", {
                 get: $util.oneOfGetter($oneOfFields = ["rootCaPem"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SessionMessage.prototype, "_cleanup", {
+                get: $util.oneOfGetter($oneOfFields = ["cleanup"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -30076,6 +30099,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.WeightedPeer.encode(message.managers[i], writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.rootCaPem != null)
                     writer.uint32(34).string(message.rootCaPem);
+                if (message.cleanup != null)
+                    writer.uint32(40).bool(message.cleanup);
                 if (message.questions != null && message.questions.length)
                     for (let i = 0; i < message.questions.length; ++i)
                         $root.skep.v1.NodeQuestion.encode(message.questions[i], writer.uint32(82).fork(), _depth + 1).ldelim();
@@ -30140,6 +30165,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.rootCaPem = reader.stringVerify();
                             message._rootCaPem = "rootCaPem";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.cleanup = reader.bool();
+                            message._cleanup = "cleanup";
                             continue;
                         }
                     case 10: {
@@ -33380,6 +33412,15 @@ export const skep = $root.skep = (() => {
             };
 
             ListNeedsRequest.prototype.volumes = $util.emptyArray;
+            ListNeedsRequest.prototype.forCleanup = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ListNeedsRequest.prototype, "_forCleanup", {
+                get: $util.oneOfGetter($oneOfFields = ["forCleanup"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ListNeedsRequest.create = function(properties) {
                 return new ListNeedsRequest(properties);
@@ -33395,6 +33436,8 @@ export const skep = $root.skep = (() => {
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         writer.uint32(10).string(message.volumes[i]);
+                if (message.forCleanup != null)
+                    writer.uint32(16).bool(message.forCleanup);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33436,6 +33479,13 @@ export const skep = $root.skep = (() => {
                             message.volumes.push(reader.stringVerify());
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.forCleanup = reader.bool();
+                            message._forCleanup = "forCleanup";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -33469,6 +33519,15 @@ export const skep = $root.skep = (() => {
 
             ServiceNeeds.prototype.volumes = $util.emptyArray;
             ServiceNeeds.prototype.images = $util.emptyArray;
+            ServiceNeeds.prototype.allowsCleanup = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ServiceNeeds.prototype, "_allowsCleanup", {
+                get: $util.oneOfGetter($oneOfFields = ["allowsCleanup"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ServiceNeeds.create = function(properties) {
                 return new ServiceNeeds(properties);
@@ -33487,6 +33546,8 @@ export const skep = $root.skep = (() => {
                 if (message.images != null && message.images.length)
                     for (let i = 0; i < message.images.length; ++i)
                         writer.uint32(18).string(message.images[i]);
+                if (message.allowsCleanup != null)
+                    writer.uint32(24).bool(message.allowsCleanup);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33534,6 +33595,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.images && message.images.length))
                                 message.images = [];
                             message.images.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.allowsCleanup = reader.bool();
+                            message._allowsCleanup = "allowsCleanup";
                             continue;
                         }
                     }

@@ -29,6 +29,7 @@ export interface SessionMessage {
   node?: Node
   managers: WeightedPeer[]
   rootCaPem?: string
+  cleanup?: boolean
   questions: NodeQuestion[]
 }
 

@@ -462,6 +462,7 @@ export const anyCluster = record<Cluster>({
       encryption: record<Cluster['spec']['encryption']>({ autoLockManagers: flag }),
       rebalance: fc.constantFrom('auto', 'off'),
       stackHistoryLimit: count,
+      cleanup: fc.constantFrom('auto', 'off'),
       swarmCronjob: record<NonNullable<Cluster['spec']['swarmCronjob']>>({ readsLabels: flag, zone: text }),
       http: record<HttpConfig>({
         httpPort: small,
@@ -480,6 +481,7 @@ export const anyCluster = record<Cluster>({
     'swarmCronjob',
     'rebalance',
     'stackHistoryLimit',
+    'cleanup',
   ),
   rootCa: record<Cluster['rootCa']>(
     {

@@ -1,6 +1,5 @@
 import { invalid } from '#base/errors.js'
 import type { SwarmSpec } from '#model/engine-api/swarm.js'
-import type { RebalanceMode } from '#model/rebalance.js'
 import { flag, type FlagValues } from '#base/flags.js'
 import { csvFields } from '../../options/csv.js'
 import { applyCronjobFlags, cronjobFlags } from './cronjob-flags.js'
@@ -12,6 +11,7 @@ export const swarmSpecFlags = {
   ...cronjobFlags,
   autolock: flag.bool('Enable manager autolocking (requiring an unlock key to start a stopped manager)'),
   'cert-expiry': flag.duration('Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h)'),
+  cleanup: flag.string('Remove unused images of services, and rotate task logs ("auto", "off") (default "auto")'),
   'dispatcher-heartbeat': flag.duration('Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 5s)'),
   'external-ca': flag.list('Specifications of one or more certificate signing endpoints', { valueName: 'external-ca' }),
   'max-snapshots': flag.int('Number of additional Raft snapshots to retain', { valueName: 'uint' }),
@@ -29,7 +29,8 @@ export function applySwarmFlags(
 ): void {
   applyHttpFlags(spec, flags, given)
   applyCronjobFlags(spec, flags, given)
-  if (flags.rebalance !== undefined) spec.Skep = { ...spec.Skep, Rebalance: rebalanceMode(flags.rebalance) }
+  if (flags.rebalance !== undefined) spec.Skep = { ...spec.Skep, Rebalance: autoOrOff('rebalance', flags.rebalance) }
+  if (flags.cleanup !== undefined) spec.Skep = { ...spec.Skep, Cleanup: autoOrOff('cleanup', flags.cleanup) }
   if (flags['stack-history-limit'] !== undefined)
     spec.Skep = { ...spec.Skep, StackHistoryLimit: flags['stack-history-limit'] }
   if (flags.autolock !== undefined && given.has('autolock'))
@@ -45,9 +46,9 @@ export function applySwarmFlags(
   if (flags['max-snapshots'] !== undefined) spec.Raft = { ...spec.Raft, KeepOldSnapshots: flags['max-snapshots'] }
 }
 
-function rebalanceMode(word: string): RebalanceMode {
+function autoOrOff(flagName: string, word: string): 'auto' | 'off' {
   if (word === 'auto' || word === 'off') return word
-  throw invalid(`invalid --rebalance ${JSON.stringify(word)}: use auto or off`)
+  throw invalid(`invalid --${flagName} ${JSON.stringify(word)}: use auto or off`)
 }
 
 function externalCa(text: string): { Protocol: 'cfssl'; URL: string; Options: Record<string, string> } {

@@ -54,6 +54,15 @@ describe('Dispatcher', () => {
       assert.deepEqual([news?.managers, news?.rootCaPem], [[], undefined])
     })
 
+    it('tell whether the automatic cleanup is on', async () => {
+      const agent = fixture.agent('n1')
+      assert.equal((await agent.register())?.cleanup, false)
+      await fixture.store.update((tx) => {
+        for (const one of tx.list('cluster')) tx.update('cluster', { ...one, spec: { ...one.spec, cleanup: 'auto' } })
+      })
+      assert.equal((await agent.session?.takeAll())?.at(-1)?.cleanup, true)
+    })
+
     it('are refused to unknown nodes', async () => {
       const agent = fixture.agent('stranger')
       await agent.register()
