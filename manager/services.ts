@@ -100,6 +100,8 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     () => raft.confirmRead(),
     clock,
   )
+  // Nodes delete what this answer leaves out, so it must not come from a leader that has been replaced.
+  const { listNeeds } = confirmReads(dispatcherService, dispatcher.handlers, () => raft.confirmRead(), clock)
   const caCalls = new Authority({ store, clock, ids }).handlers()
   const raftCalls = raftHandlers(
     () => raft.node,
@@ -130,7 +132,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
         ...leader.serveOrForward(raftService, raftCalls).filter(changesMembers),
         ...leader.serveOrForward(controlService, controlCalls),
         ...leader.serveOrForward(caService, caCalls),
-        ...leader.serveOrForward(dispatcherService, dispatcher.handlers),
+        ...leader.serveOrForward(dispatcherService, { ...dispatcher.handlers, listNeeds }),
         ...leader.serveOrForward(imagesService, dispatcher.images.handlers),
         ...leader.serveOrForward(logBrokerService, logBroker.agentHandlers),
         ...leader.serveOrForward(logsService, logBroker.logsHandlers),

@@ -38,7 +38,7 @@ import { NodeLiveness } from './node-liveness.js'
 import { NodeQuestions, explainFailure } from './node-questions.js'
 import { NodeUpdates } from './node-updates.js'
 import type { ProbeNode } from './restarting-nodes.js'
-import { serviceNeeds } from './service-needs.js'
+import { cleanupNeeds, serviceNeeds } from './service-needs.js'
 import { SessionNews } from './session-news.js'
 import { Sessions } from './sessions.js'
 import { StatusBatcher } from './status-batcher.js'
@@ -133,7 +133,10 @@ export class Dispatcher {
       return {}
     },
     findNetwork: async ({ network }, call) => this.attachments.find(this.callerOf(call), network),
-    listNeeds: async ({ volumes }, call) => serviceNeeds(this.deps.store.view(), this.nodeOf(call), volumes),
+    listNeeds: async ({ volumes, forCleanup }, call) => {
+      const [view, node] = [this.deps.store.view(), this.nodeOf(call)]
+      return forCleanup ? cleanupNeeds(view, node) : serviceNeeds(view, node, volumes)
+    },
     wakeService: async ({ serviceId }, call) => {
       const node = this.nodeOf(call)
       const cause = `a request or connection at node ${node.description?.hostname ?? node.id}`

@@ -1,13 +1,15 @@
 import { compileTemplate } from '#base/template/template.js'
 import type { Node } from '#model/node.js'
 import { pinnedIdsOf } from '#model/pinned-image.js'
-import { isUpdateOver, type ServiceSpec } from '#model/service.js'
+import { isUpdateOver, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { ServiceNeeds } from '#model/service-needs.js'
 import { isPlaced } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import type { TaskTemplateValues } from '#model/task-template.js'
 import { workedOf } from '#model/worked.js'
 import { keptServices } from '../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
+import { isCleanupOn } from './cluster-info.js'
 
 /** Each number is tried in each template. Names that are left over count as needed. */
 const slotsMax = 1_000
@@ -48,6 +50,36 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     if (isPlaced(task) && task.spec.container)
       for (const image of [task.spec.container.image, ...pinnedIdsOf(task.spec)]) images.add(image)
   return { volumes: volumes.filter((name) => mounted.has(name)), images: [...images] }
+}
+
+/**
+ * The images that the automatic cleanup leaves. Nobody has asked for it, so it also leaves those that a rollback could
+ * pull again: their registry may be gone by then.
+ */
+export function cleanupNeeds(tx: ReadTx, node: Node): ServiceNeeds {
+  const specs = new Set<TaskSpec>(keptServices(tx).map(({ spec }) => spec.task))
+  for (const task of tx.tasksByNode(node.id)) if (isPlaced(task)) specs.add(task.spec)
+  for (const { id, spec, previousSpec, updateStatus } of tx.list('service')) {
+    specs.add(spec.task)
+    if (!previousSpec) continue
+    specs.add(previousSpec.task)
+    // Until an update completes, a slot may keep a version that is older than both, and move here with it.
+    if (updateStatus?.state !== 'completed')
+      for (const task of tx.tasksByService(id)) if (task.desiredState <= TaskState.complete) specs.add(task.spec)
+  }
+  // A swarm that was just restored does not know the services that were deployed after its backup.
+  const isRestoring = tx.list('cluster')[0]?.scheduleHold?.isHeld === true
+  return {
+    volumes: [],
+    images: [...new Set([...specs].flatMap(imagesOf))],
+    allowsCleanup: isCleanupOn(tx) && !isRestoring,
+  }
+}
+
+function imagesOf(spec: TaskSpec): string[] {
+  if (!spec.container) return []
+  const mounted = spec.container.mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
+  return [spec.container.image, ...pinnedIdsOf(spec), ...mounted]
 }
 
 function namesOf(source: string, slots: ReadonlySet<string>, values: (slot: string) => TaskTemplateValues): string[] {

@@ -1,7 +1,7 @@
 import { closeSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { readFile } from 'node:fs/promises'
+import { readFile, statfs } from 'node:fs/promises'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
@@ -59,6 +59,7 @@ import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { questions } from '#model/questions/questions.js'
+import { ImageCleanup } from '#node/cleanup/image-cleanup.js'
 import { ImagePinner } from '#node/image-pinner.js'
 import { KeptImages } from '#node/kept-images.js'
 import { LocalAgent } from '#node/local-agent.js'
@@ -217,8 +218,22 @@ export async function startDaemon(
     agent.answers.set(questions.namedImage, (name) => findNamedImage(parts.images.store, name))
     const keptImages = new KeptImages({
       db: parts.db,
-      askNeeds: (volumes) => askServiceNeeds({ swarm, db: parts.db, log }, volumes),
+      askNeeds: (request) => askServiceNeeds({ swarm, db: parts.db, log }, request),
     })
+    scope.use(
+      new ImageCleanup({
+        store: parts.images.store,
+        containers: parts.engine,
+        builder: parts.builder,
+        db: parts.db,
+        isOn: () => agent.cleanup.isOn,
+        askNeeds: () => keptImages.listNeeds([], { forCleanup: true }),
+        statfs: () => statfs(dataRoot),
+        intervalMs: config['cleanup-interval'] / 1e6,
+        clock,
+        log: log.child({ part: 'images' }),
+      }),
+    )
     const stopping = new AbortController()
     scope.defer(() => stopping.abort(unavailable('the daemon is stopping')))
     agent.answers.set(questions.keepImage, (request) =>

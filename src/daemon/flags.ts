@@ -16,6 +16,9 @@ export const daemonFlags = {
   }),
   'cdi-spec-dir': flag.list('CDI specification directories to use (/etc/cdi and /var/run/cdi when not given)'),
   'cgroup-parent': flag.string('Set parent cgroup for all containers'),
+  'cleanup-interval': flag.duration('How often a swarm node removes the images that services no longer need', {
+    default: 24 * 3600e9,
+  }),
   'config-file': flag.string('Daemon configuration file', { default: '/etc/skep/daemon.json' }),
   'data-root': flag.string('Root directory of persistent state', { default: '/var/lib/skep' }),
   debug: flag.bool('Enable debug mode', { short: 'D' }),

@@ -4,6 +4,8 @@ export interface ServiceNeeds {
   volumes: string[]
   /** As services name them. */
   images: string[]
+  /** True only if the automatic cleanup has asked, and may remove the other images of services now. */
+  allowsCleanup?: boolean
 }
 
 /** The images and volumes that a node leaves in a prune. */

@@ -1,11 +1,12 @@
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import type { KeepImageRequest } from '#model/pinned-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
+import type { ListNeedsRequest } from '#wire/services/dispatcher-service.js'
 
 interface KeptImagesDeps {
   db: KeyValueStore
   /** Asks the managers what services need. */
-  askNeeds(volumes: string[]): Promise<PruneLimits>
+  askNeeds(request: ListNeedsRequest): Promise<PruneLimits>
 }
 
 /**
@@ -32,11 +33,11 @@ export class KeptImages {
     await fetchImage(id, name)
   }
 
-  /** What a prune has to leave. Releases the images that no service needs any more. */
-  async listNeeds(volumes: string[]): Promise<PruneLimits> {
+  /** What a prune or the automatic cleanup has to leave. Releases the images that no service needs any more. */
+  async listNeeds(volumes: string[], { forCleanup = false } = {}): Promise<PruneLimits> {
     const keptSince = new Set<string>()
     this.keptSinceAsked.add(keptSince)
-    const needs = await this.deps.askNeeds(volumes).finally(() => this.keptSinceAsked.delete(keptSince))
+    const needs = await this.deps.askNeeds({ volumes, forCleanup }).finally(() => this.keptSinceAsked.delete(keptSince))
     const needed = new Set([...needs.images, ...keptSince])
     const released = needs.unanswered ? [] : this.services.list().filter(({ key }) => !needed.has(key))
     await Promise.all(released.map(({ key }) => this.services.delete(key)))

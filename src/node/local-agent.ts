@@ -42,6 +42,7 @@ import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
+import { keepForUser } from '#engine/image/service-images.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { version } from '#sys/version.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
@@ -274,6 +275,12 @@ export class LocalAgent implements AgentSide, Disposable {
     this.swarm = undefined
     this.cleanup.set(false)
     await this.files.destroy()
+    // The next swarm does not know the services of this one, and would remove the last copies of their images.
+    const { store } = this.deps.parts.images
+    await keepForUser(
+      store,
+      store.list().map(({ id }) => id),
+    )
   }
 
   async describe(certPem: string, trustRootPem: string): Promise<NodeDescription> {

@@ -14,7 +14,7 @@ describe('images that no registry has', function () {
   let folder: string
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 2 })
+    lab = await startSwarm({ hosts: 3, managers: 2, flags: ['--cleanup-interval', '1s'] })
     ;[builder, other] = [lab.host(1), lab.host(2)]
     await builder.docker('swarm', 'update', '--dispatcher-heartbeat', '10s', '--task-history-limit', '0')
     folder = join(lab.folder, 'app')
@@ -46,6 +46,27 @@ describe('images that no registry has', function () {
       await eventually(`${host.name} runs version ${version} of ${service}`, isRunning, { timeoutMs: 30_000 })
     }
   }
+
+  it("are removed from all nodes once no revision needs them, in a swarm that Docker's client has made and updated", async () => {
+    const file = join(folder, 'tidy.yml')
+    writeFileSync(
+      file,
+      'services: {web: {build: ., deploy: {mode: global, update_config: {parallelism: 0, monitor: 100ms}}}}',
+    )
+    await builder.skep('swarm', 'update', '--stack-history-limit', '3')
+    const ids = [await build('by a user')]
+    for (const version of ['a', 'b', 'c', 'd']) {
+      writeFileSync(join(folder, 'version'), version)
+      await builder.skep('stack', 'deploy', '--build', '-q', '--detach=false', '-c', file, 'tidy')
+      ids.push(await builder.docker('image', 'inspect', '-f', '{{.Id}}', 'tidy-web'))
+    }
+    const countCopies = (): Promise<number[]> => Promise.all(ids.map(async (id) => (await holdersOf(id)).length))
+    await eventually('the oldest build is gone', async () => (await countCopies())[1] === 0, { timeoutMs: 30_000 })
+    assert.deepEqual(await countCopies(), [1, 0, 3, 3, 3])
+    // The other tests show what a user's prune removes.
+    await builder.skep('swarm', 'update', '--cleanup', 'off', '--stack-history-limit', '10')
+    await builder.skep('stack', 'rm', '--detach=false', 'tidy')
+  })
 
   it('are built by a deployment, which replaces tasks only after a change', async () => {
     const file = join(folder, 'compose.yml')

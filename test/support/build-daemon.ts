@@ -26,7 +26,7 @@ const loader = `import('tsx/esm/api').then(({ register }) => { register(); retur
 export async function startBuildDaemon(
   scope: Scope,
   engine: object = { usersOf: () => [] },
-): Promise<{ host: RegistryHost; daemon: FakeDaemon }> {
+): Promise<{ host: RegistryHost; daemon: FakeDaemon; builder: Builder }> {
   const host = scope.use(await RegistryHost.open(systemClock))
   const ids = idSource(seededRng(3))
   const db = new MemoryKeyValue()
@@ -54,5 +54,5 @@ export async function startBuildDaemon(
   )
   const build = buildBackend(builder, host.registries, server, host.images, backend, systemClock, ids)
   const daemon = scope.use(await FakeDaemon.start({ ...fakeDeps(), build: build as never }))
-  return { host, daemon }
+  return { host, daemon, builder }
 }

@@ -13,8 +13,9 @@ import { makeImage } from '../image/image-make.js'
 import type { ImageRecord } from '../image/image-record.js'
 import { parseObject, type ImageConfigFile } from '../image/manifest.js'
 import { makeIndex, type IndexPart } from '../image/index-make.js'
+import { markForServices, newServiceMark } from '../image/service-images.js'
 import { Proxies, type ProxySettings } from '#registry/proxies.js'
-import { familiarName, parseReference, withDefaultTag } from '#model/image-reference.js'
+import { familiarName, parseReference, withDefaultTag, type Reference } from '#model/image-reference.js'
 import { mountsBelow, unmountAll } from '../kernel/mount.js'
 import { addToManifests, type ResultImage } from './attestations/attestations.js'
 import { BuildCache } from './cache/build-cache.js'
@@ -122,6 +123,8 @@ export class Builder implements Disposable {
     requireAttestations(options.additions?.attestations ?? {})
     const said: Emit = options.quiet ? () => Promise.resolve() : emit
     await using folder = await this.newFolder()
+    using _user = options.forServices ? undefined : this.cache.beginUserBuild()
+    const startedMs = this.deps.clock.nowMs()
     const build = this.buildIn(folder.path, options, { pull, caches }, said, signal)
     let images: string
     let result: string
@@ -129,6 +132,8 @@ export class Builder implements Disposable {
       const built = (await build.fromCache()) ?? (await build.fromFiles(archive))
       images = await this.resultOf(built, options, signal)
       result = options.additions ? await this.attach(images, options.additions, options.tags, signal) : images
+      const results = [...built, ...this.imagesOf(result)].map(({ image }) => image.id)
+      this.recordOwner(results, options, startedMs, names.slice(0, 1))
       // The whole build waits for the disk only here, when its context is gone.
       await Promise.all([store.save(), ...names.map((name) => store.setName(name, result))])
     } catch (thrown) {
@@ -183,6 +188,7 @@ export class Builder implements Disposable {
   ): Promise<string> {
     const { store } = this.deps
     await using folder = await this.newFolder()
+    using _user = this.cache.beginUserBuild()
     const run = new GraphRun(this.deps, graph, options, client, folder.path, emit, signal)
     try {
       return (await run.image()).id
@@ -241,6 +247,7 @@ export class Builder implements Disposable {
         contexts: this.contexts,
         onRunEnd: ({ held }) => {
           this.steps.markUsed(held.steps)
+          this.recordOwner(held.steps, options, startedMs)
           this.gc.schedule()
         },
         keepFacts: (imageId, facts) => this.keepFacts(imageId, facts),
@@ -249,6 +256,13 @@ export class Builder implements Disposable {
       emit,
       signal,
     )
+  }
+
+  /** Records whether a build has used these images for services or for a user, before they get `names`. */
+  private recordOwner(ids: Iterable<string>, options: BuildOptions, startedMs: number, names: Reference[] = []): void {
+    const { store } = this.deps
+    if (options.forServices) markForServices(store, ids, newServiceMark(store, names, true), startedMs)
+    else for (const id of ids) if (store.byId(id)?.forServices) store.setServiceMark(id, undefined)
   }
 
   /**
@@ -449,6 +463,18 @@ export class Builder implements Disposable {
     if (options.all && (await this.steps.parts()).length === 0) await this.steps.forgetResults()
     await store.collect()
     return pruned
+  }
+
+  /**
+   * Removes the cache mounts and downloads that only builds for services have used, and none since `untilMs`. Copies of
+   * contexts of that age go too, whoever sent them: they only save an upload, and no restart keeps them.
+   */
+  async pruneServiceCache(untilMs: number): Promise<{ ids: string[]; freedBytes: number }> {
+    const own = await this.cache.pruneForServices(untilMs)
+    const contexts = await pruneParts(this.contexts.parts(), { untilMs, matches: () => true }, () =>
+      this.deps.store.content.freeBytes(),
+    )
+    return { ids: [...own.ids, ...contexts.ids], freedBytes: own.freedBytes + contexts.freedBytes }
   }
 
   [Symbol.dispose](): void {

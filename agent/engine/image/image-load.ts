@@ -8,6 +8,7 @@ import { chainIds, hostPlatform, parsePlatform } from './descriptor.js'
 import { shortId } from '#base/short-id.js'
 import type { ImageStore } from './image-store.js'
 import type { Progress } from './progress.js'
+import { keepForUser } from './service-images.js'
 import { familiarName } from '#model/image-reference.js'
 import { unpackLayers } from './unpack-layers.js'
 
@@ -54,6 +55,10 @@ export async function loadImages(
         layers: part.layers,
         addedAtMs,
       }),
+    )
+    await keepForUser(
+      store,
+      own.map((record) => record.id),
     )
     for (const record of own) await store.add(record, index ? [] : names)
     if (index) await store.addIndex({ ...indexRecord(image, index), addedAtMs }, names)

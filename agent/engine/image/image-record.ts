@@ -19,6 +19,16 @@ export interface ImageRecord {
   taggedAtMs?: number
   /** The latest builds that had it as their result, by the clients' references. */
   builds?: { ref: string; startedMs: number }[]
+  /** Set if the image came for services, and no user has asked for it. See `service-images.ts`. */
+  forServices?: ServiceMark
+}
+
+export interface ServiceMark {
+  /** The time of the last pull or build that had it as a result or step. */
+  usedAtMs: number
+  /** The full names of the tags that it got for services. */
+  tags: string[]
+  isBuilt: boolean
 }
 
 export interface ImageLayer extends Descriptor {

@@ -15,7 +15,7 @@ import {
   type Platform,
 } from './descriptor.js'
 import { fittingImage, ImageIndexes, type IndexRecord } from './image-index.js'
-import type { ImageEvent, ImageForRun, ImageLayer, ImageRecord } from './image-record.js'
+import type { ImageEvent, ImageForRun, ImageLayer, ImageRecord, ServiceMark } from './image-record.js'
 import { packHere, type LayerPacker } from './layer-packer.js'
 import { unpackHere, type LayerUnpacker } from './layer-unpacker.js'
 import {
@@ -299,6 +299,17 @@ export class ImageStore {
       this.indexes.refresh()
       await this.imageBucket.put(id, changed)
     }
+  }
+
+  /** Sets or removes the mark of an image, if that is here. The change is durable only after `save`. */
+  setServiceMark(id: Digest, mark: ServiceMark | undefined): void {
+    const known = this.records.get(id)
+    if (!known) return
+    const { forServices: _old, ...rest } = known
+    const record = { ...rest, ...(mark && { forServices: mark }) }
+    this.records.set(id, record)
+    this.indexes.refresh()
+    this.imageBucket.putLater(id, record)
   }
 
   private async moveNames(names: readonly Reference[], target: Digest): Promise<void> {

@@ -230,6 +230,7 @@ function readOptions(exchange: Exchange): BuildRequest {
     ...(target !== undefined && { target }),
     ...(platform !== undefined && { platform }),
     tags: query.all('t'),
+    ...(query.flag('forservices') && { forServices: true }),
     args: query.json('buildargs', mapOf(orNull(text, null))) ?? {},
     labels: query.json('labels', mapOf(text)) ?? {},
     noCache: query.flag('nocache'),

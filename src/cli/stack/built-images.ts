@@ -25,7 +25,8 @@ export function withImageNames(file: StackFile, stack: string): StackFile {
 export async function buildImages(context: Context, file: StackFile, stack: string, quiet: boolean): Promise<void> {
   const { services, disabled, environment, secrets = {} } = file
   const project: BuildProject = { name: stack.toLowerCase(), services, disabled, environment, secrets }
-  for (const key of buildOrder(project, Object.keys(services))) await buildService(context, project, key, { quiet })
+  for (const key of buildOrder(project, Object.keys(services)))
+    await buildService(context, project, key, { quiet, more: ['--for-services'] })
 }
 
 /** Makes the spec name the image that was just built, whatever a registry has under its tag. */

@@ -71,7 +71,7 @@ export function buildBackend(
         exportsAllStages: wantsAllStages(caches),
       }
       const shown: Emit = (message) => (options.quiet && message.aux === undefined ? Promise.resolve() : emit(message))
-      const pull = pullWith(registries, credentials)
+      const pull = pullWith(registries, credentials, options.forServices)
       await pullScanner(images, options.additions?.attestations ?? {}, pull, signal)
       const run = async (emit: Emit): Promise<string> => {
         const image = await builder.build(files?.archive ?? sent, request, pull, emit, signal, found.caches)
@@ -172,10 +172,15 @@ async function pullScanner(
   if (scanner !== undefined && !store.lookUp(scanner)) await pull(scanner, undefined, () => undefined, signal)
 }
 
-function pullWith(registries: Registries, authOf: (domain: string) => AuthConfig | Promise<AuthConfig>): Pull {
+function pullWith(
+  registries: Registries,
+  authOf: (domain: string) => AuthConfig | Promise<AuthConfig>,
+  forServices = false,
+): Pull {
   return async (name, platform, progress, signal) => {
     const reference = withDefaultTag(parseReference(name))
     const pull = {
+      forServices,
       credentials: credentialsOf(await authOf(reference.domain)),
       ...(platform !== undefined && { platform }),
     }

@@ -8,6 +8,7 @@ import { pinnedIdsOf } from '#model/pinned-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
 import type { ImagePinnerDeps } from '#node/image-pinner.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import type { ListNeedsRequest } from '#wire/services/dispatcher-service.js'
 
 const askTimeoutMs = 10_000
 
@@ -17,19 +18,20 @@ const askTimeoutMs = 10_000
  */
 export async function askServiceNeeds(
   { swarm, db, log }: { swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>; db: KeyValueStore; log: Logger },
-  volumes: string[],
+  request: ListNeedsRequest,
 ): Promise<PruneLimits> {
   if (!(await swarm.isInSwarm())) return { volumes: [], images: [] }
   const { membership } = swarm
   try {
-    if (membership) return await membership.session.dispatcher().listNeeds({ volumes }, { timeoutMs: askTimeoutMs })
+    if (membership) return await membership.session.dispatcher().listNeeds(request, { timeoutMs: askTimeoutMs })
   } catch (err) {
-    log.warn('cannot ask the managers what services need: a prune leaves all named volumes', { err })
+    if (request.forCleanup) log.debug('the cleanup of images waits for a leader', { err })
+    else log.warn('cannot ask the managers what services need: a prune leaves all named volumes', { err })
   }
   const images = new TaskDb(db)
     .list()
     .flatMap(({ spec }) => (spec.container ? [spec.container.image, ...pinnedIdsOf(spec)] : []))
-  return { volumes, images, unanswered: true }
+  return { volumes: request.volumes, images, unanswered: true }
 }
 
 /** This host as a manager, which pins the images of services. Throws the reason if it is none. */

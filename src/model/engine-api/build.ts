@@ -59,6 +59,8 @@ export interface BuildOptions {
   remote?: string
   target?: string
   tags: readonly string[]
+  /** A service will run the result under the first tag. The automatic cleanup may remove what the build brings. */
+  forServices?: boolean
   /** Null keeps an ARG's default. */
   args: Readonly<Record<string, string | null>>
   labels: Readonly<Record<string, string>>

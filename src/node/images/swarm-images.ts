@@ -145,7 +145,7 @@ export class SwarmImages {
     try {
       using source = new SwarmSource(deps, image, registry)
       this.pulls.add(source)
-      const wanted = { ...request, platform: hostPlatform(), platformAsked: false }
+      const wanted = { ...request, platform: hostPlatform(), platformAsked: false, forServices: true }
       await pullImage(arrivals, source, wanted, progress, signal).finally(() => this.pulls.delete(source))
     } catch (thrown) {
       // The source has kept the manifests until now.

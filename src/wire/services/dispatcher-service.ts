@@ -164,6 +164,7 @@ export interface FindNetworkRequest {
 
 export interface ListNeedsRequest {
   volumes: string[]
+  forCleanup?: boolean
 }
 
 export interface WakeServiceRequest {

@@ -92,7 +92,7 @@ describe('a swarm node', () => {
   it('lets no prune take a volume while its parts start again, but after it has left', async () => {
     const swarm = start()
     await swarm.start()
-    const needs = () => askServiceNeeds({ swarm, db: new MemoryKeyValue(), log: nullLogger }, ['data'])
+    const needs = () => askServiceNeeds({ swarm, db: new MemoryKeyValue(), log: nullLogger }, { volumes: ['data'] })
     await swarm.init(await forced())
     const again = swarm.init(await forced())
     while (swarm.membership) await new Promise(setImmediate)

@@ -21,6 +21,8 @@ interface CacheRecord {
   usageCount: number
   /** How often a cache mount was emptied. Each time it gets another directory, because a RUN may still use the last. */
   generation?: number
+  /** Set if only builds for services have used it. */
+  forServices?: true
   /** Present for downloads. */
   download?: { url: string; digest: string; bytes: number; etag?: string; lastModified?: string; fileName?: string }
 }
@@ -52,6 +54,7 @@ export class BuildCache {
   private readonly users = new Map<string, number>()
   /** Users that wait for a locked directory, in order. */
   private readonly locks = new Map<string, Promise<void>>()
+  private userBuilds = 0
 
   private constructor(
     private readonly folder: string,
@@ -185,6 +188,27 @@ export class BuildCache {
     }))
   }
 
+  /** Until this is disposed, every part that is used counts as a user's, and the automatic cleanup leaves it. */
+  beginUserBuild(): Disposable {
+    this.userBuilds++
+    return { [Symbol.dispose]: once(() => this.userBuilds--) }
+  }
+
+  /** Removes the parts that only builds for services have used, and none since `untilMs`. */
+  async pruneForServices(untilMs: number): Promise<{ ids: string[]; freedBytes: number }> {
+    const ids: string[] = []
+    let freedBytes = 0
+    for (const [id, record] of [...this.records]) {
+      if (!record.forServices || record.lastUsedMs > untilMs) continue
+      const bytes = await diskUsage(join(this.folder, id))
+      // A build that has used the part meanwhile has replaced its record.
+      if (this.records.get(id) !== record || !(await this.remove(id))) continue
+      ids.push(id)
+      freedBytes += bytes
+    }
+    return { ids, freedBytes }
+  }
+
   private async remove(id: string): Promise<boolean> {
     if (!this.records.has(id) || this.users.has(id)) return false
     // Remove the record before any await, so that later steps create a new directory.
@@ -211,6 +235,7 @@ export class BuildCache {
       lastUsedMs: nowMs,
       usageCount: (known?.usageCount ?? 0) + 1,
       ...(known?.generation !== undefined && { generation: known.generation }),
+      ...(this.userBuilds === 0 && (!known || known.forServices) && { forServices: true }),
       ...(download && { download }),
     }
     this.records.set(id, record)

@@ -14,6 +14,7 @@ import type { ImageStore } from '../image-store.js'
 import { parseImageConfig, type ImageConfigFile } from '../manifest.js'
 import type { Progress } from '../progress.js'
 import { familiarName, familiarRepository, repositoryOf, type Reference } from '#model/image-reference.js'
+import { keepForUser, markForServices, newServiceMark } from '../service-images.js'
 import type { ImageTrust } from '../trust/image-trust.js'
 import { unpackLayers, type LayerSource } from '../unpack-layers.js'
 import { attestedDigest, type IndexEntry, type IndexRecord } from '../image-index.js'
@@ -36,6 +37,8 @@ export interface PullRequest {
   platform: Platform
   /** Whether the user gave the platform. Otherwise it is this host's. */
   platformAsked: boolean
+  /** Lets the automatic cleanup remove the image, unless a user has it already. */
+  forServices?: boolean
   /**
    * For an image that is known by its id, with a manifest that may be anybody's. The image gets no name: `reference`
    * only selects the rules for signatures.
@@ -100,7 +103,11 @@ export async function pullImage(
     const attestations = await attesting
     signal.throwIfAborted()
     const addedAtMs = store.clock.nowMs()
-    await store.add({ id, config, manifest: resolved.descriptor, layers, addedAtMs }, index ? [] : names)
+    const forServices = request.forServices ? newServiceMark(store, names, false) : undefined
+    if (forServices) markForServices(store, [id], forServices)
+    const record = { id, config, manifest: resolved.descriptor, layers, addedAtMs, ...(forServices && { forServices }) }
+    await store.add(record, index ? [] : names)
+    if (!forServices) await keepForUser(store, [id])
     if (index) {
       await store.content.write(index.data)
       await store.addIndex(indexRecord(index, resolved.descriptor.digest, id, attestations, addedAtMs), names)

@@ -55,6 +55,8 @@ export interface PullOptions {
   credentials?: Credentials
   /** `linux/arm64`. By default, this host's. */
   platform?: string
+  /** See `PullRequest`. */
+  forServices?: boolean
 }
 
 /** All operations with registries. Errors belong to the catalogue and have Docker's text. */
@@ -109,7 +111,7 @@ export class Registries implements Disposable {
         await pullImage(
           deps,
           repositorySource(deps, client, reference.path),
-          { reference: one, platform, platformAsked: asked },
+          { reference: one, platform, platformAsked: asked, forServices: options.forServices === true },
           progress,
           signal,
         )

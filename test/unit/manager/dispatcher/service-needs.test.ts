@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
+import type { Cluster } from '#model/cluster.js'
 import { containerSpec as containerFields } from '#model/container-spec.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { service, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
 import { dispatcherFixture } from './fixture.js'
 
 function specOf(image: string, ...sources: string[]): ServiceSpec {
@@ -37,5 +38,41 @@ describe('what a prune has to leave for services', () => {
     const at = (state: 'paused' | 'completed') => needsOf({ ...specs, updateStatus: { state, message: '' } }, ['old'])
     assert.deepEqual(await at('paused'), { volumes: ['old'], images: ['db:2', 'db:1'] })
     assert.deepEqual(await at('completed'), { volumes: ['old'], images: ['db:2'] })
+  })
+})
+
+describe('what the automatic cleanup has to leave', () => {
+  async function ask(cleanup: 'auto' | 'off' | undefined, state: 'paused' | 'completed', over: Partial<Cluster> = {}) {
+    const { store, dispatcher, agent } = await dispatcherFixture(['n1'])
+    const db = service('db', {
+      spec: specOf('db:3'),
+      previousSpec: specOf('db:2'),
+      updateStatus: { state, message: '' },
+    })
+    await store.update((tx) => {
+      for (const one of tx.list('cluster'))
+        tx.update('cluster', { ...one, ...over, spec: { ...one.spec, ...(cleanup && { cleanup }) } })
+      tx.create('service', db)
+      if (state === 'paused') tx.create('task', task('t1', { serviceId: db.id, spec: specOf('db:1').task }))
+    })
+    try {
+      return await dispatcher.handlers.listNeeds({ volumes: [], forCleanup: true }, agent('n1').call())
+    } finally {
+      await dispatcher.stop()
+    }
+  }
+
+  it('has both versions of a service without tasks, and an older one that a task may bring here', async () => {
+    assert.deepEqual(await ask('auto', 'completed'), { volumes: [], images: ['db:3', 'db:2'], allowsCleanup: true })
+    assert.deepEqual((await ask('auto', 'paused')).images, ['db:3', 'db:2', 'db:1'])
+  })
+
+  it('is everything while the cleanup is off, or a restored swarm is not resumed', async () => {
+    for (const cleanup of [undefined, 'off'] as const)
+      assert.equal((await ask(cleanup, 'completed')).allowsCleanup, false)
+    assert.equal(
+      (await ask('auto', 'completed', { scheduleHold: { isHeld: true, changedAtMs: 0 } })).allowsCleanup,
+      false,
+    )
   })
 })

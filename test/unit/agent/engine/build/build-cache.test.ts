@@ -26,6 +26,23 @@ describe('the build cache', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
+  it('removes for the automatic cleanup only idle mounts that no build of a user has used', async () => {
+    const cleaned = await open()
+    const take = (key: string) =>
+      cleaned.acquire(key, 'shared', { uid: 0, gid: 0, mode: 0o755 }, new AbortController().signal)
+    for (const key of ['services', 'both']) (await take(key)).release()
+    {
+      using _build = cleaned.beginUserBuild()
+      for (const key of ['user', 'both']) (await take(key)).release()
+    }
+    ;(await take('both')).release()
+    await take('busy')
+    assert.deepEqual((await cleaned.pruneForServices(0)).ids, [])
+    await cleaned.pruneForServices(Infinity)
+    const left = (await cleaned.list()).map(({ Description }) => Description)
+    assert.deepEqual(left, ['cached mount both', 'cached mount user', 'cached mount busy'])
+  })
+
   it('empties a mount and its private copies for good, and leaves their current users the files', async () => {
     const users = [
       await cache.acquire('key', 'private', owner, signal),
