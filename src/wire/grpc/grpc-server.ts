@@ -171,9 +171,11 @@ export class GrpcServer implements AsyncDisposable {
       this.server.bindAsync(this.options.address, credentials, (cause, port) => {
         if (cause) {
           this.certificates.close()
-          reject(
-            new StatusError('unavailable', `cannot listen on ${this.options.address}: ${cause.message}`, { cause }),
-          )
+          // grpc-js reports the system's error only as text.
+          const reason = cause.message.includes('EADDRINUSE')
+            ? "another program, such as Docker's swarm, has that port in use (EADDRINUSE): stop it, or choose another port with --listen-addr and --advertise-addr"
+            : cause.message
+          reject(new StatusError('unavailable', `cannot listen on ${this.options.address}: ${reason}`, { cause }))
           return
         }
         this.boundPort = port
