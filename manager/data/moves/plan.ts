@@ -1,6 +1,7 @@
 import { isBeforeSwitch, volumeMovesSince, type PlannedMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { isOpenProblem, problemId } from '#model/problem.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
@@ -24,7 +25,15 @@ export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
 }
 
 const tried: Refusal = (nodes) => `${nodeCount(nodes)} tried before`
+const withoutRsync: Refusal = (nodes) => `rsync is not installed on ${nodeCount(nodes)}`
 const noTargetRemedy = 'Change the service or a node, then run "skep volume move"'
+
+/** Whether the node has reported that. A move also asks its nodes, which covers those that report nothing. */
+function lacksRsync(tx: ReadTx, id: string): boolean {
+  const subject = { kind: 'node', id, name: '' } as const
+  const problem = tx.get('problem', problemId({ code: 'program-missing', subject, key: 'rsync' }))
+  return problem !== undefined && isOpenProblem(problem)
+}
 
 /** Plans moves away from one node, with the scheduler's rules. Each planned move takes up room for the later ones. */
 export class MovePlanner {
@@ -47,7 +56,8 @@ export class MovePlanner {
     if (problem !== undefined) return this.describe(group, undefined, problem)
     const target = this.placer.chooseNode(group, ({ id }) => {
       if (excludedIds.includes(id)) return tried
-      return id === this.source.id ? notActive : undefined
+      if (id === this.source.id) return notActive
+      return lacksRsync(this.tx, id) ? withoutRsync : undefined
     })
     if (typeof target === 'string') return this.describe(group, undefined, `${target}. ${noTargetRemedy}`)
     this.placer.reserve(group, target.id)

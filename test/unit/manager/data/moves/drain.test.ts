@@ -43,6 +43,22 @@ describe('draining a node with volumes', () => {
     for (const { services, targetId } of planned) assert.deepEqual(swarm.nodesOf(services[0] ?? ''), [targetId])
   })
 
+  it('plans no move to a node that lacks rsync', async () => {
+    await swarm.deploy('db')
+    await swarm.manager.store.update((tx) => {
+      const planWithoutRsyncOn = (id: string) => {
+        const subject = { kind: 'node', id, name: id } as const
+        const rest = { level: 'warning', message: '', remedy: '', sinceMs: 0, nodeId: id, causeId: '' } as const
+        tx.create('problem', { id: `program-missing/${id}/rsync`, code: 'program-missing', subject, ...rest })
+        return must(planDrain(tx, 'n1')[0], 'the volume has a plan')
+      }
+      const usual = planDrain(tx, 'n1')[0]?.targetId ?? ''
+      const other = planWithoutRsyncOn(usual).targetId
+      assert.deepEqual([usual, other].sort(), ['n2', 'n3'])
+      assert.match(planWithoutRsyncOn(other).problem, /rsync is not installed on 2 nodes/)
+    })
+  })
+
   it('does with the other tasks what the plan says', async () => {
     const restart = { condition: 'none', maxAttempts: 0, windowNs: 0 } as const
     await swarm.deploy('agent', { volumes: [], mode: { kind: 'global' } })
