@@ -7,10 +7,11 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
 import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
+import { Repairs, type Part } from '#engine/network/repairs.js'
 import type { HttpLogPage, HttpLogQuery } from '#model/http-log.js'
 import { AccessLog } from './access-log.js'
 import { ProxyConfigurator } from './proxy-configurator.js'
-import type { ProxyPorts } from './proxy-ports.js'
+import { findClosedPort, type ProxyPorts } from './proxy-ports.js'
 import { ProxyProcess, type ProxyProcessDeps } from './proxy-process.js'
 import type { ProxyState } from './proxy-state.js'
 import { RequestMeter } from './request-meter.js'
@@ -35,9 +36,11 @@ const retryMaxMs = 10_000
 const stableAfterMs = 30_000
 /** How long requests may go on after the last route has gone. */
 const stopTimeoutMs = 30_000
+/** The pause after a reload that has not helped. Each reload may leave an old worker with open connections. */
+const restoreAgainAfterMs = 60_000
 
 /**
- * This node's HTTP proxy: runs it while the tables have routes, makes it serve them, and starts it again if it dies.
+ * This node's HTTP proxy: runs it while the tables have routes, makes it serve them, and repairs it if it dies or drifts.
  * Until a new daemon has the tables, the proxy serves what its files say.
  */
 export class NodeProxy {
@@ -60,6 +63,10 @@ export class NodeProxy {
   private failure: { retryAtMs: number } | undefined
   private lastFailureMs = -Infinity
   private killAtMs: number | undefined
+  /** Why the last update has failed, or which routes it had to leave out. */
+  private updateProblem: string | undefined
+  private repairs: Repairs | undefined
+  private restoredAtMs = -Infinity
 
   constructor(private readonly deps: NodeProxyDeps) {
     this.process = new ProxyProcess(deps)
@@ -71,6 +78,7 @@ export class NodeProxy {
   /** Adopts the last daemon's proxy, if there is one. */
   begin(nodeId: string): void {
     this.nodeId = nodeId
+    this.repairs ??= this.beginRepairs()
     void this.update()
   }
 
@@ -92,6 +100,8 @@ export class NodeProxy {
   /** Stops watching. The proxy serves on. */
   async end(): Promise<void> {
     this.nodeId = undefined
+    this.repairs?.[Symbol.dispose]()
+    this.repairs = undefined
     await this.work.run(() => this.timer?.cancel())
     this.wakeSocket.close()
   }
@@ -100,8 +110,46 @@ export class NodeProxy {
   async clear(): Promise<void> {
     await this.end()
     this.forgetRoutes()
-    this.problem = this.failure = undefined
+    this.problem = this.updateProblem = this.failure = undefined
     await this.process.remove()
+  }
+
+  private beginRepairs(): Repairs {
+    const repairs = new Repairs(this.deps)
+    const processes: Part = {
+      key: 'processes',
+      trouble: 'HAProxy does not run',
+      findDrift: () => (this.process.isSuspended ? 'a signal has stopped it' : undefined),
+      applyAll: () => this.process.resume(),
+    }
+    const worker: Part = {
+      key: 'worker',
+      trouble: 'HAProxy does not serve its configuration',
+      findDrift: () => this.work.run(() => this.findDrift()),
+      applyAll: () => this.work.run(() => this.restore()),
+    }
+    // They are watched apart, because the check of the worker waits while a process is stopped.
+    repairs.watch(() => [processes])
+    repairs.watch(() => [worker])
+    return repairs
+  }
+
+  /** A proxy that has ended, or whose update has failed, is already being retried. */
+  private async findDrift(): Promise<string | undefined> {
+    const { applied } = this
+    if (!applied || !this.process.isRunning) return undefined
+    const port = this.deps.onHost(() => findClosedPort(applied.settings))
+    const drift = port === undefined ? await this.configurator?.findDrift() : `it does not listen on port ${port}`
+    if (drift === undefined) this.restoredAtMs = -Infinity
+    return drift
+  }
+
+  private async restore(): Promise<void> {
+    const nowMs = this.deps.clock.monotonicMs()
+    if (!this.applied || !this.process.isRunning || nowMs - this.restoredAtMs < restoreAgainAfterMs) return
+    this.restoredAtMs = nowMs
+    await this.process.killIfSilent()
+    await this.configurator?.restore()
   }
 
   private async attempt(): Promise<void> {
@@ -226,6 +274,7 @@ export class NodeProxy {
     process.limitOutput()
     if (failure ? this.deps.clock.monotonicMs() >= failure.retryAtMs : process.isStopping) await this.attempt()
     else if (!failure && this.ports && !process.isRunning) this.fail(process.describeEnd())
+    this.report(this.updateProblem)
     if (this.ports) this.ensureMeter().readLog()
   }
 
@@ -238,7 +287,11 @@ export class NodeProxy {
     this.report(problem)
   }
 
-  private report(problem: string | undefined): void {
+  private report(updateProblem: string | undefined): void {
+    this.updateProblem = updateProblem
+    const texts = [...(this.repairs?.troubles ?? []), ...this.deps.tables.httpTroubles].map(({ text }) => text)
+    // Without routes, no later check would take a trouble back.
+    const problem = [updateProblem ?? [], this.ports ? texts : []].flat().join('; ') || undefined
     if (problem === this.problem) return
     this.problem = problem
     if (problem === undefined) this.deps.log.info('the HTTP proxy works again')

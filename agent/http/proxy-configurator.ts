@@ -26,7 +26,7 @@ const retryRejectedAfterMs = 10_000
 
 /** Makes HAProxy match a state: first its files, then through the runtime API, and by a reload where nothing else serves. */
 export class ProxyConfigurator {
-  private readonly files: ProxyFiles
+  private files: ProxyFiles
   private readonly listenAddresses: readonly string[]
   private readonly rejectedCertificates = new Map<string, string>()
   private plan: ProxyPlan | undefined
@@ -79,6 +79,20 @@ export class ProxyConfigurator {
     )
       throw rejection.thrown
     await this.reload(plan)
+  }
+
+  /** Asks the running worker, and describes its first difference from the last state that was applied. */
+  async findDrift(): Promise<string | undefined> {
+    const { plan } = this
+    if (!plan) return undefined
+    const worker = await this.readWorker()
+    return worker ? worker.findDrift(plan) : 'its worker does not answer'
+  }
+
+  /** Writes all files again and loads them, which undoes every change of a worker. Open requests go on. */
+  async restore(): Promise<void> {
+    this.files = new ProxyFiles(this.deps.directory)
+    if (this.plan) await this.reload(this.plan)
   }
 
   private makePlan(state: ProxyState): ProxyPlan {

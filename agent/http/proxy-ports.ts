@@ -17,22 +17,25 @@ export function requireFreePorts(wanted: ProxyPorts, own: ProxyPorts | undefined
     [wanted.httpPort, '--http-port'],
     [wanted.httpsPort, '--https-port'],
   ] as const) {
-    if (port === own?.httpPort || port === own?.httpsPort || !isTaken(port)) continue
+    if (port === own?.httpPort || port === own?.httpsPort || !(isTaken(port, 4) || isTaken(port, 6))) continue
     throw conflict(
       `port ${port} is in use: stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or choose another port with \`skep swarm update ${flag}\``,
     )
   }
 }
 
-function isTaken(port: number): boolean {
-  return ([4, 6] as const).some((family) => {
-    const bind = { address: family === 4 ? '0.0.0.0' : '::', port, reuseAddress: true }
-    try {
-      closeSync(openSocket({ protocol: 'tcp', family, bind }))
-      return false
-    } catch (thrown) {
-      // The host may have no IPv6.
-      return errnoOf(thrown) === 'EADDRINUSE'
-    }
-  })
+/** A port of the proxy on which nothing listens. */
+export function findClosedPort({ httpPort, httpsPort }: ProxyPorts): number | undefined {
+  return [httpPort, httpsPort].find((port) => isTaken(port, 4) === false)
+}
+
+/** Undefined if the port cannot be tried, as on a host without IPv6. */
+function isTaken(port: number, family: 4 | 6): boolean | undefined {
+  const bind = { address: family === 4 ? '0.0.0.0' : '::', port, reuseAddress: true }
+  try {
+    closeSync(openSocket({ protocol: 'tcp', family, bind }))
+    return false
+  } catch (thrown) {
+    return errnoOf(thrown) === 'EADDRINUSE' ? true : undefined
+  }
 }

@@ -5,7 +5,7 @@ import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
 import { internal, unavailable } from '#base/errors.js'
 import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
-import { childrenOf, identify, isAlive, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
+import { childrenOf, identify, isAlive, isStopped, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { spawnWithFds, type SpawnedProcess } from '#engine/kernel/spawn.js'
 import { readIfPresent } from '#sys/files.js'
 import { accessLogFile } from './access-log.js'
@@ -75,6 +75,21 @@ export class ProxyProcess {
 
   get isStopping(): boolean {
     return this.record?.isStopping === true
+  }
+
+  /** Whether a signal has stopped the master or a worker. */
+  get isSuspended(): boolean {
+    return this.listProcesses().some(isStopped)
+  }
+
+  /** Lets stopped processes go on with their connections. It may overlap other calls, which may be waiting for them. */
+  resume(): void {
+    for (const one of this.listProcesses()) sendSignal(one, constants.signals.SIGCONT)
+  }
+
+  /** Kills HAProxy if its master does not answer, because it could then not be reloaded. */
+  async killIfSilent(): Promise<void> {
+    if (!(await readMasterState(this.directory, this.deps.clock))) await this.kill()
   }
 
   /** Mounts the directory, so that files can be written. Throws with the remedy if HAProxy could not run. */
@@ -184,12 +199,15 @@ export class ProxyProcess {
 
   /** Resolves when the ports are free. */
   private async kill(): Promise<void> {
-    if (!this.record) return
     const { clock } = this.deps
-    const processes = [this.record.master, ...childrenOf(this.record.master)]
+    const processes = this.listProcesses()
     for (const one of processes) sendSignal(one, constants.signals.SIGKILL)
     const untilMs = clock.monotonicMs() + killTimeoutMs
     while (processes.some(isAlive) && clock.monotonicMs() < untilMs) await delay(clock, pollMs)
+  }
+
+  private listProcesses(): ProcessIdentity[] {
+    return this.record ? [this.record.master, ...childrenOf(this.record.master)] : []
   }
 
   private save(record: ProxyRecord): void {

@@ -84,6 +84,22 @@ export class ProxyWorker {
     for (const [backend, servers] of this.contents.servers) if (servers.size > 0) yield Number(backend.slice(1))
   }
 
+  /** Describes the first difference between the plan and a worker that was just read. */
+  findDrift(plan: ProxyPlan): string | undefined {
+    const { mainId, slotCount, servers, maps, certificates } = this.contents
+    if (mainId !== plan.main.id) return 'it runs another configuration'
+    for (let slot = 0; slot < slotCount; slot++)
+      for (const backend of backendNames(slot))
+        if (!areSameServers(servers.get(backend) ?? noServers, plan.servers.get(slot) ?? noServers))
+          return `the servers of backend ${backend} are not the tasks of its service`
+    for (const name of mapNames) {
+      const { additions, removals } = diffMap(mapFiles[name], maps[name], plan.maps[name])
+      if (additions.length + removals.length > 0) return `${mapFiles[name]} has other entries`
+    }
+    for (const path of plan.certificates.files.keys()) if (!certificates.has(path)) return `${path} is not loaded`
+    return undefined
+  }
+
   /** Deletes the servers in maintenance whose requests have ended. HAProxy refuses to delete the others. */
   async deleteRetiredServers(): Promise<void> {
     const { retired } = this.contents
@@ -179,6 +195,12 @@ interface Changes {
   removals: Command[]
 }
 
+function areSameServers(present: Servers, wanted: Servers): boolean {
+  for (const [name, { target, weight }] of wanted)
+    if (present.get(name)?.target !== target || present.get(name)?.weight !== weight) return false
+  return present.size === wanted.size
+}
+
 function storeCertificate(path: string, { pem }: CertificateFile): Command[] {
   return [
     { line: `set ssl cert ${path}`, payload: pem, success: /Transaction (created|updated)/ },
@@ -213,17 +235,15 @@ function parseServers(
   const retired: Contents['retired'] = new Map()
   for (const line of answer.split('\n')) {
     const columns = line.split(' ')
-    const [, backend = '', , name = '', address = '', , adminState, weight] = columns
+    const [, backend = '', , name = '', address = '', operationalState, adminState, weight] = columns
     if (!/^[kf]\d+$/.test(backend)) continue
     const slot = Number(backend.slice(1))
     const target = serverArguments(address, Number(columns[18]), http2Slots.has(slot))
+    // A server that is not running (state 2), or that is drained, gets no requests whatever its weight is.
+    const share = operationalState === '2' && adminState === '0' ? Number(weight) : 0
     // The lowest bit is maintenance that a command has set.
     if (Number(adminState) & 1) retired.set(`${backend}/${name}`, { slot, target, sinceMs: nowMs })
-    else
-      servers.set(
-        backend,
-        (servers.get(backend) ?? new Map<string, Server>()).set(name, { target, weight: Number(weight) }),
-      )
+    else servers.set(backend, (servers.get(backend) ?? new Map<string, Server>()).set(name, { target, weight: share }))
   }
   return { servers, retired }
 }

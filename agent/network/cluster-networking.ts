@@ -17,7 +17,7 @@ import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
 import type { ClusterTables, TableRow, Touched } from './tables/cluster-tables.js'
 import type { WakeService } from './tables/held-requests.js'
-import { Repairs, type Part } from './repairs.js'
+import { Repairs, type Part, type Trouble } from '#engine/network/repairs.js'
 import { isNodeLocal, nodeLocalSpec, storedNetwork } from './tables/stored-network.js'
 
 export interface ClusterNetworkingDeps {
@@ -37,6 +37,7 @@ const tableWaitMs = 10_000
 /** How long to wait for a removed network's tasks to end. Most tasks take less. */
 const nameWaitMs = 60_000
 const httpPartKey = 'network of the HTTP proxy'
+const refusedPortsKey = 'refused ports'
 
 /**
  * This node's part of the cluster's networks: applies the managers' tables to forwarding entries, virtual IPs,
@@ -64,7 +65,9 @@ export class ClusterNetworking implements Disposable {
       log,
       exclusively: (act) => this.work.run(act),
     })
-    tables.troubles = () => this.repairs.troubles
+    this.repairs.watch(() => [this.tunnelsPart, this.httpPart, this.meshPart, this.refusedPortsPart])
+    tables.troubles = () => this.listTroubles()
+    tables.refusedPorts = () => this.ingress.refusedPorts
     controller.watch(this.balancer)
     controller.watch(this.ingress)
     controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })
@@ -75,7 +78,7 @@ export class ClusterNetworking implements Disposable {
     const { controller } = this.deps
     const port = controller.dataPath?.port ?? 0
     await controller.setDataPath({ nodeId, address, port, ...(publicAddress !== undefined && { publicAddress }) })
-    this.ingress.followAddress()
+    await this.work.run(() => this.repairs.check(this.meshPart))
   }
 
   /** Removes all networks, after the node left its swarm and its tasks are gone. */
@@ -85,7 +88,7 @@ export class ClusterNetworking implements Disposable {
     tables.setLostNodes(new Set())
     const touched = tables.apply('complete', [])
     await this.balancer.update(touched.services)
-    await this.work.run(() => this.attempt(this.httpPart))
+    await this.work.run(() => this.attempt(this.httpPart, () => this.httpDevice.reconcile()))
     for (const id of touched.gone) {
       this.repairs.settle(`network ${id}`)
       controller.networks.overlayDriver.forgetRemotes(id)
@@ -109,7 +112,7 @@ export class ClusterNetworking implements Disposable {
       const touched = tables.apply(kind, rows)
       await slice.pause()
       // Before the remote endpoints, which sweep away the entries that a restarted daemon has not confirmed.
-      await this.attempt(this.httpPart)
+      await this.attempt(this.httpPart, () => this.httpDevice.reconcile())
       // Add routes first, so that flows go to a backend only when it can be reached.
       if (touched.peers) await this.attempt(this.encryptionPart, () => this.syncEncryptedNodes())
       for (const id of touched.networks) {
@@ -189,6 +192,13 @@ export class ClusterNetworking implements Disposable {
     this.ingress[Symbol.dispose]()
   }
 
+  /** Refused ports are reported one by one instead, because each concerns only its service. */
+  private listTroubles(): Trouble[] {
+    return [...this.deps.controller.repairs.troubles, ...this.repairs.troubles].filter(
+      ({ key }) => key !== refusedPortsKey,
+    )
+  }
+
   private attempt(part: Part, act = part.applyAll): Promise<void> {
     return this.repairs.attempt(part, act)
   }
@@ -228,7 +238,6 @@ export class ClusterNetworking implements Disposable {
       network: name,
       networkId: id,
       trouble: 'not everything on a network can be reached',
-      balancesFlows: false,
       applyAll: () => this.syncRemotes(id),
     }
   }
@@ -239,8 +248,36 @@ export class ClusterNetworking implements Disposable {
       key: httpPartKey,
       ...(networkId !== undefined && { networkId }),
       trouble: 'the HTTP proxy cannot reach tasks',
-      balancesFlows: false,
-      applyAll: () => this.httpDevice.reconcile(),
+      findDrift: () => this.httpDevice.findDrift(),
+      applyAll: () => this.httpDevice.restore(),
+    }
+  }
+
+  private get meshPart(): Part {
+    return {
+      key: 'routing mesh',
+      trouble: 'published ports do not reach tasks',
+      findDrift: () => this.noIngress ?? this.ingress.findDrift(),
+      applyAll: () => (this.noIngress === undefined ? this.ingress.restore() : this.reconcileIngress()),
+    }
+  }
+
+  private get refusedPortsPart(): Part {
+    return {
+      key: refusedPortsKey,
+      trouble: 'a published port does not lead to its service on this node',
+      findDrift: () => this.ingress.refusedPorts.map(({ port, reason }) => `${port}: ${reason}`)[0],
+      applyAll: () => this.ingress.retryRefusedPorts(),
+    }
+  }
+
+  private get tunnelsPart(): Part {
+    const { encryption } = this.deps.controller
+    return {
+      key: 'tunnels',
+      trouble: 'encrypted networks do not reach other nodes',
+      findDrift: () => encryption.findDrift(),
+      applyAll: () => encryption.repair(),
     }
   }
 
@@ -248,7 +285,6 @@ export class ClusterNetworking implements Disposable {
     return {
       key: 'encryption',
       trouble: 'cannot reconcile encrypted networks',
-      balancesFlows: false,
       applyAll: () => this.syncEncryptedNodes(),
     }
   }
@@ -340,8 +376,10 @@ export class ClusterNetworking implements Disposable {
     if (
       !table ||
       ![...table.services.values()].some(({ ports }) => ports.some(({ publishMode }) => publishMode === 'ingress'))
-    )
+    ) {
+      this.noIngress = undefined
       return true
+    }
     try {
       await networks.overlayDriver.prepare(storedNetwork(table.network))
       this.noIngress = undefined

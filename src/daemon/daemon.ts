@@ -209,6 +209,7 @@ export async function startDaemon(
       engine: parts.engine,
       control: () => swarm.membership?.manager?.control,
       needControl: () => swarm.control(),
+      listProblems: () => swarm.membership?.manager?.store.view().list('problem') ?? [],
       clock,
       rng,
     })

@@ -209,6 +209,30 @@ export const problemCodes = {
     meaning: 'Another firewall drops packets of containers.',
     remedy: 'let it accept packets of containers',
   },
+  'port-taken': {
+    section: 'host',
+    check: 'published ports',
+    meaning: 'A node cannot open a published port, usually because another program has it.',
+    remedy: 'stop the program that has the port, or publish another one',
+  },
+  'network-damaged': {
+    section: 'host',
+    check: 'networks',
+    meaning: 'A node cannot create or repair a device, route, routing rule, firewall table or sysctl.',
+    remedy: 'remove the cause: the node tries again by itself',
+  },
+  'tunnel-down': {
+    section: 'host',
+    check: 'encryption',
+    meaning: 'A node has no WireGuard handshake with another one.',
+    remedy: 'open the ports 51820/udp to 51839/udp between the hosts',
+  },
+  'routes-unencrypted': {
+    section: 'host',
+    check: 'routes',
+    meaning: 'HTTP requests travel between hosts unencrypted.',
+    remedy: 'give all nodes WireGuard, then have the network created again: docs/reference/https.md has the steps',
+  },
   'start-failing': {
     section: 'host',
     check: 'containers',

@@ -11,6 +11,7 @@ import { deleteNetns, inNetns, listNetns } from '#engine/kernel/netns.js'
 import { Nft } from '#engine/kernel/nft.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { writeSysctl } from '#engine/kernel/sysctl.js'
+import { interfaceName } from '#engine/network/drivers/wireguard/tunnel.js'
 import { Underlay } from '../lab/underlay.js'
 import { EncryptedNode, type EncryptedNodeSettings } from '../support/encrypted-node.js'
 import { eventually } from '../support/eventually.js'
@@ -232,6 +233,25 @@ describe('the network of the HTTP proxies in the kernel', function () {
     const before = leftOn(one).sort()
     runIn(one.hostNetns, 'nft', 'delete', 'table', 'inet', 'skep-http')
     await eventually('the table is back', () => leftOn(one).length === before.length)
+  })
+
+  it('repairs its device, its routing rules and its tunnels', async () => {
+    await begin(true)
+    await startTasks()
+    const [one, two] = nodes
+    assert.equal(await askAsProxy(0, 'c'), `10.254.0.1 ${word}`)
+    runIn(one.hostNetns, 'sh', '-ec', 'ip rule del priority 88; ip rule del priority 89')
+    runIn(two.hostNetns, 'ip', 'link', 'del', 'sk-http')
+    runIn(join(one.tunnelDir, 'netns'), 'ip', 'link', 'set', interfaceName(one.tunnelDir, 'a'), 'down')
+    runIn(join(two.tunnelDir, 'netns'), 'ip', 'link', 'del', interfaceName(two.tunnelDir, 'a'))
+    for (const [node, name] of [
+      [one, 'c'],
+      [two, 'a'],
+    ] as const) {
+      const ask = (): Promise<string> => exchange(connect(node.hostNetns, tasks[name][0], proxyUid), 2_000)
+      await eventually(`${node.id} reaches ${name}`, async () => (await ask()).endsWith(word), { timeoutMs: 40_000 })
+      assert.deepEqual(node.tables.troubles(), [])
+    }
   })
 
   it('leaves nothing on a host after the last route, also if its daemon was away, or after it left the swarm', async () => {

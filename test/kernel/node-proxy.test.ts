@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NodeProxy } from '#agent/http/node-proxy.js'
+import { sendCommands } from '#agent/http/runtime-api.js'
 import { ClusterTables, type TableRow } from '#agent/network/tables/cluster-tables.js'
 import { nullLogger } from '#base/log.js'
 import { inNetns } from '#engine/kernel/netns.js'
@@ -41,6 +42,8 @@ describe("a node's HTTP proxy", function () {
   }
   /** A route without tasks answers 503, and an unknown name 404. */
   const hasRoute = async (url: string): Promise<boolean> => (await askProxy(lab, host, url)).status === 503
+  const waitForRepair = (): Promise<unknown> =>
+    eventually('the route answers', () => hasRoute('http://a.test/'), { timeoutMs: 30_000, everyMs: 500 })
 
   beforeEach(async () => {
     lab = await Lab.create({ hosts: 1 })
@@ -86,6 +89,35 @@ describe("a node's HTTP proxy", function () {
     taken.close()
     await eventually('the problem is gone', () => proxy.problem === undefined, { timeoutMs: 30_000 })
     assert.ok(await hasRoute('http://b.test:8080/'))
+  })
+
+  it('goes on with the same processes after a signal has stopped them', async () => {
+    await apply(rows('a.test'))
+    const pids = proxyPids(host)
+    for (const pid of pids) process.kill(pid, 'SIGSTOP')
+    await waitForRepair()
+    assert.deepEqual(proxyPids(host), pids)
+  })
+
+  it('listens again after its ports were closed', async () => {
+    await apply(rows('a.test'))
+    await sendCommands(join(host.execRoot, 'http/run/admin.sock'), [{ line: 'disable frontend http' }])
+    await waitForRepair()
+  })
+
+  it('is replaced when its sockets are gone', async () => {
+    await apply(rows('a.test'))
+    await sendCommands(join(host.execRoot, 'http/run/admin.sock'), [{ line: 'clear map routes.map' }])
+    for (const name of ['admin', 'master']) rmSync(join(host.execRoot, `http/run/${name}.sock`))
+    await waitForRepair()
+  })
+
+  it('reports a failure of its network for as long as that lasts', async () => {
+    await apply(rows('a.test'))
+    tables.troubles = () => [{ key: 'proxy', networkId: network.id, text: 'no WireGuard' }]
+    await eventually('the problem is there', () => proxy.problem === 'no WireGuard')
+    tables.troubles = () => []
+    await eventually('the problem is gone', () => proxy.problem === undefined)
   })
 
   it('serves a route that comes while it stops for want of routes', async () => {

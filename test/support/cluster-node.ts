@@ -6,6 +6,7 @@ import { ClusterTables, type TableRow } from '#agent/network/tables/cluster-tabl
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { NetworkController } from '#engine/network/controller.js'
 import type { NetworkStore } from '#engine/network/store.js'
+import type { Clock } from '#base/clock.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import type { Logger } from '#base/log.js'
@@ -20,6 +21,8 @@ export class ClusterNode {
   controller: NetworkController | undefined
   cluster: ClusterNetworking | undefined
   tables = new ClusterTables()
+  /** A test may replace the clock and the log before `start`. */
+  clock: Clock = systemClock
   private readonly store: NetworkStore = new MemoryNetworkStore()
   readonly netnsDir: string
   readonly overlayDir: string
@@ -29,7 +32,7 @@ export class ClusterNode {
     readonly address: string,
     readonly hostNetns: string,
     folder: string,
-    private readonly log: Logger = nullLogger,
+    public log: Logger = nullLogger,
   ) {
     this.netnsDir = join(folder, `${id}-netns`)
     this.overlayDir = join(folder, `${id}-overlay`)
@@ -43,7 +46,7 @@ export class ClusterNode {
       netnsDir: this.netnsDir,
       overlayDir: this.overlayDir,
       log: this.log,
-      clock: systemClock,
+      clock: this.clock,
       rng,
       ids: idSource(rng),
       hostNetns: this.hostNetns,
@@ -53,7 +56,7 @@ export class ClusterNode {
     this.cluster = new ClusterNetworking({
       controller: this.controller,
       tables: this.tables,
-      clock: systemClock,
+      clock: this.clock,
       log: this.log,
     })
     await this.cluster.begin(this.id, this.address)

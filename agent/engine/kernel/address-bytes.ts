@@ -83,6 +83,11 @@ export function parsePrefix(text: string): { address: Uint8Array; prefixLength: 
   return { address, prefixLength }
 }
 
+/** The address as the kernel's lists have it. An IPv6 address has many spellings. */
+export function canonicalAddress(text: string): string {
+  return text.includes(':') ? formatAddress(parseAddress(text)) : text
+}
+
 /** The 6 bytes of `02:42:ac:11:00:02`; throws `TypeError` for anything else. */
 export function parseMac(text: string): Uint8Array {
   if (!/^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/i.test(text)) throw new TypeError(`not a MAC address: ${text}`)

@@ -11,6 +11,7 @@ import {
   decodeLink,
   decodeNeighbour,
   decodeRoute,
+  decodeRule,
   decodeProxiedAddress,
   linkReferenceBody,
   neighbourBody,
@@ -193,6 +194,10 @@ export class Links implements Disposable {
     return [AddressFamily.ipv4, AddressFamily.ipv6].flatMap((family) =>
       this.dump('list routes', RouteType.getRoute, routeDumpBody(family)).map(decodeRoute),
     )
+  }
+  /** The routing rules of all families. */
+  rules(): Rule[] {
+    return this.dump('list rules', RouteType.getRule, routeDumpBody(AddressFamily.any)).map(decodeRule)
   }
   neighbours(): (Neighbour & { state: number })[] {
     return [AddressFamily.ipv4, AddressFamily.ipv6].flatMap((family) =>

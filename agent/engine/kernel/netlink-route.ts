@@ -171,6 +171,8 @@ export interface Rule {
   priority: number
   /** Only packets of this transport from this port. */
   from?: { protocol: 'tcp' | 'udp' | 'sctp'; port: number }
+  /** Who has made the rule (RTPROT_*). */
+  origin?: number
 }
 
 function linkHeader(writer: NetlinkWriter, index: number, up: boolean | undefined, family = 0): void {
@@ -380,7 +382,7 @@ function gatewayAttribute(writer: NetlinkWriter, family: 4 | 6, gateway: Uint8Ar
     )
 }
 
-/** RTM_GETROUTE for all tables of a family (AF_*). */
+/** RTM_GETROUTE or RTM_GETRULE for all tables of a family (AF_*). */
 export function routeDumpBody(family: number): (writer: NetlinkWriter) => void {
   return (writer) => writer.u8(family).u8(0).u8(0).u8(0).u8(0).u8(0).u8(0).u8(0).u32(0)
 }
@@ -495,12 +497,28 @@ export function ruleBody(rule: Rule): (writer: NetlinkWriter) => void {
     if (rule.mask !== undefined) writer.attributeU32(16, rule.mask)
     if (source) writer.attribute(2, source)
     if (rule.uid !== undefined) writer.attribute(20, Uint8Array.from([...nativeU32(rule.uid), ...nativeU32(rule.uid)]))
+    // FRA_PROTOCOL.
+    if (rule.origin !== undefined) writer.attributeU8(21, rule.origin)
     if (!rule.from) return
     // FRA_IP_PROTO, FRA_SPORT_RANGE (`struct fib_rule_port_range`).
     const { protocol, port } = rule.from
     writer
       .attributeU8(22, transportNumbers[protocol])
       .attribute(23, Uint8Array.from([...nativeU16(port), ...nativeU16(port)]))
+  }
+}
+
+/** Reads RTM_NEWRULE, without the mask, the ports and the origin. */
+export function decodeRule({ payload }: NetlinkMessage): Rule {
+  const attributes = decodeAttributes(payload, 12)
+  const [mark, source, uids] = [attributes.get(10), attributes.get(2), attributes.get(20)]
+  return {
+    family: payload[0] === AddressFamily.ipv6 ? 6 : 4,
+    priority: readU32(attributes.get(6) ?? new Uint8Array()),
+    table: readU32(attributes.get(15) ?? new Uint8Array()),
+    ...(mark && { mark: readU32(mark) }),
+    ...(source && { source: formatAddress(source) }),
+    ...(uids && { uid: readU32(uids) }),
   }
 }
 

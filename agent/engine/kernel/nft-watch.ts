@@ -26,12 +26,11 @@ const receiveBytes = 256 * 1024
 const bufferBytes = 4 * 1024 * 1024
 
 const subsystem = 10 << 8
-/** Messages that remove or change something: tables, chains, rules, sets and elements. */
-const deletions = new Set([2, 5, 8, 11, 14].map((type) => subsystem | type))
+/** NFT_MSG_NEWGEN ends a transaction. Each message before it is a change, whose first attribute names the table. */
 const newGeneration = subsystem | 15
 
 /**
- * Notices when another program removes something from tables of the nftables in the namespace in which the thread
+ * Notices when another program changes tables of the nftables in the namespace in which the thread
  * opened this. The kernel signals SIGIO when there are messages, so nothing blocks or polls.
  */
 export class NftWatch implements Disposable {
@@ -105,12 +104,11 @@ export class NftWatch implements Disposable {
 
   private take(message: NetlinkMessage, found: Set<string>, learn?: (pid: number) => void): void {
     if (message.type === ControlType.error) return
-    if (deletions.has(message.type)) {
+    if (message.type !== newGeneration) {
       const table = readString(decodeAttributes(message.payload, 4).get(1) ?? new Uint8Array())
       if (this.ours(table)) this.touched.add(table)
       return
     }
-    if (message.type !== newGeneration) return
     // NFTA_GEN_PROC_PID: the process of the transaction before this message, in network order.
     const pid = decodeAttributes(message.payload, 4).get(2)
     const maker = pid && pid.length === 4 ? new DataView(pid.buffer, pid.byteOffset).getUint32(0) : 0

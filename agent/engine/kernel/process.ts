@@ -36,6 +36,12 @@ export function isAlive(process: ProcessIdentity): boolean {
   return stat !== undefined && stat.startTicks === process.startTicks && stat.state !== 'Z' && stat.state !== 'X'
 }
 
+/** Whether a signal such as SIGSTOP has stopped this very process. A debugger's stop does not count. */
+export function isStopped(process: ProcessIdentity): boolean {
+  const stat = readStat(process.pid)
+  return stat?.startTicks === process.startTicks && stat.state === 'T'
+}
+
 /**
  * Sends a signal to this very process, never to a later one with the same number. False if it is gone. Throws
  * `SystemCallError` for an unknown signal.

@@ -151,6 +151,13 @@ export class ContainerConnections {
     })
   }
 
+  /** Creates an interface again that another program has deleted. */
+  rejoin(network: StoredNetwork, endpoint: Endpoint): void {
+    this.join(network, endpoint)
+    this.setSysctls(endpoint)
+    this.deps.watchers.rejoined(endpoint.containerId)
+  }
+
   /** Removes an endpoint, its interface and its addresses. */
   async remove(endpoint: Endpoint): Promise<void> {
     const { networks, namespaces } = this.deps

@@ -20,6 +20,8 @@ import { memberOf, publicEndpoint } from './endpoint-view.js'
 import type { Endpoint, Sandbox } from './endpoint.js'
 import { HostFirewall } from './firewall/host-firewall.js'
 import { HostKernel } from './host-kernel.js'
+import { listNetworkParts } from './network-parts.js'
+import { Repairs } from './repairs.js'
 import { Networks, publicNetwork } from './networks.js'
 import type { DataPath } from './drivers/overlay/data-path.js'
 import { NetworkPlugins } from './drivers/plugin/network-plugins.js'
@@ -79,6 +81,7 @@ export class NetworkController implements Disposable {
   readonly networks: Networks
   readonly firewall: HostFirewall
   readonly encryption: Encryption
+  readonly repairs: Repairs
   private readonly plugins: NetworkPlugins | undefined
   private readonly dns: DnsService
   private readonly dnsStandby: DnsStandby | undefined
@@ -96,7 +99,8 @@ export class NetworkController implements Disposable {
   private constructor(private readonly deps: NetworkControllerOptions) {
     const { store, netnsDir, clock, options = {}, overlayNames = noOverlayNames } = deps
     this.kernel = new HostKernel(deps.hostNetns, options.outside)
-    this.firewall = new HostFirewall({ ...deps, kernel: this.kernel, options })
+    this.repairs = new Repairs(deps)
+    this.firewall = new HostFirewall({ ...deps, repairs: this.repairs, kernel: this.kernel, options })
     this.encryption = createEncryption({ ...deps, kernel: this.kernel }, deps.encryption)
     this.addresses = new AddressBook(clock)
     this.endpoints = new EndpointTable(store)
@@ -215,6 +219,8 @@ export class NetworkController implements Disposable {
     await this.networks.followOptions()
     await Promise.all([...liveContainers].map((containerId) => this.dns.ready(containerId)))
     this.dnsStandby?.begin(this.dns)
+    const { networks, endpoints, connections, linked } = this
+    this.repairs.watch(() => listNetworkParts({ networks, endpoints, connections, linked }))
   }
 
   /**
@@ -400,6 +406,7 @@ export class NetworkController implements Disposable {
 
   /** Closes sockets. Networks, containers and rules stay as they are. */
   [Symbol.dispose](): void {
+    this.repairs[Symbol.dispose]()
     this.dnsStandby?.end()
     this.dns[Symbol.dispose]()
     this.firewall[Symbol.dispose]()
@@ -412,6 +419,7 @@ export class NetworkController implements Disposable {
 
   /** Removes the daemon's bridges and table from the kernel, to uninstall. There must be no containers. */
   async tearDown(): Promise<void> {
+    this.repairs[Symbol.dispose]()
     this.firewall.guard.remove()
     await this.firewall.others.remove()
     await this.networks.tearDown()

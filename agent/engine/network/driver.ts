@@ -71,6 +71,13 @@ export interface NetworkDriver {
   createEndpoint?(network: StoredNetwork, endpoint: Endpoint, request: CreatedEndpoint): Promise<Endpoint>
   /** Connects a container's namespace. `endpoint` has its addresses and device names. */
   join(network: StoredNetwork, endpoint: Endpoint, sandbox: OpenSandbox): void
+  /**
+   * Describes the first difference between the network and the kernel. The inside of a container's namespace is not
+   * compared, because the container may have changed it on purpose.
+   */
+  findDrift?(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined
+  /** Restores the network's devices. Returns the endpoints that have lost their interface, and must join again. */
+  repair?(network: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[]
   /** Resolves when the container can reach everything on the network. Without it, that is right after `join`. */
   waitUntilReachable?(network: StoredNetwork): Promise<void>
   /**

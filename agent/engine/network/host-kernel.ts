@@ -3,12 +3,17 @@ import { underlayMtu } from './drivers/overlay/data-path.js'
 import type { HeldPort, HoldPort } from './ports/port-allocator.js'
 import { PortSocket } from '../kernel/socket.js'
 import { deleteFlows } from '../kernel/conntrack.js'
-import { LinkRemover, Links } from '../kernel/link.js'
+import { LinkBatch, LinkRemover, Links } from '../kernel/link.js'
+import type { Rule } from '../kernel/netlink-route.js'
 import { inNetns, Netns } from '../kernel/netns.js'
 import { Nft } from '../kernel/nft.js'
+import { readSysctl } from '../kernel/sysctl.js'
+import { NamespaceState } from './namespace-state.js'
 
 /** IPPROTO_UDP. */
 const udp = 17
+/** RTPROT_KERNEL. */
+const kernelOrigin = 2
 
 /**
  * The host's network namespace: the daemon's own, or the namespace in the given file. Kernel sockets are opened there
@@ -16,6 +21,7 @@ const udp = 17
  */
 export class HostKernel implements Disposable {
   readonly links: Links
+  readonly state: NamespaceState
   readonly nft: Nft
   readonly remover: LinkRemover
   private readonly netns: Netns | undefined
@@ -27,6 +33,7 @@ export class HostKernel implements Disposable {
   ) {
     this.netns = hostNetns === undefined ? undefined : Netns.open(hostNetns)
     this.links = this.run(() => Links.open())
+    this.state = this.run(() => new NamespaceState(this.links))
     this.nft = this.run(() => Nft.open())
     this.remover = this.run(() => new LinkRemover())
   }
@@ -34,6 +41,27 @@ export class HostKernel implements Disposable {
   /** Runs `act` synchronously in the host's namespace. */
   run<T>(act: () => T): T {
     return this.netns ? inNetns(this.netns, act) : act()
+  }
+
+  /**
+   * Adds the routing rules that are missing. They are marked as the kernel's, because systemd-networkd removes all other
+   * foreign rules (networkd.conf(5), ManageForeignRoutingPolicyRules).
+   */
+  ensureRules(rules: readonly Rule[]): void {
+    const present = this.state.read()
+    const batch = new LinkBatch()
+    // The kernel would add a second rule beside one that differs only in its origin.
+    for (const rule of rules) if (!present.hasRule(rule)) batch.addRule({ ...rule, origin: kernelOrigin })
+    this.links.apply(batch)
+  }
+
+  /** Describes the first parameter that exists and has another value. */
+  findSysctlDrift(wanted: Readonly<Record<string, string>>): string | undefined {
+    for (const [name, value] of Object.entries(wanted)) {
+      const present = this.run(() => readSysctl(name)) ?? value
+      if (present !== value) return `${name.replaceAll('/', '.')} is ${present} instead of ${value}`
+    }
+    return undefined
   }
 
   /** Whether clients connect to published ports outside of this namespace. */
@@ -76,6 +104,7 @@ export class HostKernel implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.state.close()
     this.links.close()
     this.remover[Symbol.dispose]()
     this.nft.close()

@@ -104,6 +104,9 @@ export class Networks {
   get(id: string): StoredNetwork | undefined {
     return this.table.get(id)
   }
+  getUnlessLeaving(id: string): StoredNetwork | undefined {
+    return this.leaving.has(id) ? undefined : this.table.get(id)
+  }
   /**
    * Finds a network by id, name or prefix of the id. Throws `notFound`, also while it is being removed, or `invalid` if
    * several match.

@@ -14,6 +14,8 @@ export interface SandboxWatcher {
   ): void
   /** Resolves when the last update for the container is applied. Without this method, that is at once. */
   ready?(containerId: string): Promise<void>
+  /** Called when an interface of the container was created again, and so has lost its routes and settings. */
+  rejoined?(containerId: string): void
   /** Called before its namespace is removed or released. */
   removed(containerId: string): void
 }
@@ -42,6 +44,10 @@ export class SandboxWatchers {
 
   changed(containerId: string): void {
     for (const watcher of this.watchers) this.notify(watcher, containerId)
+  }
+
+  rejoined(containerId: string): void {
+    for (const watcher of this.watchers) watcher.rejoined?.(containerId)
   }
 
   notify(watcher: SandboxWatcher, containerId: string): void {

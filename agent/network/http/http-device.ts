@@ -5,6 +5,7 @@ import type { Rule } from '#engine/kernel/netlink-route.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { StoredNetwork } from '#engine/network/endpoint.js'
+import type { ExpectedDevice } from '#engine/network/namespace-state.js'
 import type { ClusterTables } from '../tables/cluster-tables.js'
 import { storedNetwork } from '../tables/stored-network.js'
 import { fullHttpTable, httpTable, removeHttpTable } from './http-ruleset.js'
@@ -27,6 +28,8 @@ export class HttpDevice {
   /** The network and the address that the kernel has. Empty for none, and undefined if that is not known. */
   private applied: string | undefined
   private rules: string | undefined
+  /** What the kernel has to keep. */
+  private expected: { device: ExpectedDevice; rules: Rule[] } | undefined
 
   constructor(private readonly deps: HttpDeviceDeps) {
     const { firewall, kernel } = deps.controller
@@ -42,10 +45,22 @@ export class HttpDevice {
     const address = table?.endpoints.get(controller.dataPath?.nodeId ?? '')?.addresses[0]
     const wanted = table && address !== undefined ? `${table.network.id} ${address}` : ''
     if (wanted === this.applied) return
-    this.applied = undefined
+    this.applied = this.expected = undefined
     await this.removeOthers(wanted === '' ? undefined : table?.network.id)
     if (table && address !== undefined) await this.plug(storedNetwork(table.network), address)
     this.applied = wanted
+  }
+
+  findDrift(): string | undefined {
+    if (!this.expected) return undefined
+    const present = this.deps.controller.kernel.state.read()
+    return present.findDeviceDrift(this.expected.device) ?? present.findRuleDrift(this.expected.rules)
+  }
+
+  /** Like `reconcile`, but relies on nothing that the kernel had before. */
+  restore(): Promise<void> {
+    this.applied = undefined
+    return this.reconcile()
   }
 
   private async plug(network: StoredNetwork, address: string): Promise<void> {
@@ -66,14 +81,15 @@ export class HttpDevice {
     if (device?.mac !== mac) batch.setLink(index, { mac })
     for (const old of kernel.links.addresses())
       if (old.index === index && old.address !== address) batch.deleteAddress(old).deleteRule(sourceRule)
-    kernel.links.apply(
-      batch
-        .addAddress({ index, address, prefixLength: 32 })
-        .setLink(index, { up: true })
-        .setRoute({ family: 4, destination: subnet, index, source: address, table: routingTable })
-        .addRule({ ...userRule, uid })
-        .addRule({ ...sourceRule, source: address }),
-    )
+    const own = { index, address, prefixLength: 32 }
+    const route = { family: 4, destination: subnet, index, source: address, table: routingTable } as const
+    const routingRules = [
+      { ...userRule, uid },
+      { ...sourceRule, source: address },
+    ]
+    kernel.links.apply(batch.addAddress(own).setLink(index, { up: true }).setRoute(route))
+    kernel.ensureRules(routingRules)
+    this.expected = { device: { name: httpDevice, mac, addresses: [own], routes: [route] }, rules: routingRules }
   }
 
   /** Takes the host off every network of proxies but this one, also after an earlier daemon. */

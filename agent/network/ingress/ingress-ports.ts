@@ -1,3 +1,4 @@
+import { closeSync } from 'node:fs'
 import { errnoOf, messageOf } from '#base/errors.js'
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
@@ -9,12 +10,14 @@ import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
 import type { SleepState } from '#model/network-table.js'
+import type { RefusedPort } from '../tables/cluster-tables.js'
 import { HeldRequests, type WakeService } from '../tables/held-requests.js'
 import type { IngressPort } from './ingress-ruleset.js'
 import { TcpProxy } from '#engine/network/ports/tcp-proxy.js'
 
 /** A published port of the ingress network, and how to serve it. */
 export interface MeshPort extends IngressPort {
+  serviceName: string
   /** Whether connections go through the daemon, which adds a PROXY protocol header. */
   proxied: boolean
   /** Set for a TCP port of a service that may sleep. The daemon accepts the connections that no rule redirects. */
@@ -36,7 +39,7 @@ const backlog = 511
 interface Taken {
   proxied: boolean
   /** The families in which the port was free. */
-  families: ReadonlySet<4 | 6>
+  families: Set<4 | 6>
   sockets: HeldPort[]
   proxy?: TcpProxy
   port: MeshPort
@@ -48,7 +51,7 @@ interface Taken {
  */
 export class IngressPorts {
   private readonly taken = new Map<string, Taken>()
-  private readonly refused = new Set<string>()
+  private refused = new Map<string, RefusedPort>()
   private readonly waiting: HeldRequests
   /** The services that may sleep and have no serving task. */
   private readonly sleepers = new Map<string, SleepState>()
@@ -57,9 +60,9 @@ export class IngressPorts {
     this.waiting = new HeldRequests({ ...deps, stateOf: (id) => this.sleepers.get(id) })
   }
 
-  /** Whether some ports could not be reserved, so that a retry is useful. */
-  get incomplete(): boolean {
-    return this.refused.size > 0
+  /** The ports that could not be reserved. Each call of `hold` tries them again. */
+  get refusals(): RefusedPort[] {
+    return [...this.refused.values()]
   }
 
   /**
@@ -71,7 +74,7 @@ export class IngressPorts {
       if (port?.proxied === one.proxied && !port.sleeper === !one.port.sleeper) one.port = port
       else this.release(key, one)
     }
-    const refused = new Set<string>()
+    const refused = new Map<string, RefusedPort>()
     const ours = new Map<string, IngressPort>()
     for (const [key, port] of wanted) {
       const present = this.taken.get(key)
@@ -84,8 +87,7 @@ export class IngressPorts {
       if (taken.families.size > 0) this.taken.set(key, taken)
       if (taken.families.size > 0 && !port.proxied) ours.set(key, ofFamilies(port, taken.families))
     }
-    this.refused.clear()
-    for (const key of refused) this.refused.add(key)
+    this.refused = refused
     this.setSleepers(wanted.values())
     return ours
   }
@@ -113,49 +115,43 @@ export class IngressPorts {
     this.taken.delete(key)
   }
 
-  private take(key: string, port: MeshPort, present: Taken | undefined, refused: Set<string>): Taken {
-    const families = new Set(present?.families)
-    const taken: Taken = {
-      proxied: port.proxied,
-      families,
-      sockets: present?.sockets ?? [],
-      port,
-      ...(present?.proxy && { proxy: present.proxy }),
-    }
+  private take(key: string, port: MeshPort, present: Taken | undefined, refused: Map<string, RefusedPort>): Taken {
+    const taken: Taken = present ?? { proxied: port.proxied, families: new Set(), sockets: [], port }
+    const { families } = taken
     if (port.proxied || port.sleeper) taken.proxy ??= this.proxyOf(taken)
     for (const family of [4, 6] as const) {
       if (families.has(family)) continue
       try {
-        if (taken.proxy) {
-          taken.proxy.listen(
-            this.deps.kernel.run(() =>
-              openSocket({
-                protocol: 'tcp',
-                family,
-                bind: { address: anyAddress[family], port: port.port, reuseAddress: true },
-                backlog,
-              }),
-            ),
-          )
-          const exposed = family === 4 && this.deps.kernel.expose('tcp', anyAddress[family], port.port)
-          if (exposed) taken.sockets.push(exposed)
-        } else taken.sockets.push(this.deps.kernel.holdPort(port.protocol, anyAddress[family], port.port))
+        if (taken.proxy) taken.proxy.listen(this.openListener(taken, family))
+        else taken.sockets.push(this.deps.kernel.holdPort(port.protocol, anyAddress[family], port.port))
         families.add(family)
       } catch (thrown) {
         const absent = noFamily.has(errnoOf(thrown) ?? '')
         // SCTP sockets need a kernel module that some hosts lack. The rules do not.
         if (absent && port.protocol === 'sctp') families.add(family)
-        else if (!absent || family === 4) {
-          refused.add(key)
-          const how = family === 6 ? ' over IPv6' : ''
-          if (!this.refused.has(key))
-            this.deps.log.warn(
-              `published port ${key} does not lead to its service on this node${how}: ${messageOf(thrown)}`,
-            )
+        else if ((!absent || family === 4) && !refused.has(key)) {
+          const cause = errnoOf(thrown) === 'EADDRINUSE' ? 'another program or container has it' : messageOf(thrown)
+          const reason = family === 6 ? `${cause} (only IPv6)` : cause
+          refused.set(key, { port: `${port.port}/${port.protocol}`, serviceName: port.serviceName, reason })
         }
       }
     }
     return taken
+  }
+
+  /** Returns the socket's descriptor. A failure leaves the port free for the next try. */
+  private openListener({ port: { port }, sockets }: Taken, family: 4 | 6): number {
+    const { kernel } = this.deps
+    const bind = { address: anyAddress[family], port, reuseAddress: true }
+    const fd = kernel.run(() => openSocket({ protocol: 'tcp', family, bind, backlog }))
+    try {
+      const exposed = family === 4 && kernel.expose('tcp', bind.address, port)
+      if (exposed) sockets.push(exposed)
+      return fd
+    } catch (thrown) {
+      closeSync(fd)
+      throw thrown
+    }
   }
 
   private proxyOf(taken: Taken): TcpProxy {

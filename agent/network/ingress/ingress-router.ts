@@ -1,7 +1,6 @@
-import type { Timer } from '#base/clock.js'
 import { Sequencer } from '#base/sequencer.js'
 import { TrackedFlows } from '#engine/kernel/conntrack.js'
-import type { ClusterNetwork, ClusterTables, Touched } from '../tables/cluster-tables.js'
+import type { ClusterNetwork, ClusterTables, RefusedPort, Touched } from '../tables/cluster-tables.js'
 import { storedNetwork } from '../tables/stored-network.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { SandboxWatcher } from '#engine/network/sandbox-watchers.js'
@@ -53,9 +52,6 @@ import { StaleFlows } from '../vip/stale-flows.js'
  *   also does so for a connection that it has held while the service woke.
  */
 
-/** How often to check that the host still has the address of its device on the ingress network. */
-const addressCheckMs = 3_000
-
 /**
  * The routing mesh on this node: published ports of services lead to their tasks on any node. Packets enter the ingress
  * network unchanged, so tasks see the client's own address.
@@ -71,7 +67,6 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   private readonly device: IngressDevice
   private readonly table: IngressTable
   private loaded = false
-  private addressCheck: Timer | undefined
   /** Runs changes one after another. */
   private readonly work = new Sequencer()
   private datagrams: { table: ClusterNetwork; version: number; byAddress: Map<string, DatagramPort[]> } | undefined
@@ -116,6 +111,11 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     this.syncCallers()
   }
 
+  rejoined(containerId: string): void {
+    this.returnRoutes.restore(containerId)
+    if (this.loaded) this.localRoutes.reconcile()
+  }
+
   removed(containerId: string): void {
     this.returnRoutes.delete(containerId)
     if (this.localRoutes.delete(containerId) && this.loaded) this.localRoutes.reconcile()
@@ -128,7 +128,9 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (touched.peers) this.returnRoutes.update()
     return this.reconcileIf(
       (table) =>
-        touched.networks.has(table.network.id) || touched.services.has(table.network.id) || this.held.incomplete,
+        touched.networks.has(table.network.id) ||
+        touched.services.has(table.network.id) ||
+        this.refusedPorts.length > 0,
     )
   }
 
@@ -138,30 +140,36 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return this.reconcileIf(() => true)
   }
 
-  /** Restores the device and the rules, after another program changed them or the host's address. */
-  restore(): void {
-    this.work
-      .run(async () => {
-        const table = this.ingressNetwork()
-        if (!this.loaded || !table) return
-        this.loaded = false
-        await this.reconcilePorts(table)
-      })
-      .catch((err: unknown) => this.deps.log.error('cannot restore the rules of published ports', { err }))
+  get refusedPorts(): RefusedPort[] {
+    return this.held.refusals
   }
 
-  /** Follows the host's addresses, now and from now on, also while no manager sends tables. */
-  followAddress(): void {
-    const { dataPath } = this.controller
-    this.addressCheck?.cancel()
-    if (!dataPath) return
-    this.addressCheck = this.deps.clock.setTimer(addressCheckMs, () => this.followAddress())
-    try {
-      this.device.dropLostAddress(dataPath)
-      if (this.device.isOutdated(dataPath)) this.restore()
-    } catch (err) {
-      this.deps.log.warn('cannot check the address of the device for published ports', { err })
-    }
+  /** Publishes the refused ports that are free now, and touches no other. */
+  async retryRefusedPorts(): Promise<void> {
+    if (this.refusedPorts.length > 0) await this.reconcileIf(() => true)
+  }
+
+  /** Also follows the host's addresses while no manager sends tables. The firewall's guard watches the table. */
+  findDrift(): string | undefined {
+    const { dataPath, firewall } = this.controller
+    if (!dataPath) return undefined
+    return (
+      this.device.findDrift(dataPath) ??
+      firewall.forwarding.findDrift(this.device.families) ??
+      this.localRoutes.findDrift()
+    )
+  }
+
+  /** Restores the device, routes and rules, after another program changed them or the host's address. */
+  restore(): Promise<void> {
+    return this.work.run(async () => {
+      const { dataPath } = this.controller
+      if (dataPath) this.device.dropLostAddress(dataPath)
+      const table = this.ingressNetwork()
+      if (!this.device.isPlugged || !table) return
+      this.loaded = false
+      await this.reconcilePorts(table)
+    })
   }
 
   /** Stops publishing all ports on this node. */
@@ -173,7 +181,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return this.work.run(async () => {
       const table = this.ingressNetwork()
       if (!table) {
-        if (this.loaded) this.takeDown()
+        if (this.device.isPlugged) this.takeDown()
       } else if (!this.loaded || concerns(table)) {
         await this.reconcilePorts(table)
         this.returnRoutes.updatePorts()
@@ -192,7 +200,6 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   /** Closes sockets. The rules stay. */
   [Symbol.dispose](): void {
-    this.addressCheck?.cancel()
     this.held.end(true)
     this.table[Symbol.dispose]()
   }
@@ -206,7 +213,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     const published = this.portsOf(table)
     if (!dataPath || dataPath.port === 0) return
     // Nothing is created before the first published port. Then it stays for later ones.
-    if (published.size === 0 && !this.loaded) return
+    if (published.size === 0 && !this.device.isPlugged) return
     if (!this.loaded || !this.device.isPluggedInto(table.network.id)) await this.plug(table)
     const wanted = this.held.hold(published)
     const fresh = !this.loaded
@@ -220,7 +227,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       this.table.change(gone, come)
     }
     this.loaded = true
-    if (fresh) this.localRoutes.reconcile()
+    if (fresh) this.localRoutes.restore()
     this.forgetFlows(wanted)
     this.ports.clear()
     for (const [key, port] of wanted) this.ports.set(key, port)
@@ -231,7 +238,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     const { dataPath } = controller
     if (!dataPath) return
     const stored = storedNetwork(network)
-    await controller.firewall.forwarding.allow(this.device.plug(stored, dataPath))
+    this.device.plug(stored, dataPath)
+    await controller.firewall.forwarding.allow(this.device.families)
     // Store it, so that the next daemon keeps the devices.
     if (!controller.networks.get(stored.id)) {
       controller.networks
@@ -245,14 +253,21 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     try {
       this.table.changeElements((name) => this.callers.changes(name, false))
     } catch (err) {
-      this.deps.log.warn('another program changed the table of published ports: loading it again', { err })
-      this.restore()
+      this.deps.log.warn('cannot change the table of published ports', { err })
+      this.controller.firewall.guard.changed(new Set([ingressTables[0]]))
     }
   }
 
   private portsOf(table: ClusterNetwork): Map<string, MeshPort> {
     const ports = new Map<string, MeshPort>()
-    for (const { serviceId, ports: published, preferLocal, proxyProtocolPorts, sleep } of table.services.values()) {
+    for (const {
+      serviceId,
+      name,
+      ports: published,
+      preferLocal,
+      proxyProtocolPorts,
+      sleep,
+    } of table.services.values()) {
       const { tables } = this
       const { dataPath } = this.controller
       const serving = sleep === 'asleep' ? [] : tables.backends(table.network.id, serviceId)
@@ -264,6 +279,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
         ports.set(`${protocol}/${publishedPort}`, {
           protocol,
           port: publishedPort,
+          serviceName: name,
           backends,
           proxied: protocol === 'tcp' && proxyProtocolPorts.includes(publishedPort),
           ...(protocol === 'tcp' && sleep && { sleeper: { serviceId, state: sleep } }),

@@ -23,7 +23,7 @@ interface NextHop {
 interface Task {
   address: string
   gateway: Endpoint
-  /** Read from the kernel once, because a task's bridge does not change. */
+  /** Read from the kernel once, and again after a repair. */
   nextHop: NextHop | undefined
 }
 
@@ -82,6 +82,25 @@ export class LocalRoutes {
     }
   }
 
+  findDrift(): string | undefined {
+    const { kernel, present } = this
+    if (!present) return undefined
+    const state = kernel.state.read()
+    const routes = [...present].map(([address, nextHop]) => routeTo(address, nextHop))
+    let drift = state.findRuleDrift([rule]) ?? state.findRouteDrift(routes)
+    const bridges = new Set(routes.map(({ index }) => index))
+    for (const { index, name } of state.devices.values())
+      if (bridges.has(index)) drift ??= kernel.findSysctlDrift({ [`net/ipv4/conf/${name}/rp_filter`]: '2' })
+    return drift
+  }
+
+  /** Like `reconcile`, but relies on nothing that the kernel had before. */
+  restore(): void {
+    this.present = undefined
+    for (const task of this.tasks.values()) task.nextHop = undefined
+    this.reconcile()
+  }
+
   /** Removes everything from the kernel. */
   end(): void {
     const batch = new LinkBatch().deleteRule(rule)
@@ -91,7 +110,7 @@ export class LocalRoutes {
   }
 
   private begin(): Map<string, NextHop | undefined> {
-    this.kernel.links.apply(new LinkBatch().addRule(rule))
+    this.kernel.ensureRules([rule])
     // Routes of an earlier daemon are set again, or removed.
     return this.readRoutes()
   }
@@ -107,7 +126,7 @@ export class LocalRoutes {
 
   private nextHopOf({ hostLink, ipv4Address }: Endpoint): NextHop | undefined {
     const index = this.kernel.links.find(hostLink)?.master
-    return index === undefined ? undefined : { via: ipv4Address, index }
+    return index ? { via: ipv4Address, index } : undefined
   }
 
   private letAnswersIn(index: number): void {

@@ -106,6 +106,12 @@ export class ReturnRoutes {
     this.attempt(containerId)
   }
 
+  /** Sets the task's routes again, which the kernel has removed with an interface. */
+  restore(containerId: string): void {
+    this.tasks.get(containerId)?.routed.clear()
+    this.attempt(containerId)
+  }
+
   delete(containerId: string): void {
     this.tasks.delete(containerId)
   }

@@ -1,3 +1,4 @@
+import type { Trouble } from '#engine/network/repairs.js'
 import { isHttpNetwork } from '#model/http-network.js'
 import type { Network } from '#model/network.js'
 import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/network-table.js'
@@ -44,12 +45,12 @@ export interface Touched {
   peers: boolean
 }
 
-/** A current failure. */
-export interface Trouble {
-  /** Undefined if all networks may be affected. */
-  networkId: string | undefined
-  /** A sentence with the kernel's error. */
-  text: string
+/** A published port that this node cannot open, usually because another program has it. */
+export interface RefusedPort {
+  /** Such as `8080/tcp`. */
+  port: string
+  serviceName: string
+  reason: string
 }
 
 /** The tables that the managers sent to this node, in memory. */
@@ -61,6 +62,8 @@ export class ClusterTables {
   nodeCount = 0
   /** The parts of the tables that this node could not apply. Set by the code that updates the kernel. */
   troubles: () => readonly Trouble[] = () => []
+  /** Set like `troubles`. */
+  refusedPorts: () => readonly RefusedPort[] = () => []
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false
   /** Called after each change. */
@@ -77,6 +80,11 @@ export class ClusterTables {
     return this.troubles()
       .filter((one) => one.networkId === undefined || one.networkId === networkId)
       .map(({ text }) => text)
+  }
+
+  /** The failures of the HTTP proxies' own network, which the proxy reports as its problem. */
+  get httpTroubles(): Trouble[] {
+    return this.troubles().filter(({ networkId }) => networkId !== undefined && networkId === this.http?.network.id)
   }
 
   /** Whether any network has a service. */

@@ -14,7 +14,7 @@ import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { clusterScope } from '../tables/cluster-names.js'
 import { vniOption } from '#model/network.js'
-import { preferReachable, type ClusterNetwork } from '../tables/cluster-tables.js'
+import { preferReachable, type ClusterNetwork, type RefusedPort } from '../tables/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
 
 export interface TraceDeps {
@@ -24,6 +24,7 @@ export interface TraceDeps {
   peers: ReadonlyMap<string, NetworkPeer>
   /** The problems of a network on this node, in sentences. */
   troublesOf: (networkId: string) => string[]
+  refusedPorts?: readonly RefusedPort[]
   hostname: string
   clock: Clock
   rng: Rng
@@ -302,7 +303,7 @@ function expectedAddresses(table: ClusterNetwork, service: NetworkService): stri
 }
 
 async function tracePorts(
-  { controller, clock }: TraceDeps,
+  { controller, clock, refusedPorts }: TraceDeps,
   service: NetworkService,
   problems: string[],
 ): Promise<TracedPort[]> {
@@ -316,12 +317,15 @@ async function tracePorts(
       Result: 'skipped',
       Reason: reason,
     })
+    const refused = refusedPorts?.find(({ port }) => port === `${publishedPort}/${protocol}`)
     let check: TracedCheck
     if (publishMode !== 'ingress') check = skippedCheck('published by the nodes of its tasks alone')
+    // An answer would come from the other program.
+    else if (refused) check = { ...skippedCheck(refused.reason), Result: 'fails' }
     else check = await checkPort((act) => controller.kernel.run(act), address, { protocol, port: publishedPort }, clock)
     if (check.Result === 'fails')
       problems.push(
-        `published port ${publishedPort}/${protocol} does not answer on this node (${address}): ${check.Reason ?? ''}`,
+        `published port ${publishedPort}/${protocol} does not ${refused ? 'lead to the service' : 'answer'} on this node (${address}): ${check.Reason ?? ''}`,
       )
     return {
       Protocol: protocol,

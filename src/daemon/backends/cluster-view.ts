@@ -12,6 +12,7 @@ import type { ServiceTrace, TraceRequest } from '#model/service-trace.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { ClusterTables, type ClusterNetwork } from '#agent/network/tables/cluster-tables.js'
 import { traceService } from '#agent/network/trace/trace.js'
+import { isOpenProblem, type Problem } from '#model/problem.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-tables.js'
 
@@ -23,6 +24,8 @@ export interface ClusterViewDeps {
   control: () => Control | undefined
   /** Throws Docker's error on workers. */
   needControl: () => Control
+  /** The swarm's problems. Empty on workers. */
+  listProblems: () => readonly Problem[]
   clock: Clock
   rng: Rng
 }
@@ -61,13 +64,25 @@ export class ClusterView {
     if (service && ![...networks.values()].some(({ services }) => services.has(service.id)))
       return this.offNetworks(service, from)
     const troublesOf = (networkId: string): string[] => this.troublesOf(networkId)
-    return traceService({ controller, networks, peers, troublesOf, hostname: hostname(), clock, rng }, request, from)
+    const refusedPorts = tables.refusedPorts()
+    const deps = { controller, networks, peers, troublesOf, refusedPorts, hostname: hostname(), clock, rng }
+    const trace = await traceService(deps, request, from)
+    return { ...trace, Problems: [...trace.Problems, ...this.listPortsTakenElsewhere(trace)] }
   }
 
   /** Traces from another node, which needs a manager. Throws `unavailable` if that node is not connected. */
   async traceFrom(node: string, request: TraceRequest): Promise<ServiceTrace> {
     const control = this.deps.needControl()
     return ask({ askNode: control.askNode, clock: this.deps.clock }, node, questions.trace, request)
+  }
+
+  /** The id of such a problem ends with the port. */
+  private listPortsTakenElsewhere({ From, Ports }: ServiceTrace): string[] {
+    return this.deps
+      .listProblems()
+      .filter((problem) => problem.code === 'port-taken' && isOpenProblem(problem) && problem.nodeId !== From.NodeID)
+      .filter(({ id }) => Ports.some(({ PublishedPort, Protocol }) => id.endsWith(`/${PublishedPort}/${Protocol}`)))
+      .map(({ message }) => message)
   }
 
   /** On a manager: the service's networks that this node is not on. */

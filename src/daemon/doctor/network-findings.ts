@@ -2,43 +2,61 @@ import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import type { Finding } from '#model/doctor-report.js'
 import { isEncrypted } from '#model/encrypted-option.js'
 import { httpNetworkName } from '#model/http-network.js'
+import { problemCodes, type ProblemCode } from '#model/problem-codes.js'
+import { ok } from './finding.js'
 
 const namedMax = 10
 
-/** Findings for this host's encrypted tunnels, and for its way from the HTTP proxy to tasks. */
+/** Findings for what this host cannot repair in its networks, for its tunnels, and for its way from the proxy to tasks. */
 export function networkFindings(tables: ClusterTables, withoutHandshake: readonly string[]): Finding[] {
-  return [...tunnelFindings(tables, withoutHandshake), ...httpNetworkFindings(tables)]
+  return [
+    ...portFindings(tables),
+    ...damageFindings(tables),
+    ...tunnelFindings(tables, withoutHandshake),
+    ...httpNetworkFindings(tables),
+  ]
+}
+
+function findingWithCode(Code: ProblemCode, Message: string): Finding {
+  const { check: Check, remedy: Remedy } = problemCodes[Code]
+  return { Check, Level: 'problem', Message, Remedy, Code }
+}
+
+function portFindings(tables: ClusterTables): Finding[] {
+  return tables
+    .refusedPorts()
+    .slice(0, namedMax)
+    .map(({ port, serviceName, reason }) => ({
+      ...findingWithCode('port-taken', `port ${port} does not lead to service ${serviceName}: ${reason}`),
+      Remedy: `stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" names there, or publish another port`,
+      Key: port,
+    }))
+}
+
+/** The proxy reports the failures of its own network, so that each is one problem. */
+function damageFindings(tables: ClusterTables): Finding[] {
+  const ofProxy = new Set(tables.httpTroubles.map(({ key }) => key))
+  return tables
+    .troubles()
+    .filter(({ key }) => !ofProxy.has(key))
+    .slice(0, namedMax)
+    .map(({ key, text }) => ({ ...findingWithCode('network-damaged', text), Key: key }))
 }
 
 /** A node that does not answer at all has a finding of its own. */
 function tunnelFindings({ peers, lost }: ClusterTables, nodeIds: readonly string[]): Finding[] {
   const names = nodeIds.filter((id) => !lost.has(id)).map((id) => peers.get(id)?.hostname ?? id)
   if (names.length === 0) return []
-  return [
-    {
-      Check: 'encryption',
-      Level: 'problem',
-      Message: `no WireGuard handshake with ${names.slice(0, namedMax).join(', ')}${names.length > namedMax ? ', ...' : ''}: encrypted networks and HTTP routes do not reach tasks there`,
-      Remedy: 'open the ports 51820/udp to 51839/udp between the hosts',
-    },
-  ]
+  const message = `no WireGuard handshake with ${names.slice(0, namedMax).join(', ')}${names.length > namedMax ? ', ...' : ''}: encrypted networks and HTTP routes do not reach tasks there`
+  return [findingWithCode('tunnel-down', message)]
 }
 
 function httpNetworkFindings(tables: ClusterTables): Finding[] {
   const network = tables.http?.network
-  if (!network) return []
-  const Check = 'routes'
-  const troubles = tables.troublesOf(network.id)
-  if (troubles.length > 0) return troubles.map((Message) => ({ Check, Level: 'problem', Message }))
+  if (!network || tables.troublesOf(network.id).length > 0) return []
   if (isEncrypted(network.spec.driver.options))
-    return [{ Check, Level: 'ok', Message: 'requests travel to tasks on other hosts encrypted' }]
+    return [ok('routes', 'requests travel to tasks on other hosts encrypted')]
   if (tables.peers.size < 2) return []
-  return [
-    {
-      Check,
-      Level: 'warning',
-      Message: `requests travel to tasks on other hosts unencrypted: a node could not encrypt when network ${httpNetworkName} was created`,
-      Remedy: 'give all nodes WireGuard, then have the network created again: docs/reference/https.md has the steps',
-    },
-  ]
+  const message = `requests travel to tasks on other hosts unencrypted: a node could not encrypt when network ${httpNetworkName} was created`
+  return [{ ...findingWithCode('routes-unencrypted', message), Level: 'warning' }]
 }

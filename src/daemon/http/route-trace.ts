@@ -58,6 +58,7 @@ export async function traceRoute(deps: RouteTraceDeps, text: string): Promise<Ht
   const steps = [
     nameStep,
     ...ofAddresses.flatMap(({ port: step }) => step),
+    ...proxySteps(view),
     ...(usesTls ? [certificateStep(deps, certificateName)] : []),
     routeStep(found, name, status),
     tasksStep(view, found, status),
@@ -140,6 +141,13 @@ function portRemedy(view: ReadTx, owner: string | undefined): string {
   const name = owner === 'this host' ? hostname() : owner.slice('node '.length)
   const reported = proxyProblems(view).find(({ NodeName }) => NodeName === name)
   return reported ? `on ${owner}: ${reported.Error}` : `check the firewall of ${owner}, and run "skep doctor"`
+}
+
+/** Clients may reach other nodes than this host does, so a fault of any node's proxy is worth a warning. */
+function proxySteps(view: ReadTx): Finding[] {
+  return proxyProblems(view)
+    .slice(0, addressesMax)
+    .map((one) => ({ Check: 'proxy', Level: 'warning', Message: `on node ${one.NodeName}: ${one.Error}` }))
 }
 
 function certificateStep({ view, clock }: RouteTraceDeps, name: string): Finding {

@@ -1,4 +1,3 @@
-import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { bootId, readSysctl, writeSysctl } from '../../kernel/sysctl.js'
 import type { HostKernel } from '../host-kernel.js'
@@ -18,15 +17,8 @@ interface TurnedOn {
 
 const storeKey = 'host/forwarding'
 
-/**
- * How often to check that forwarding is still on. The kernel's notifications would also report all settings of
- * every interface.
- */
-const checkPeriodMs = 5_000
-
 export interface ForwardingDeps {
   kernel: HostKernel
-  clock: Clock
   store: NetworkStore
   log: Logger
   /** Whether this daemon turns forwarding on. Otherwise the administrator does. */
@@ -42,9 +34,8 @@ export interface ForwardingDeps {
  * interfaces, so turning it on would make the host a router between its other networks. Therefore the host's rules
  * first drop what does not belong to containers. If forwarding was already on, nothing is closed.
  */
-export class Forwarding implements Disposable {
+export class Forwarding {
   private turnedOn: TurnedOn
-  private timer: Timer | undefined
   /** Whether the log says that the administrator left it off. */
   private isReported = false
 
@@ -62,7 +53,7 @@ export class Forwarding implements Disposable {
   /** Turns forwarding on for these families. Rejects with the kernel's error. */
   async allow(families: readonly Family[]): Promise<void> {
     const { kernel, store, log } = this.deps
-    const off = families.filter((family) => kernel.run(() => readSysctl(parameters[family])) === '0')
+    const off = this.listTurnedOff(families)
     if (off.length === 0) return
     if (!this.deps.turnsOn) {
       if (!this.isReported) log.warn('IP forwarding is off: containers do not reach the outside', { families: off })
@@ -89,30 +80,15 @@ export class Forwarding implements Disposable {
     }
   }
 
-  /** Turns forwarding on again when another program turns it off, for example by reloading sysctl.conf. */
-  keepOn(needed: () => readonly Family[]): void {
-    if (!this.deps.turnsOn) return
-    const { clock, log } = this.deps
-    this.timer = clock.setTimer(checkPeriodMs, () => {
-      const round = this.timer
-      void this.restore(needed)
-        .catch((err: unknown) => log.error('IP forwarding is off: containers do not reach the outside', { err }))
-        .then(() => {
-          if (this.timer === round) this.keepOn(needed)
-        })
-    })
+  /** Another program may turn forwarding off, for example by reloading sysctl.conf. */
+  findDrift(families: readonly Family[]): string | undefined {
+    if (!this.deps.turnsOn) return undefined
+    const [off] = this.listTurnedOff(families)
+    return off && `IPv${off} forwarding is off`
   }
 
-  [Symbol.dispose](): void {
-    this.timer?.cancel()
-    this.timer = undefined
-  }
-
-  private async restore(needed: () => readonly Family[]): Promise<void> {
-    const off = needed().filter((family) => this.deps.kernel.run(() => readSysctl(parameters[family])) === '0')
-    if (off.length === 0) return
-    this.deps.log.warn('IP forwarding was turned off, which containers need: turning it on again', { families: off })
-    await this.allow(off)
+  private listTurnedOff(families: readonly Family[]): Family[] {
+    return families.filter((family) => this.deps.kernel.run(() => readSysctl(parameters[family])) === '0')
   }
 
   /**

@@ -8,6 +8,7 @@ import { HostTable } from './host-table.js'
 import { ingressDevice } from './ingress-marks.js'
 import { TableGuard } from './table-guard.js'
 import { OtherFirewalls } from './other-firewalls.js'
+import type { Part, Repairs } from '../repairs.js'
 import type { NetworkStore } from '../store.js'
 import type { Family } from '../types.js'
 import type { NetworkOptions } from '../options.js'
@@ -15,6 +16,7 @@ import type { NetworkOptions } from '../options.js'
 export interface HostFirewallDeps {
   kernel: HostKernel
   store: NetworkStore
+  repairs: Repairs
   clock: Clock
   log: Logger
   options: NetworkOptions
@@ -67,14 +69,19 @@ export class HostFirewall implements Disposable {
   async start(forwarded: () => readonly Family[]): Promise<void> {
     this.guard.start()
     this.deps.kernel.run(keepHalfClosedConnections)
-    this.forwarding.keepOn(forwarded)
+    const part: Part = {
+      key: 'forwarding',
+      trouble: 'containers do not reach the outside',
+      findDrift: () => this.forwarding.findDrift(forwarded()),
+      applyAll: () => this.forwarding.allow(forwarded()),
+    }
+    this.deps.repairs.watch(() => [part])
     await this.others.start()
   }
 
   /** Stops watching. The rules stay. */
   [Symbol.dispose](): void {
     this.guard[Symbol.dispose]()
-    this.forwarding[Symbol.dispose]()
     this.others[Symbol.dispose]()
   }
 }

@@ -3,18 +3,19 @@ import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { NftWatch } from '../../kernel/nft-watch.js'
 import type { HostKernel } from '../host-kernel.js'
+import type { Part, Repairs } from '../repairs.js'
 import { markChains } from './ingress-marks.js'
 
 /** The shortest time between two restores, because another program may keep removing the tables. */
 const restorePeriodMs = 200
 
 /**
- * Restores this host's tables when another program removes them, as the reload of a firewall does. The kernel reports
+ * Restores this host's tables when another program changes them, as the reload of a firewall does. The kernel reports
  * the change at once. Until then, a second table that this process owns, which others cannot remove, keeps
  * connection tracking active, so that established flows continue.
  */
 export class TableGuard implements Disposable {
-  private readonly restorers = new Map<string, () => void>()
+  private readonly parts = new Map<string, Part>()
   private watch: NftWatch | undefined
   private readonly missing = new Set<string>()
   private timer: Timer | undefined
@@ -24,12 +25,23 @@ export class TableGuard implements Disposable {
 
   /** `onOthers` is called after each change of nftables by another program. */
   constructor(
-    private readonly deps: { kernel: HostKernel; table: string; clock: Clock; log: Logger; onOthers?: () => void },
+    private readonly deps: {
+      kernel: HostKernel
+      table: string
+      repairs: Repairs
+      clock: Clock
+      log: Logger
+      onOthers?: () => void
+    },
   ) {}
 
   /** Adds a table to watch. */
-  add(table: string, restore: () => void): void {
-    this.restorers.set(table, restore)
+  add(table: string, restore: Part['applyAll']): void {
+    this.parts.set(table, {
+      key: `table ${table}`,
+      trouble: `cannot restore the nftables table ${table}`,
+      applyAll: restore,
+    })
   }
 
   /** Starts to watch. If the kernel lacks a part of it, this is logged. */
@@ -51,7 +63,7 @@ export class TableGuard implements Disposable {
       this.watch = kernel.run(
         () =>
           new NftWatch(
-            (name) => this.restorers.has(name),
+            (name) => this.parts.has(name),
             (tables) => this.changed(tables),
             () => this.deps.onOthers?.(),
             hold,
@@ -76,8 +88,9 @@ export class TableGuard implements Disposable {
     this.timer?.cancel()
   }
 
-  private changed(tables: ReadonlySet<string>): void {
-    for (const table of tables.has('') ? this.restorers.keys() : tables) this.missing.add(table)
+  /** Restores these tables soon. An empty name stands for all. */
+  changed(tables: ReadonlySet<string>): void {
+    for (const table of tables.has('') ? this.parts.keys() : tables) this.missing.add(table)
     const waitMs = this.lastMs + restorePeriodMs - this.deps.clock.monotonicMs()
     if (waitMs <= 0) this.restore()
     else this.timer ??= this.deps.clock.setTimer(waitMs, () => this.restore())
@@ -90,11 +103,8 @@ export class TableGuard implements Disposable {
     for (const table of this.missing) {
       this.missing.delete(table)
       this.deps.log.warn('another program changed a table of this daemon: putting it back', { table })
-      try {
-        this.restorers.get(table)?.()
-      } catch (err) {
-        this.deps.log.error('cannot restore a table: restart the daemon', { table, err })
-      }
+      const part = this.parts.get(table)
+      if (part) void this.deps.repairs.attempt(part, part.applyAll)
     }
   }
 }

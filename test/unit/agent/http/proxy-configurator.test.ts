@@ -49,6 +49,22 @@ describe('the configurator of the proxy', () => {
     })
   }
 
+  it('finds no drift after its own changes, and undoes those of others', async () => {
+    const { configurator } = proxy
+    await proxy.serve(route, [two], { certificates: [await certificateFor('a.test')] })
+    assert.equal(await configurator.findDrift(), undefined)
+    const ofServer = ['state maint', 'state drain', 'weight 0', 'addr 127.0.3.99'].map(
+      (change) => `set server k0/two ${change}`,
+    )
+    for (const line of [...ofServer, 'clear map routes.map']) {
+      await proxy.command(line)
+      assert.match((await configurator.findDrift()) ?? '', /backend k0|routes\.map/, line)
+      await configurator.restore()
+      assert.equal(await configurator.findDrift(), undefined, line)
+      assert.equal(await taskOf('a.test'), 'two')
+    }
+  })
+
   it('changes routes, tasks and certificates without a reload, and a restart forgets none of it', async () => {
     const [exact, wildcard, defaultCertificate] = await Promise.all(['x.b.test', '*.b.test', 'new'].map(certificateFor))
     assert.ok(exact && wildcard && defaultCertificate)

@@ -27,10 +27,24 @@ describe("the doctor's findings for the way from the proxy to tasks", () => {
     assert.match(lines(tablesOf(true, ['a', 'b'])), /^ok: requests .* encrypted$/)
   })
 
-  it('name the reason why this host is not on the network', () => {
+  it('are not ok while the proxy reports that this host is not on its network', () => {
     const tables = tablesOf(true, ['a'])
-    tables.troubles = () => [{ networkId: 'http', text: 'no WireGuard' }]
-    assert.equal(lines(tables), 'problem: no WireGuard')
+    tables.troubles = () => [{ key: 'proxy', networkId: 'http', text: 'no WireGuard' }]
+    assert.equal(lines(tables), '')
+  })
+
+  it('name what cannot be repaired, each with a code and a key', () => {
+    const tables = tablesOf(true, ['a'])
+    tables.troubles = () => [{ key: 'tunnels', networkId: undefined, text: 'no WireGuard' }]
+    tables.refusedPorts = () => [{ port: '80/tcp', serviceName: 'web', reason: 'it is taken' }]
+    assert.equal(lines(tables), 'problem: port 80/tcp does not lead to service web: it is taken\nproblem: no WireGuard')
+    assert.deepEqual(
+      networkFindings(tables, []).map(({ Code, Key }) => [Code, Key]),
+      [
+        ['port-taken', '80/tcp'],
+        ['network-damaged', 'tunnels'],
+      ],
+    )
   })
 
   it('name nodes without a handshake, unless they do not answer at all', () => {

@@ -1,7 +1,7 @@
 import { conflict, StatusError } from '#base/errors.js'
 import { familyOf } from '#base/ip-family.js'
 import { LinkBatch } from '../../../kernel/link.js'
-import type { Route } from '../../../kernel/netlink-route.js'
+import type { Address, Route } from '../../../kernel/netlink-route.js'
 import { readSysctl, writeSysctl, writeSysctlIfPresent } from '../../../kernel/sysctl.js'
 import type { NetworkDriver, OpenSandbox } from '../../driver.js'
 import type { Endpoint, StoredNetwork } from '../../endpoint.js'
@@ -76,7 +76,7 @@ export class BridgeDriver implements NetworkDriver {
     if (!bridge)
       throw new StatusError(
         'internal',
-        `network ${network.name}: its bridge ${options.device} is gone; restart the daemon to make it again`,
+        `network ${network.name}: its bridge ${options.device} is gone; ${network.adoptedDevice ? 'create it again' : 'try again when it is repaired, in a few seconds'}`,
       )
     // A held namespace still has its port on a bridge, which has only 1,023.
     this.endedNamespaces.release(1)
@@ -92,6 +92,33 @@ export class BridgeDriver implements NetworkDriver {
     for (const [address, prefixLength] of addressesOf(endpoint))
       batch.addAddress({ index: link.index, address, prefixLength })
     sandbox.links.apply(batch.setLink(link.index, { up: true }))
+  }
+
+  /** The settings of a user's own bridge, and of one without containers, are left to the administrator. */
+  findDrift(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined {
+    const options = this.options(network)
+    const name = options.device
+    const present = this.kernel.state.read()
+    if (endpoints.length === 0 && (network.adoptedDevice || present.devices.has(name))) return undefined
+    let drift = network.adoptedDevice ? present.findDeviceDrift({ name }) : this.findBridgeDrift(network, options)
+    for (const { hostLink } of endpoints) drift ??= present.findDeviceDrift({ name: hostLink, bridge: name })
+    return drift
+  }
+
+  repair(network: StoredNetwork, endpoints: readonly Endpoint[]): Endpoint[] {
+    const options = this.options(network)
+    if (!network.adoptedDevice) this.repairBridge(network, options)
+    const { devices } = this.kernel.state.read()
+    const bridge = devices.get(options.device)?.index
+    if (bridge === undefined) return []
+    for (const { hostLink } of endpoints) {
+      const link = devices.get(hostLink)
+      if (!link || (link.up && link.master === bridge)) continue
+      // The port stays down until it is isolated again.
+      this.kernel.links.apply(new LinkBatch().setLink(link.index, { up: false, master: bridge }))
+      this.bringPortUp(link.index, options)
+    }
+    return endpoints.filter(({ hostLink }) => !devices.has(hostLink))
   }
 
   async leave(_network: StoredNetwork, endpoint: Endpoint): Promise<void> {
@@ -125,6 +152,29 @@ export class BridgeDriver implements NetworkDriver {
     return readBridgeOptions(id, options, this.defaultMtu)
   }
 
+  private findBridgeDrift(network: StoredNetwork, options: BridgeOptions): string | undefined {
+    const name = options.device
+    const addresses = gatewaysOf(network, options)
+    const routes = [...addresses.map(({ route }) => route), ...(network.enableIpv6 ? [loopbackAnswers(0)] : [])]
+    return (
+      this.kernel.state.read().findDeviceDrift({ name, addresses, routes }) ??
+      this.kernel.findSysctlDrift(network.enableIpv4 ? { [`net/ipv4/conf/${name}/route_localnet`]: '1' } : {})
+    )
+  }
+
+  private repairBridge(network: StoredNetwork, options: BridgeOptions): void {
+    if (this.findBridgeDrift(network, options) === undefined) return
+    this.makeDevice(network, options)
+    const present = this.kernel.state.read()
+    const index = present.devices.get(options.device)?.index ?? 0
+    const batch = new LinkBatch()
+    // The kernel adds the route to a subnet with the address, and replaces no route of another device.
+    for (const { route, ...address } of gatewaysOf(network, options))
+      if (!present.hasRoute({ ...route, index }))
+        batch.deleteAddress({ ...address, index }).addAddress({ ...address, index })
+    this.kernel.links.apply(batch)
+  }
+
   private makePair(endpoint: Endpoint, bridge: number, options: BridgeOptions, sandbox: OpenSandbox): void {
     const { links } = this.kernel
     const existing = links.find(endpoint.hostLink)
@@ -145,6 +195,10 @@ export class BridgeDriver implements NetworkDriver {
     }
     const link = links.find(endpoint.hostLink)
     if (!link) throw new StatusError('internal', `the interface ${endpoint.hostLink} vanished while it was made`)
+    this.bringPortUp(link.index, options)
+  }
+
+  private bringPortUp(index: number, options: BridgeOptions): void {
     const port = {
       // Isolate containers by the bridge itself: rules of the host see these frames only with br_netfilter.
       isolated: !options.icc,
@@ -152,7 +206,9 @@ export class BridgeDriver implements NetworkDriver {
       // leave by the port that it came from. Otherwise, broadcasts need not come back.
       hairpin: this.kernel.run(() => bridgeFilterParameters.some((name) => readSysctl(name) === '1')),
     }
-    links.apply(new LinkBatch().setBridgePort(link.index, port).setLink(link.index, { linkLocalIpv6: false, up: true }))
+    this.kernel.links.apply(
+      new LinkBatch().setBridgePort(index, port).setLink(index, { linkLocalIpv6: false, up: true }),
+    )
   }
 
   private makeDevice(network: StoredNetwork, options: BridgeOptions): void {
@@ -171,11 +227,7 @@ export class BridgeDriver implements NetworkDriver {
       if (!bridge) throw new StatusError('internal', `the bridge ${options.device} vanished while it was made`)
     }
     const { index } = bridge
-    const isAddressed = (family: Family): boolean =>
-      !options.isolated.includes(family) && !(family === 4 && options.inhibitIpv4)
-    const wanted = network.ipam.config
-      .filter(({ subnet }) => isAddressed(familyOf(subnet)))
-      .map(({ gateway, subnet }) => ({ index, address: gateway, prefixLength: prefixLengthOf(subnet) }))
+    const wanted = gatewaysOf(network, options)
     const batch = new LinkBatch()
     if (!network.adoptedDevice) {
       const keep = new Set(wanted.map((one) => `${one.address}/${one.prefixLength}`))
@@ -193,17 +245,32 @@ export class BridgeDriver implements NetworkDriver {
         writeSysctlIfPresent(`net/ipv6/conf/${options.device}/accept_dad`, '0')
       })
     }
-    if (!network.enableIpv6 || !isAddressed(6)) batch.setLink(index, { linkLocalIpv6: false })
+    if (!network.enableIpv6 || !isAddressed(options, 6)) batch.setLink(index, { linkLocalIpv6: false })
     // The host must not answer there for its addresses on other interfaces either.
-    if (!isAddressed(4) && !network.adoptedDevice)
+    if (!isAddressed(options, 4) && !network.adoptedDevice)
       this.kernel.run(() => writeSysctl(`net/ipv4/conf/${options.device}/arp_ignore`, '8'))
-    for (const address of wanted) batch.addAddress(address)
+    for (const address of wanted) batch.addAddress({ ...address, index })
     batch.setLink(index, { up: true })
     if (network.enableIpv6) batch.setRoute(loopbackAnswers(index))
     links.apply(batch)
     // Allow answers from containers to 127.0.0.1, for ports published on it.
     if (network.enableIpv4) this.kernel.run(() => writeSysctl(`net/ipv4/conf/${options.device}/route_localnet`, '1'))
   }
+}
+
+function isAddressed({ isolated, inhibitIpv4 }: BridgeOptions, family: Family): boolean {
+  return !isolated.includes(family) && !(family === 4 && inhibitIpv4)
+}
+
+/** The bridge's own addresses, each with the route to its subnet. */
+function gatewaysOf(network: StoredNetwork, options: BridgeOptions): (Omit<Address, 'index'> & { route: Route })[] {
+  return network.ipam.config
+    .filter(({ subnet }) => isAddressed(options, familyOf(subnet)))
+    .map(({ gateway, subnet }) => ({
+      address: gateway,
+      prefixLength: prefixLengthOf(subnet),
+      route: { family: familyOf(subnet), destination: subnet },
+    }))
 }
 
 /**

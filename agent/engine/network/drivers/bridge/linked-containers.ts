@@ -54,6 +54,12 @@ export class LinkedContainers {
     if (openings.length === 0 && this.proxyingBridges.delete(device)) this.disableProxyArp(device)
   }
 
+  /** Like `reconcile`, for a bridge that may have lost its settings. */
+  restore(network: StoredNetwork): void {
+    this.proxied.clear()
+    this.reconcile(network)
+  }
+
   private openingsOn(network: StoredNetwork): LinkOpening[] {
     return openingsBetween(this.deps.driver.options(network).device, this.deps.endpoints.ofNetwork(network.id))
   }

@@ -2,7 +2,7 @@ import { LinkBatch } from '../../../kernel/link.js'
 import type { Links } from '../../../kernel/link.js'
 import type { Neighbour } from '../../../kernel/netlink-route.js'
 import { TimeSlice } from '#sys/time-slice.js'
-import { change, wantedEntries } from './forwarding.js'
+import { change, missingEntries, wantedEntries } from './forwarding.js'
 import type { ForwardingDevices, Reachable } from './forwarding.js'
 
 /** The number of changes that are sent to the kernel at once: its answers must fit its buffer. */
@@ -84,6 +84,28 @@ export class ForwardingTable {
   settle(): Promise<void> {
     this.work ??= this.settleAll().finally(() => (this.work = undefined))
     return this.work
+  }
+
+  /** The entries that were set for these devices, and that the kernel no longer has. */
+  findMissing(devices: ReadonlySet<number>): Neighbour[] {
+    return missingEntries(this.links, this.present.values(), devices)
+  }
+
+  /** Moves the entries to a VXLAN device that was created again. They are then missing. */
+  replaceVxlan(index: number): void {
+    for (const [key, entry] of this.present)
+      if (entry.index === this.devices.vxlan) this.present.set(key, { ...entry, index })
+    this.devices.vxlan = index
+  }
+
+  /** Sets the missing entries again. Throws the kernel's error. */
+  restore(devices: ReadonlySet<number>): void {
+    const missing = this.findMissing(devices)
+    for (let at = 0; at < missing.length; at += requestsPerBatch) {
+      const batch = new LinkBatch()
+      for (const entry of missing.slice(at, at + requestsPerBatch)) batch.setNeighbour(entry)
+      this.links.apply(batch)
+    }
   }
 
   /** Stops all changes in the kernel. */

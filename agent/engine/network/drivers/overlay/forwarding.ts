@@ -1,3 +1,4 @@
+import { canonicalAddress } from '../../../kernel/address-bytes.js'
 import type { LinkBatch, Links } from '../../../kernel/link.js'
 import { NeighbourState } from '../../../kernel/netlink-route.js'
 import type { Neighbour } from '../../../kernel/netlink-route.js'
@@ -59,6 +60,14 @@ export function presentEntries(
         (bridge === 'self' && index === vxlan && address !== undefined),
     )
   return new Map([...neighbours, ...forwarding].map(({ state: _, ...entry }) => [entryKey(entry), entry]))
+}
+
+/** The entries that the kernel lacks. Those of a deleted port do not count: they come back with a new port. */
+export function missingEntries(links: Links, entries: Iterable<Neighbour>, devices: ReadonlySet<number>): Neighbour[] {
+  const textOf = ({ bridge, index, mac, address = '' }: Neighbour): string =>
+    `${bridge ?? ''} ${index} ${mac.toLowerCase()} ${canonicalAddress(address)}`
+  const present = new Set([...links.neighbours(), ...links.forwardingEntries()].map(textOf))
+  return [...entries].filter((entry) => devices.has(entry.index) && !present.has(textOf(entry)))
 }
 
 /**

@@ -20,7 +20,7 @@ import { encryptedOverlayMtu, hasAddress, hostBridgeEnd, ipv6MtuMin, overlayMtu 
 import type { DataPath } from './data-path.js'
 import type { Reachable } from './forwarding.js'
 import type { ForwardingTable } from './forwarding-table.js'
-import { removeSegment, Segment } from './segment.js'
+import { removeSegment, Segment, type SegmentSettings } from './segment.js'
 import { limitSegmentSize } from './segment-size.js'
 import type { TaskIsolation } from './task-isolation.js'
 
@@ -138,6 +138,22 @@ export class OverlayDriver implements NetworkDriver {
     }
     active.table.setLocal(endpoint.endpointId, reachable)
     this.settle(network.id, active)
+  }
+
+  findDrift(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined {
+    const active = this.active.get(network.id)
+    if (!active) return endpoints.length > 0 ? 'its devices are missing' : undefined
+    const ports = endpoints.map(({ hostLink }) => hostLink)
+    return active.segment.findDrift(ports, active.table)
+  }
+
+  repair(network: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[] {
+    const active = this.active.get(network.id)
+    if (!active) return endpoints
+    const ports = endpoints.map(({ hostLink }) => hostLink)
+    const deleted = active.segment.repair(ports, active.table, this.settingsOf(network))
+    if (isEncrypted(network.options)) this.enableGro(active.segment, network)
+    return endpoints.filter(({ hostLink }) => deleted.has(hostLink))
   }
 
   /** Resolves when all endpoints of the network can be reached from here. */
@@ -309,6 +325,12 @@ export class OverlayDriver implements NetworkDriver {
   }
 
   private createSegment(path: string, network: StoredNetwork): Segment {
+    const settings = this.settingsOf(network)
+    this.log.debug('making the devices of a network', { network: network.name, vni: settings.vni, mtu: settings.mtu })
+    return Segment.create(path, network.id, settings)
+  }
+
+  private settingsOf(network: StoredNetwork): SegmentSettings {
     const { address, port } = this.ownDataPath(network)
     const inside = isEncrypted(network.options) ? this.encryption.inside() : undefined
     const vni = Number(network.options[vniOption])
@@ -317,10 +339,9 @@ export class OverlayDriver implements NetworkDriver {
     if (!Number.isInteger(fitting) || fitting < mtuMin || fitting > mtuMax)
       throw invalid(`invalid ${mtuOption}: "${String(network.options[mtuOption])}"`)
     const mtu = Math.max(fitting, mtuMinOf(network))
-    this.log.debug('making the devices of a network', { network: network.name, vni, mtu })
     const outer = inside?.space.links ?? this.kernel.links
     const local = inside ? '::' : this.kernel.localAddress(address)
-    return Segment.create(path, network.id, { vni, port, local, mtu, outer })
+    return { vni, port, local, mtu, outer }
   }
 
   /**

@@ -5,6 +5,7 @@ import { createNetns, deleteNetns, isNetns, Netns } from '../../../kernel/netns.
 import { Nft } from '../../../kernel/nft.js'
 import { writeSysctlIfPresent } from '../../../kernel/sysctl.js'
 import { macOfHex } from '../../endpoint.js'
+import { NamespaceState, type NamespaceSnapshot } from '../../namespace-state.js'
 import { hostBridgeEnd, ipv6MtuMin } from './data-path.js'
 import { presentEntries } from './forwarding.js'
 import type { Reachable } from './forwarding.js'
@@ -36,13 +37,16 @@ const gatherNs = 50_000
 export class Segment implements Disposable {
   private readonly netns: Netns
   private readonly links: Links
-  private readonly bridge: number
-  private readonly vxlan: number
+  private readonly state: NamespaceState
+  private bridge: number
+  private vxlan: number
+  /** The last snapshot in which all entries were there. */
+  private verified: NamespaceSnapshot | undefined
 
   private constructor(
     readonly path: string,
     readonly mtu: number,
-    id: string,
+    private readonly id: string,
   ) {
     this.netns = Netns.open(path)
     this.links = this.netns.run(() => Links.open())
@@ -54,6 +58,7 @@ export class Segment implements Disposable {
       )
     this.bridge = bridge.index
     this.vxlan = vxlan.index
+    this.state = this.netns.run(() => new NamespaceState(this.links, ['links', 'neighbours']))
   }
 
   /** Adopts the devices of an earlier daemon unchanged. Undefined if they are incomplete. */
@@ -73,7 +78,8 @@ export class Segment implements Disposable {
     removeSegment(path)
     createNetns(path)
     try {
-      makeDevices(path, id, settings)
+      using netns = Netns.open(path)
+      ensureDevices(netns, id, settings)
       return new Segment(path, settings.mtu, id)
     } catch (thrown) {
       removeSegment(path)
@@ -144,13 +150,58 @@ export class Segment implements Disposable {
     return new ForwardingTable(this.links, devices, presentEntries(this.links, devices, ports), remotes, informed)
   }
 
+  /** Describes the first difference in the devices, in these ports of containers, or in the table's entries. */
+  findDrift(ports: readonly string[], table: ForwardingTable): string | undefined {
+    const present = this.state.read()
+    let drift = present.findDeviceDrift({ name: bridgeName })
+    for (const name of [vxlanName, ...withHostPort(ports, present)])
+      drift ??= present.findDeviceDrift({ name, bridge: bridgeName })
+    if (drift !== undefined || present === this.verified) return drift
+    const [entry] = table.findMissing(indexesOf(present))
+    if (entry) return `the ${entry.bridge ? 'forwarding' : 'neighbour'} entry of ${entry.mac} is missing`
+    this.verified = present
+    return undefined
+  }
+
+  /** Restores all that `findDrift` compares, except deleted ports, whose names it returns. Throws the kernel's error. */
+  repair(ports: readonly string[], table: ForwardingTable, settings: SegmentSettings): Set<string> {
+    const { bridge, vxlan } = ensureDevices(this.netns, this.id, { ...settings, mtu: this.mtu })
+    this.bridge = bridge
+    this.vxlan = vxlan
+    table.replaceVxlan(vxlan)
+    const present = this.state.read()
+    for (const name of withHostPort(ports, present)) {
+      const link = present.devices.get(name)
+      if (!link || (link.up && link.master === bridge)) continue
+      const { index } = link
+      this.links.apply(
+        new LinkBatch()
+          .setLink(index, { master: bridge })
+          .setBridgePort(index, silentPort)
+          .setLink(index, { up: true }),
+      )
+    }
+    table.restore(indexesOf(present))
+    return new Set(ports.filter((name) => !present.devices.has(name)))
+  }
+
   close(): void {
+    this.state.close()
     this.links.close()
     this.netns.close()
   }
   [Symbol.dispose](): void {
     this.close()
   }
+}
+
+/** Adds the host's port if it exists. The owner of the host's device notices when that pair is deleted. */
+function withHostPort(ports: readonly string[], { devices }: NamespaceSnapshot): readonly string[] {
+  return devices.has(hostBridgeEnd) ? [hostBridgeEnd, ...ports] : ports
+}
+
+function indexesOf({ devices }: NamespaceSnapshot): Set<number> {
+  return new Set([...devices.values()].map(({ index }) => index))
 }
 
 /** Drops frames with an unknown destination. */
@@ -175,34 +226,40 @@ export function removeSegment(path: string): void {
   deleteNetns(path)
 }
 
-function makeDevices(path: string, id: string, { vni, port, local, mtu, outer }: SegmentSettings): void {
-  using netns = Netns.open(path)
+/** Creates the devices that are missing, brings both up, and returns their indexes. */
+function ensureDevices(
+  netns: Netns,
+  id: string,
+  { vni, port, local, mtu, outer }: SegmentSettings,
+): { bridge: number; vxlan: number } {
   using links = netns.run(() => Links.open())
   netns.run(() => {
     // This namespace only bridges: no IP stack takes part.
     writeSysctlIfPresent('net/ipv6/conf/default/accept_ra', '0')
     for (const family of ['ip', 'ip6', 'arp']) writeSysctlIfPresent(`net/bridge/bridge-nf-call-${family}tables`, '0')
   })
-  links.apply(
-    new LinkBatch().addLink(
-      { name: bridgeName, mtu, mac: macOfHex(hexOf(id)) },
-      { kind: 'bridge', multicastSnooping: false },
-    ),
-  )
+  if (!links.find(bridgeName))
+    links.apply(
+      new LinkBatch().addLink(
+        { name: bridgeName, mtu, mac: macOfHex(hexOf(id)) },
+        { kind: 'bridge', multicastSnooping: false },
+      ),
+    )
   const bridge = links.find(bridgeName)?.index ?? 0
   // Created in the namespace of the outer packets, then moved into the network's.
   const settings = { name: vxlanName, mtu, mac: macOfHex(hexOf(id), '06:42'), netnsFd: netns.fd }
-  outer.apply(
-    new LinkBatch().addLink(settings, {
-      kind: 'vxlan',
-      vni,
-      port,
-      local,
-      learning: false,
-      proxy: true,
-      ...(local === '::' && { ipv6WithoutChecksum: true }),
-    }),
-  )
+  if (!links.find(vxlanName))
+    outer.apply(
+      new LinkBatch().addLink(settings, {
+        kind: 'vxlan',
+        vni,
+        port,
+        local,
+        learning: false,
+        proxy: true,
+        ...(local === '::' && { ipv6WithoutChecksum: true }),
+      }),
+    )
   const vxlan = links.find(vxlanName)?.index ?? 0
   links.apply(
     new LinkBatch()
@@ -217,6 +274,7 @@ function makeDevices(path: string, id: string, { vni, port, local, mtu, outer }:
       .setLink(bridge, { linkLocalIpv6: false, up: true })
       .setLink(vxlan, { linkLocalIpv6: false, up: true }),
   )
+  return { bridge, vxlan }
 }
 
 /** 8 hexadecimal digits of an id that is written in base 36. */

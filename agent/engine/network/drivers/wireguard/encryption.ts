@@ -153,6 +153,33 @@ export class Encryption implements Disposable {
     })
   }
 
+  /** Describes the first difference between the tunnels and the kernel. */
+  findDrift(): string | undefined {
+    for (const tunnel of this.tunnels) {
+      const destinations = [...this.routed].flatMap(([key, via]) => (via === tunnel ? [tunnelAddressOf(key)] : []))
+      const drift = this.deps.tunnels.space?.findDrift(tunnel.name, tunnel.address, destinations)
+      if (drift !== undefined) return drift
+    }
+    return undefined
+  }
+
+  /** Restores the interfaces with their addresses and routes. Rejects with the reason if it cannot. */
+  repair(): Promise<void> {
+    return this.exclusively(async () => {
+      if (!this.wanted) return
+      const { space } = this.deps.tunnels
+      for (const tunnel of this.tunnels) {
+        if (space?.links.find(tunnel.name)) space.bringUp(tunnel.name, tunnel.address)
+        else {
+          this.tunnels = this.tunnels.filter((one) => one !== tunnel)
+          tunnel.close()
+        }
+      }
+      await this.begin()
+      for (const [key, tunnel] of this.routed) this.deps.tunnels.route(tunnelAddressOf(key), tunnel)
+    })
+  }
+
   /** A network with devices here needs encryption. */
   hold(networkId: string): void {
     this.users.add(networkId)

@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { LinkBatch, Links } from '../../../kernel/link.js'
 import { createNetns, deleteNetns, Netns } from '../../../kernel/netns.js'
 import { writeSysctlIfPresent } from '../../../kernel/sysctl.js'
+import { NamespaceState } from '../../namespace-state.js'
 
 /** RT_TABLE_MAIN. */
 const mainTable = 254
@@ -14,8 +15,10 @@ const mainTable = 254
  */
 export class TunnelSpace implements Disposable {
   readonly links: Links
+  private readonly state: NamespaceState
   private constructor(readonly netns: Netns) {
     this.links = netns.run(() => Links.open())
+    this.state = netns.run(() => new NamespaceState(this.links))
   }
 
   /** Opens the namespace, and creates it if necessary. */
@@ -65,11 +68,21 @@ export class TunnelSpace implements Disposable {
       )
   }
 
+  /** Describes the first difference in an interface, its address, or its routes to these remote addresses. */
+  findDrift(name: string, address: string, destinations: readonly string[]): string | undefined {
+    return this.state.read().findDeviceDrift({
+      name,
+      addresses: [{ address, prefixLength: 128 }],
+      routes: destinations.map((destination) => ({ family: 6, destination: `${destination}/128` })),
+    })
+  }
+
   unroute(destination: string): void {
     this.links.apply(new LinkBatch().deleteRoute({ family: 6, destination: `${destination}/128` }))
   }
 
   close(): void {
+    this.state.close()
     this.links.close()
     this.netns.close()
   }

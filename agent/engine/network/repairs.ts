@@ -1,9 +1,19 @@
 import { Backoff } from '#base/backoff.js'
 import type { Clock, Timer } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
+import { internal, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import type { Trouble } from './tables/cluster-tables.js'
+import { TimeSlice } from '#sys/time-slice.js'
+
+/** A current failure. */
+export interface Trouble {
+  /** The key of the part that fails. */
+  key: string
+  /** Undefined if all networks may be affected. */
+  networkId: string | undefined
+  /** A sentence with the kernel's error. */
+  text: string
+}
 
 /** A part of this node's networks that is updated on its own. */
 export interface Part {
@@ -16,9 +26,11 @@ export interface Part {
   /** The network's id. Without one, all networks may be affected. */
   networkId?: string
   /** Whether it balances new flows. If so, a stopping task waits for it, for a limited time. */
-  balancesFlows: boolean
-  /** Applies all of the tables to it. Rejects with the kernel's error. */
+  balancesFlows?: boolean
+  /** Applies all that is wanted of it. Rejects with the kernel's error. */
   applyAll: () => Promise<void> | void
+  /** Compares what was applied with what is really there, and describes the first difference. Changes nothing. */
+  findDrift?: () => Promise<string | undefined> | string | undefined
 }
 
 interface Failing {
@@ -33,17 +45,23 @@ interface Failing {
   bound: Timer | undefined
 }
 
+const checkPeriodMs = 5_000
+/** Where large tables keep changing, checks pause this many times as long as they took, up to a limit. */
+const pauseFactor = 100
+const checkPeriodMaxMs = 15_000
 const retryFirstMs = 500
 const retryMaxMs = 30_000
 /** How long callers wait for a part that fails. */
 const balancingWaitMaxMs = 5_000
 
 /**
- * The parts of this node's networks that could not be updated. Each failure is logged once and retried on its own with
- * growing delays, without holding up the other parts.
+ * Keeps the parts of this node's networks as they should be. A part is applied again when its update has failed, with
+ * growing delays, or when a check finds that another program has changed it. Each failure is logged once, and holds up
+ * no other part.
  */
 export class Repairs implements Disposable {
   private readonly failing = new Map<string, Failing>()
+  private readonly nextChecks = new Map<() => readonly Part[], Timer>()
   private closed = false
 
   constructor(
@@ -51,8 +69,8 @@ export class Repairs implements Disposable {
       clock: Clock
       rng: Rng
       log: Logger
-      /** Runs a retry alone, without other updates of the same state. */
-      exclusively: (act: () => Promise<void>) => Promise<void>
+      /** Runs a check or retry alone, without other updates of the same state. Synchronous parts do not need it. */
+      exclusively?: (act: () => Promise<void>) => Promise<void>
     },
   ) {}
 
@@ -63,10 +81,49 @@ export class Repairs implements Disposable {
 
   /** The failures and their causes. */
   get troubles(): Trouble[] {
-    return [...this.failing.values()].map(({ part: { networkId, trouble }, reason }) => ({
+    return [...this.failing.values()].map(({ part: { key, networkId, trouble }, reason }) => ({
+      key,
       networkId,
       text: `${trouble}: ${reason}`,
     }))
+  }
+
+  /** Checks these parts from now on, in their order, and repairs those that have drifted. */
+  watch(listParts: () => readonly Part[], afterMs = checkPeriodMs): void {
+    if (this.closed) return
+    const checkAll = async (): Promise<void> => {
+      const slice = new TimeSlice()
+      let busyMs = 0
+      for (const part of listParts()) {
+        await this.exclusively(() => {
+          const fromMs = this.deps.clock.monotonicMs()
+          const checked = this.check(part)
+          busyMs += this.deps.clock.monotonicMs() - fromMs
+          return checked
+        })
+        await slice.pause()
+      }
+      this.watch(listParts, Math.min(Math.max(checkPeriodMs, pauseFactor * busyMs), checkPeriodMaxMs))
+    }
+    this.nextChecks.set(
+      listParts,
+      this.deps.clock.setTimer(afterMs, () => void checkAll()),
+    )
+  }
+
+  /** Repairs a part if it has drifted or fails. The repair counts only if a second look confirms it. Never rejects. */
+  async check(part: Part): Promise<void> {
+    if (this.closed) return
+    await this.attempt(part, async () => {
+      if (!this.failing.has(part.key)) {
+        const drift = await part.findDrift?.()
+        if (drift === undefined || this.closed) return
+        this.deps.log.warn(`${part.trouble}: ${drift}; repairing it`)
+      }
+      await part.applyAll()
+      const left = this.closed ? undefined : await part.findDrift?.()
+      if (left !== undefined) throw internal(left)
+    })
   }
 
   /** Updates a part. If its last update succeeded, `act` may apply only the changes. Never rejects. */
@@ -103,10 +160,15 @@ export class Repairs implements Disposable {
     await Promise.all([...this.failing.values()].map(({ ended }) => ended))
   }
 
-  /** Stops all retries. */
+  /** Stops all checks and retries. */
   [Symbol.dispose](): void {
     this.closed = true
+    for (const timer of this.nextChecks.values()) timer.cancel()
     for (const key of [...this.failing.keys()]) this.settle(key)
+  }
+
+  private exclusively(act: () => Promise<void>): Promise<void> {
+    return this.deps.exclusively ? this.deps.exclusively(act) : act()
   }
 
   private begin(part: Part): Failing {
@@ -133,8 +195,8 @@ export class Repairs implements Disposable {
   private scheduleRetry(part: Part, failing: Failing): void {
     failing.retry ??= this.deps.clock.setTimer(failing.backoff.nextMs(), () => {
       failing.retry = undefined
-      void this.deps.exclusively(async () => {
-        if (!this.closed && this.failing.get(part.key) === failing) await this.attempt(part, part.applyAll)
+      void this.exclusively(async () => {
+        if (this.failing.get(part.key) === failing) await this.check(part)
       })
     })
   }

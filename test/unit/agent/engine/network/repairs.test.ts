@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { Repairs, type Part } from '#agent/network/repairs.js'
+import { Repairs, type Part } from '#engine/network/repairs.js'
 import { nullLogger, type Logger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { ManualClock, settle } from '#test/support/manual-clock.js'
@@ -44,7 +44,7 @@ describe('network parts that the kernel refuses', () => {
     await attempt(part('back'))
     await attempt(part('front'))
     assert.deepEqual(repairs.incomplete, ['back'])
-    assert.deepEqual(repairs.troubles, [{ networkId: undefined, text: 'back fails: no buffer space' }])
+    assert.deepEqual(repairs.troubles, [{ key: 'back', networkId: undefined, text: 'back fails: no buffer space' }])
     await clock.advance(60_000)
     const tries = tried.filter((one) => one === 'back').length
     assert(tries >= 5 && tries <= 10, `${tries} tries in a minute`)
@@ -80,6 +80,29 @@ describe('network parts that the kernel refuses', () => {
     await attempt(part('ports', true))
     await settle()
     assert.equal(led, true)
+  })
+
+  it('are left alone until they drift, and stay a trouble until a check confirms their repair', async () => {
+    let drift: string | undefined
+    repairs.watch(() => [{ ...part('back'), findDrift: () => drift }])
+    await clock.advance(60_000)
+    assert.equal(tried.length, 0)
+    drift = 'a route is missing'
+    await clock.advance(60_000)
+    assert.ok(tried.length >= 12)
+    assert.equal(repairs.troubles[0]?.text, 'back fails: a route is missing')
+    drift = undefined
+    await clock.advance(5_000)
+    assert.deepEqual(lines, ['error back fails; it is tried again', 'info back fails: it works again'])
+  })
+
+  it('are checked although the check of another one throws', async () => {
+    repairs.watch(() => [
+      { ...part('back'), findDrift: () => assert.fail('no buffer space') },
+      { ...part('front'), findDrift: () => (tried.includes('front') ? undefined : 'a route is missing') },
+    ])
+    await clock.advance(5_000)
+    assert.deepEqual([repairs.incomplete, tried], [['back'], ['front']])
   })
 
   it('are not retried after their removal', async () => {
