@@ -206,6 +206,32 @@ describe('the routing mesh of a swarm', function () {
     await first.docker('service', 'rm', 'wrapped')
   })
 
+  it('says that another program has a published port, and takes the port once it is free', async () => {
+    const second = lab.host(2)
+    const bind = { address: '0.0.0.0', port: 8070 }
+    const other = createServer((socket) => socket.destroy())
+    other.listen({ fd: inNetns(second.netns, () => openSocket({ protocol: 'tcp', family: 4, bind, backlog: 8 })) })
+    const says = (host: LabHost, args: string[], text: RegExp): Promise<true> =>
+      eventually(
+        `${args.join(' ')} on ${host.name} says ${text}`,
+        async () => text.test((await host.trySkep(...args)).stdout),
+        { timeoutMs: 40_000 },
+      )
+    try {
+      await service('--name', 'late', '-p', '8070:80', 'asked:1')
+      await says(second, ['network', 'trace', 'late'], /8070\/tcp does not lead to the service .*: another program/)
+      await says(first, ['doctor'], /port 8070\/tcp does not lead to service late: another program/)
+    } finally {
+      other.close()
+    }
+    await eventually(
+      'the port leads to the task',
+      async () => (await ask(lab.outside.netns, second.ipv4, 8070)).includes(lab.outside.ipv4),
+      { timeoutMs: 30_000 },
+    )
+    await first.docker('service', 'rm', 'late')
+  })
+
   it('is whole again after another program flushed the rules of a host', async () => {
     const second = lab.host(2)
     await second.runOk('nft', ['flush', 'ruleset'])

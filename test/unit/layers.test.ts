@@ -141,7 +141,13 @@ const layers: Record<string, readonly string[]> = {
   'agent/usage': ['src/wire', ...foundations, 'agent/engine/containers'],
   'agent/logs': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/executor'],
   'agent/data/backups': [...foundations, 'agent/engine/volume', 'agent/engine/kernel'],
-  'agent/http': [...foundations, 'agent/engine/kernel', 'agent/engine/runtime', 'agent/network/tables'],
+  'agent/http': [
+    ...foundations,
+    'agent/engine/kernel',
+    'agent/engine/network',
+    'agent/engine/runtime',
+    'agent/network/tables',
+  ],
   'agent/executor': [
     'src/wire',
     ...foundations,
