@@ -1,5 +1,5 @@
 import { pino, type DestinationStream } from 'pino'
-import type { Logger } from '#base/log.js'
+import type { LogFields, Logger } from '#base/log.js'
 
 /** The levels of dockerd's `--log-level`. */
 const logLevels = ['debug', 'info', 'warn', 'error', 'fatal'] as const
@@ -30,22 +30,23 @@ export function createLogger(
     },
     format === 'json' ? destination : { write: (line: string) => destination.write(textLine(line)) },
   )
-  const wrap = (log: typeof root): Logger => ({
+  // Pino's own children repeat a key that their parent has ("Duplicate keys" in its docs/child-loggers.md).
+  const wrap = (bound: LogFields): Logger => ({
     debug: (message, fields) => {
-      if (passes('debug')) log.debug(fields ?? {}, message)
+      if (passes('debug')) root.debug({ ...bound, ...fields }, message)
     },
     info: (message, fields) => {
-      if (passes('info')) log.info(fields ?? {}, message)
+      if (passes('info')) root.info({ ...bound, ...fields }, message)
     },
     warn: (message, fields) => {
-      if (passes('warn')) log.warn(fields ?? {}, message)
+      if (passes('warn')) root.warn({ ...bound, ...fields }, message)
     },
     error: (message, fields) => {
-      if (passes('error')) log.error(fields ?? {}, message)
+      if (passes('error')) root.error({ ...bound, ...fields }, message)
     },
-    child: (fields) => wrap(log.child(fields)),
+    child: (fields) => wrap({ ...bound, ...fields }),
   })
-  return { ...wrap(root), setLevel: (changed) => void (least = logLevels.indexOf(changed)) }
+  return { ...wrap({}), setLevel: (changed) => void (least = logLevels.indexOf(changed)) }
 }
 
 /** A JSON line of pino in the format of logrus, which parsers of Docker's log know. */

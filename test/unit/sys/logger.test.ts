@@ -10,6 +10,13 @@ const lines = (format?: LogFormat): string => {
 }
 
 describe('the log', () => {
+  it('has each key once in a line, with the innermost value', () => {
+    let text = ''
+    const log = createLogger('info', { write: (line) => void (text += line) })
+    log.child({ part: 'swarm', node: 'a' }).child({ part: 'raft' }).info('elected', { node: 'b' })
+    assert.match(text, /^\{"level":"info","time":"[^"]+","part":"raft","node":"b","msg":"elected"\}\n$/)
+  })
+
   it('is written as text that parsers of Docker’s log read', () => {
     assert.match(
       lines('text'),
