@@ -18,6 +18,7 @@ import { moveLoop } from './data/moves/move-loop.js'
 import { restoreLoop } from './data/restore/restore-loop.js'
 import { standbyLoop } from './data/standby/standby-loop.js'
 import type { Dispatcher } from './dispatcher/dispatcher.js'
+import { eventReaperLoop } from './history/retention.js'
 import { acmeLoop } from './http/acme/acme-loop.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
 import { certificateLoop } from './http/certificate-loop.js'
@@ -119,6 +120,7 @@ export function leaderLoops({
     schedulerLoop({ ...orchestration, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),
     taskReaperLoop(orchestration),
     fileVersionReaperLoop(orchestration),
+    eventReaperLoop(orchestration),
     constraintEnforcerLoop(orchestration),
     cutOffTasksLoop(orchestration),
     startOrderLoop(orchestration),

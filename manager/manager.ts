@@ -1,9 +1,8 @@
 import type { TLSSocket } from 'node:tls'
 import { unlessAborted } from '#base/abort.js'
-import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
-import type { ClusterEvent, Control } from '#model/control.js'
+import type { Control } from '#model/control.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { ProbeHost } from '#model/unreachable-host.js'
@@ -14,8 +13,8 @@ import { TunnelClient } from '#wire/tunnel/tunnel-client.js'
 import { defaultIngressNetwork, ensurePredefinedNetworks } from './allocator/initial-networks.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import { ReleasedAddresses } from './allocator/released-addresses.js'
-import { watchCluster } from './control/watch.js'
 import type { ProbeNode } from './dispatcher/restarting-nodes.js'
+import { recordEvents } from './history/record.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
 import { leaderLoops } from './leader-loops.js'
 import { Leader, type LoopReport } from './leadership/leader.js'
@@ -81,7 +80,6 @@ export class Manager implements AsyncDisposable {
     readonly port: number,
     private readonly leadership: LeaderTracker,
     private readonly leader: Leader,
-    private readonly clock: Clock,
   ) {
     this.control = services.control
     this.ca = services.ca
@@ -114,7 +112,7 @@ export class Manager implements AsyncDisposable {
     }
     const leadership = new LeaderTracker()
     const raft = new RaftGroup(clock)
-    const store = new MemoryStore(raft, wireChangeCodec, clock)
+    const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit: recordEvents })
     const released = scope.use(new ReleasedAddresses(store, clock))
     const { alertSender } = options
     const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender }
@@ -178,7 +176,7 @@ export class Manager implements AsyncDisposable {
         ...deps,
         log: log.child({ part: 'keys' }),
       })
-    return new Manager(scope, store, node, services, tunnels, server.port, leadership, leader, clock)
+    return new Manager(scope, store, node, services, tunnels, server.port, leadership, leader)
   }
 
   /** Whether this manager leads and is ready to serve as the leader. */
@@ -212,11 +210,6 @@ export class Manager implements AsyncDisposable {
     } finally {
       stop()
     }
-  }
-
-  /** Changes of the cluster's objects as this manager applies them, from now on until the signal is aborted. */
-  watch(signal: AbortSignal): AsyncIterable<ClusterEvent> {
-    return watchCluster(this.store, this.clock, signal)
   }
 
   /** Stops serving and taking part. Files on disk stay. */

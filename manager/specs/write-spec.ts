@@ -73,6 +73,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
   }
   useServiceFeatures(tx, admitted.spec)
+  tx.actor ??= actor
   // The answer reaches one client at most. Whoever else misses the route finds this in the events and in `inspect`.
   if (admitted.losses.length > 0) {
     const what = 'spec' in change && change.cause !== 'restore' ? 'update' : 'rollback'

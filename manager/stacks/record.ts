@@ -63,6 +63,7 @@ export function updateAndRecord<T>(
  * that own nothing any more. Returns the revision that the deployment has made.
  */
 export function* recordChanges(tx: WriteTx, origin: Origin, deployment?: StackDeployment): Steps<number | undefined> {
+  tx.actor = origin.actor
   let deployed: number | undefined
   for (const [name, touched] of findTouched(tx)) {
     if (memberKinds.every((kind) => membersOf(tx, name, kind).length === 0)) {

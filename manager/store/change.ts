@@ -1,4 +1,4 @@
-import type { TableName, Tables } from './store.js'
+import type { StoreEvent, TableName, Tables } from './store.js'
 
 /** One write of a transaction. `create` and `update` contain the whole object. */
 export type StoreAction = {
@@ -9,6 +9,18 @@ export type StoreAction = {
 
 /** The id of the object that a write concerns. */
 export const idOf = (action: StoreAction): string => (action.action === 'remove' ? action.id : action.object.id)
+
+/** The event of a write, given the previous object. None for removing nothing. */
+export function eventOf(
+  index: number,
+  action: StoreAction,
+  old: Tables[TableName] | undefined,
+): StoreEvent | undefined {
+  const { table } = action
+  if (action.action === 'remove')
+    return old && ({ table, action: 'remove', index, object: old, old: undefined } as StoreEvent)
+  return { table, action: old ? 'update' : 'create', index, object: action.object, old } as StoreEvent
+}
 
 /** The writes of one transaction: the content of one entry of the Raft log. */
 export interface StoreChange {

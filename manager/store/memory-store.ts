@@ -4,7 +4,7 @@ import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { TurnBudget } from '#base/turn-budget.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
-import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
+import { eventOf, idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { usesRelease } from './releases.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
 import { Draft, emptyState, type State } from './state.js'
@@ -44,6 +44,12 @@ export class TransactionTooLargeError extends StatusError {
         : `${object} takes ${bytes} bytes, more than the ${bytesMax} that one object may have: make it smaller`,
     )
   }
+}
+
+export interface StoreOptions {
+  watchQueueLengthMax?: number
+  /** Runs at the end of each transaction, and may add writes to it. A fork does not run it. */
+  beforeCommit?: (tx: Transaction) => Steps
 }
 
 /** A transaction that is being committed. */
@@ -95,7 +101,7 @@ export class MemoryStore implements Store, StoreMachine {
     private readonly proposer: Proposer,
     private readonly codec: ChangeCodec,
     private readonly clock: Clock,
-    options: { watchQueueLengthMax?: number } = {},
+    private readonly options: StoreOptions = {},
   ) {
     this.watchers = new WatchQueue<StoreEvent>(options.watchQueueLengthMax)
     this.turns = new TurnBudget(clock, turnBudgetMs)
@@ -259,6 +265,7 @@ export class MemoryStore implements Store, StoreMachine {
     bytesMax: number,
     writeId: string | undefined,
   ): Steps<Promise<unknown> | undefined> {
+    if (this.options.beforeCommit) yield* this.options.beforeCommit(tx)
     const { actions, state } = tx.finish()
     // It may have read uncommitted changes, so its result counts only once those are committed.
     if (actions.length === 0) return this.pending.at(-1)?.outcome
@@ -329,14 +336,6 @@ export class MemoryStore implements Store, StoreMachine {
       state = pending.state = draft.state
     }
   }
-}
-
-/** The event of a write, given the previous object. None for removing nothing. */
-function eventOf(index: number, action: StoreAction, old: Tables[TableName] | undefined): StoreEvent | undefined {
-  const { table } = action
-  if (action.action === 'remove')
-    return old && ({ table, action: 'remove', index, object: old, old: undefined } as StoreEvent)
-  return { table, action: old ? 'update' : 'create', index, object: action.object, old } as StoreEvent
 }
 
 /** Sets the version in place: nobody but the transaction that wrote the object can have it yet. */

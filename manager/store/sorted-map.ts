@@ -73,6 +73,13 @@ export class SortedMap<V> {
     return leaves(this.root)
   }
 
+  /** The value of the highest key. */
+  last(): V | undefined {
+    let node = this.root
+    while (!node.isLeaf) node = node.items.at(-1) as Node<V>
+    return node.items.at(-1) as V | undefined
+  }
+
   private ownedBy(edit: Edit): SortedMap<V> {
     return this.edit === edit ? this : new SortedMap(this.root, this.count, edit)
   }

@@ -1,4 +1,5 @@
 import type { Subscription } from '#base/watch-queue.js'
+import type { Actor } from '#model/actor.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { Node } from '#model/node.js'
@@ -19,6 +20,8 @@ export interface ReadTx {
   list<K extends TableName>(table: K): Tables[K][]
   /** As `list`, a few dozen objects at a time, for readers that pause. Not while a transaction writes. */
   listInParts<K extends TableName>(table: K): Iterable<readonly Tables[K][]>
+  /** The object with the highest id. */
+  last<K extends TableName>(table: K): Tables[K] | undefined
   /** The nodes that have a `managerStatus`, ordered by id. */
   managers(): Node[]
   /** The network for ports that are published on all nodes. It may be waiting for its removal. */
@@ -73,6 +76,8 @@ export interface ReadTx {
 export interface WriteTx extends ReadTx {
   /** The state before this transaction's writes. */
   readonly base: ReadTx
+  /** Who has asked for this transaction, if that is known. Its events name them. */
+  actor: Actor | undefined
   /** The names that the objects which it has written had before, and have now. */
   writtenNames(table: TableName): string[]
   create<K extends TableName>(table: K, object: Omit<Tables[K], 'meta'>): void

@@ -5,6 +5,7 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import type { VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
+import type { StoredEvent } from '#model/history.js'
 import type { AcmeAccount, HttpAuthority, HttpCertificate } from '#model/http-certificate.js'
 import { addressesOf, httpLabel, httpRoutesOf, secretsOf as routeSecretsOf, type HttpRoute } from '#model/http-route.js'
 import type { Network } from '#model/network.js'
@@ -193,6 +194,7 @@ const tables = {
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),
   alertSilence: table<AlertSilence>(),
   alert: table<Alert>(),
+  event: table<StoredEvent>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 
 export type TableName = keyof typeof tables

@@ -1,7 +1,8 @@
 import { conflict, notFound, StatusError } from '#base/errors.js'
-import type { StoreAction } from './change.js'
+import type { Actor } from '#model/actor.js'
+import { eventOf, idOf, type StoreAction } from './change.js'
 import { Draft, type State } from './state.js'
-import type { ReadTx, TableName, Tables, WriteTx } from './store.js'
+import type { ReadTx, StoreEvent, TableName, Tables, WriteTx } from './store.js'
 import { declarations, type TableDeclaration } from './tables.js'
 import { View } from './view.js'
 
@@ -10,6 +11,7 @@ import { View } from './view.js'
  * until the change is applied. The store then sets the index.
  */
 export class Transaction extends View implements WriteTx {
+  actor: Actor | undefined
   /** The writes in order. Writes that a later one has replaced are missing. */
   private readonly writes: (StoreAction | undefined)[] = []
   /** The position of each object's write, by table and id. */
@@ -21,7 +23,7 @@ export class Transaction extends View implements WriteTx {
   constructor(
     state: State,
     index: number,
-    private readonly nowMs: number,
+    readonly nowMs: number,
     private readonly provisionalVersion: number,
   ) {
     const draft = new Draft(state)
@@ -42,6 +44,15 @@ export class Transaction extends View implements WriteTx {
       this.get(table, id),
     ])
     return [...new Set(objects.flatMap((object) => (object && name(object)) ?? []))]
+  }
+
+  /** Its writes to these tables so far, in order, each with the object that it replaces. */
+  changesIn(tables: readonly TableName[]): StoreEvent[] {
+    if (!tables.some((table) => this.positions[table])) return []
+    return this.writes.flatMap((action) => {
+      if (!action || !tables.includes(action.table)) return []
+      return eventOf(this.index, action, this.baseState[action.table].rows.get(idOf(action))) ?? []
+    })
   }
 
   create<K extends TableName>(table: K, object: Omit<Tables[K], 'meta'>): void {

@@ -26,6 +26,10 @@ export class View implements ReadTx {
     return this.state[table].rows.parts()
   }
 
+  last<K extends TableName>(table: K): Tables[K] | undefined {
+    return this.state[table].rows.last()
+  }
+
   managers(): Node[] {
     return idsIn(this.state, 'node', 'managers', '').flatMap((id) => this.get('node', id) ?? [])
   }

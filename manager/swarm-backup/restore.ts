@@ -11,8 +11,10 @@ import { issueNodeCertificate } from '#pki/node-certificate.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { readBackup } from './backup-file.js'
 import { restoreSteps } from './restore-steps.js'
+import { recordEvents } from '../history/record.js'
 import { writeSnapshot } from '../store/snapshot.js'
 import { Draft, emptyState } from '../store/state.js'
+import { finishSteps } from '../store/steps.js'
 import { Transaction } from '../store/transaction.js'
 import { wireChangeCodec } from '../store/wire-codec.js'
 import { externalSigner, type ExternalRequest } from '../trust/ca/external-ca.js'
@@ -62,6 +64,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<RestoredC
   const tx = new Transaction(draft.state, header.index, nowMs, index)
   tx.create('node', { ...createFirstNode(nodeId, { csrPem, certPem }, options), description })
   const notes = restoreSteps.flatMap((step) => step(tx, { backupTimeMs: header.timeMs, nodeId, nowMs, ids }))
+  finishSteps(recordEvents(tx))
   return {
     identity: { certPem, keyPem, rootsPem, clusterId: cluster.id, nodeId },
     unlockKey: managerUnlockKey(cluster),

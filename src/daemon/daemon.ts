@@ -29,7 +29,6 @@ import { AuthorizationPlugins } from './authorization.js'
 import { DaemonBackupSchedules } from './backends/backup-schedules.js'
 import { backupsBackend, openBackups } from './backends/backups.js'
 import { buildBackend, buildKitBackend } from './backends/build.js'
-import { ClusterEventLog } from './backends/cluster-events.js'
 import { ClusterView } from './backends/cluster-view.js'
 import { eventsBackend } from './backends/events.js'
 import { httpBackend } from './backends/http.js'
@@ -58,6 +57,7 @@ import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
+import { EventReader } from '#manager/history/event-reader.js'
 import { questions } from '#model/questions/questions.js'
 import { ImageCleanup } from '#node/cleanup/image-cleanup.js'
 import { ImagePinner } from '#node/image-pinner.js'
@@ -143,7 +143,7 @@ export async function startDaemon(
       log: log.child({ part: 'volumes' }),
     })
     const agent = scope.use(new LocalAgent({ parts, moments, config, clock, rng, log }))
-    const clusterEvents = new ClusterEventLog(log)
+    const clusterEvents = new EventReader(clock)
     const id = await engineId(config['data-root'], () => ids.hexId())
     const swarm = new SwarmNode({
       dataRoot: config['data-root'],
@@ -151,7 +151,7 @@ export async function startDaemon(
       agent,
       tunnelServices: () => tunnelServices(config, opened.server),
       defaultAdvertiseAddress: config['swarm-default-advertise-addr'] ?? '',
-      onManager: (manager, signal) => void clusterEvents.follow(manager, signal),
+      onManager: (manager, signal) => clusterEvents.follow(manager, signal),
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),

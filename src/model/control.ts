@@ -196,9 +196,21 @@ export interface ClusterEvent {
   /**
    * `move`, `promote`: one has reached another phase. `set-aside`: the source of a takeover has returned. `backup`,
    * `copy`: a backup or a standby copy is done, has failed or is overdue. `certificate`: one for an HTTP route was issued,
-   * has failed or ends soon. Its type is `daemon`, because some of Docker's SDKs refuse types that they do not know.
+   * has failed or ends soon. `deploy`: a stack's revision has begun or ended. `problem`: one has started or ended. The type
+   * of the last three is `daemon`, because some of Docker's SDKs refuse types that they do not know.
    */
-  action: 'create' | 'update' | 'remove' | 'move' | 'promote' | 'set-aside' | 'backup' | 'copy' | 'certificate'
+  action:
+    | 'create'
+    | 'update'
+    | 'remove'
+    | 'move'
+    | 'promote'
+    | 'set-aside'
+    | 'backup'
+    | 'copy'
+    | 'certificate'
+    | 'deploy'
+    | 'problem'
   id: string
   name: string
   timeMs: number

@@ -191,6 +191,18 @@ describe('the roles of nodes', function () {
     await noStrays(lab, second, 'web', 4)
   })
 
+  it('all managers have the same events since the swarm began, also the leader that has died', async () => {
+    const query = ['events', '--since', '1h', '--until', '0s', '--filter', 'scope=swarm', '--format', '{{json .}}']
+    const events = await eventually('they agree', async () => {
+      const [first = '', ...others] = await Promise.all(lab.hosts.map((host) => host.docker(...query)))
+      assert.deepEqual(others, [first, first])
+      return first
+    })
+    assert.equal(events.match(/"Type":"node","Action":"create"/g)?.length, 3)
+    assert.equal(events.match(/"role.new":"manager"/g)?.length, 2)
+    assert.equal(events.match(/"actor":"socket".*"replicas.new":"4"/g)?.length, 1)
+  })
+
   it('a manager that is demoted is a worker, and a leader hands over first', async () => {
     const leader = await leaderOf(lab, lab.host(1))
     const [one, two] = lab.hosts.filter((host) => host !== leader) as [LabHost, LabHost]

@@ -211,6 +211,11 @@ export class LabHost {
     this.installed = builtDaemon
     await this.restart()
   }
+  /** Restarts the daemon as an earlier release. */
+  async downgrade(daemon: string[]): Promise<void> {
+    this.installed = daemon
+    await this.restart()
+  }
   /** Freezes the daemon's process. Its sockets stay open, and nothing answers. */
   freeze(): void {
     this.process?.signal('SIGSTOP')

@@ -56,6 +56,8 @@ secrets: {key: {file: ./key}}
   }
   const taskIds = async (): Promise<string[]> => (await converged(second, 'shop_web', 3)).map(({ ID }) => ID).sort()
   const causes = (): Promise<string> => second.skep('stack', 'history', '--format', '{{.Cause}}', 'shop')
+  const events = (host: LabHost, filter: string): Promise<string> =>
+    host.skep('events', '--since', '1h', '--until', '0s', '--filter', filter)
 
   it('is deployed by the new client', async () => {
     await deploy(first, 'old')
@@ -68,6 +70,23 @@ secrets: {key: {file: ./key}}
     await deploy(second, 'through the new')
     await deploy(first, 'through the old')
     assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0/)
+  })
+
+  it('has events and a doctor under a new leader, which stores nothing that rules out its downgrade', async () => {
+    // A leader that stops hands over to the other manager.
+    while ((await leaderOf(lab, second)) !== second) {
+      await first.restart()
+      await allWell(second, 60_000)
+    }
+    await second.skep('service', 'create', '-d', '--name', 'stuck', '--constraint', 'node.labels.a==b', 'busybox')
+    await eventually('doctor names it', async () => (await second.trySkep('doctor')).stdout.includes('stuck'))
+    await second.skep('service', 'rm', 'stuck')
+    for (const host of [first, second])
+      await eventually('it has the events', async () => /create.*remove/s.test(await events(host, 'service=stuck')))
+    await second.downgrade(await earlierDaemon('0.2.0'))
+    await allWell(second, 60_000)
+    await second.upgrade()
+    await allWell(second, 60_000)
   })
 
   it('keeps its tasks, and gets a history that begins with what 0.2.0 stored', async () => {
@@ -85,5 +104,11 @@ secrets: {key: {file: ./key}}
     await second.skep('stack', 'rollback', '-q', '--detach=false', 'shop')
     await waitForKey('through the old')
     assert.equal(await causes(), 'found\ndeploy\nrollback')
+  })
+
+  it('has kept its events since the upgrade, and takes no older manager any more', async () => {
+    assert.match(await events(second, 'type=node'), /version.new=0\.3\.0\S*, version.old=0\.2\.0/)
+    assert.match(await events(second, 'event=deploy'), /actor=socket, cause=deploy, .*outcome=running, revision=2/)
+    assert.match((await second.trySkep('node', 'promote', 'h3')).stderr, /runs skep 0\.2\.0.* cannot be a manager/)
   })
 })

@@ -3,7 +3,7 @@ import { unavailable } from '#base/errors.js'
 import { idSource, type IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { ChangeCodec, StoreChange } from '#manager/store/change.js'
-import { MemoryStore, type Proposer } from '#manager/store/memory-store.js'
+import { MemoryStore, type Proposer, type StoreOptions } from '#manager/store/memory-store.js'
 import { ManualClock } from './manual-clock.js'
 
 /** Encodes changes with Node's own serialization, because tests of loops need no wire format. */
@@ -82,10 +82,12 @@ export interface TestStore {
 }
 
 /** A store for tests in memory, with a clock that does not move and reproducible ids. */
-export function createTestStore(options: { clock?: ManualClock; codec?: ChangeCodec; seed?: number } = {}): TestStore {
+export function createTestStore(
+  options: { clock?: ManualClock; codec?: ChangeCodec; seed?: number } & StoreOptions = {},
+): TestStore {
   const clock = options.clock ?? new ManualClock()
   const cluster = new MemoryCluster()
-  const store = new MemoryStore(cluster, options.codec ?? testCodec, clock)
+  const store = new MemoryStore(cluster, options.codec ?? testCodec, clock, options)
   cluster.add(store)
   return { store, cluster, clock, ids: idSource(seededRng(options.seed ?? 1)) }
 }

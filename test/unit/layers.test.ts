@@ -107,6 +107,7 @@ const layers: Record<string, readonly string[]> = {
   ],
   'manager/trust': [...withWire, 'manager/store'],
   'manager/specs': [...onStore, 'src/pki'],
+  'manager/history': onStore,
   'manager/allocator': onStore,
   'manager/scheduler': onStore,
   'manager/orchestrator': [...onStore, 'manager/specs', 'manager/scheduler'],
@@ -129,9 +130,10 @@ const layers: Record<string, readonly string[]> = {
     'manager/activities',
     'manager/data',
     'manager/monitoring/alerts',
+    'manager/history',
   ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
-  'manager/swarm-backup': [...withWire, 'manager/store', 'manager/trust', 'manager/data/restore'],
+  'manager/swarm-backup': [...withWire, 'manager/store', 'manager/trust', 'manager/history', 'manager/data/restore'],
 
   // The agent makes a host a member of a swarm: task manager > executor > engine.
   agent: ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/*'],

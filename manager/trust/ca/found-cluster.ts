@@ -2,12 +2,9 @@ import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { ClusterId, NodeId } from '#model/ids.js'
 import { CertificateState, NodeRole, NodeState, type Availability, type Node } from '#model/node.js'
 import type { IdSource } from '#base/id.js'
-import { httpRoutesSince } from '#model/http-route.js'
+import { historySince } from '#model/history.js'
 import { checkHttpConfig } from '#model/http-settings.js'
-import { rebalanceSince } from '#model/rebalance.js'
-import { schedulesSince } from '#model/job-runs.js'
 import { checkZone } from '#model/job-schedule.js'
-import { stacksSince } from '#model/stack-record.js'
 import { createCsr } from '#pki/csr.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { issueNodeCertificate, roleUnits } from '#pki/node-certificate.js'
@@ -68,10 +65,8 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
       id: clusterId,
       // The key is stored with the root only.
       spec: { ...spec, cleanup: spec.cleanup ?? 'auto', ca: { ...spec.ca, signingCaKeyPem: '' } },
-      ...(spec.swarmCronjob && { managerReleaseMin: schedulesSince }),
-      ...(spec.rebalance === 'auto' && { managerReleaseMin: rebalanceSince }),
-      ...(spec.http && { managerReleaseMin: httpRoutesSince }),
-      ...(spec.stackHistoryLimit !== undefined && { managerReleaseMin: stacksSince }),
+      // The history begins with the swarm's first transaction.
+      managerReleaseMin: historySince,
       rootCa: {
         ...root,
         digest,

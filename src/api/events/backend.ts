@@ -6,7 +6,7 @@ export interface EventsBackend {
   listSince(sinceMs: number): readonly EventMessage[]
   /**
    * Events from now on, until the signal is aborted. It subscribes during the call, not at the first read. Called right
-   * after `past`, it neither loses nor repeats events.
+   * after `listSince`, it neither loses nor repeats events. `wantsPast` adds old events that this node learns of later.
    */
-  live(signal: AbortSignal): AsyncIterable<EventMessage>
+  live(signal: AbortSignal, wantsPast: boolean): AsyncIterable<EventMessage>
 }

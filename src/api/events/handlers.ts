@@ -34,9 +34,12 @@ function eventHandlers(events: EventsBackend, clock: Clock) {
     const leftMs = untilMs === undefined ? undefined : untilMs - clock.nowMs()
     const enough = new AbortController()
     // As in Docker, an end without a start includes past events.
-    const past = sinceMs === undefined && untilMs === undefined ? [] : events.listSince(sinceMs ?? 0)
+    const wantsPast = sinceMs !== undefined || untilMs !== undefined
+    const past = wantsPast ? events.listSince(sinceMs ?? 0) : []
     const live =
-      leftMs !== undefined && leftMs <= 0 ? [] : events.live(AbortSignal.any([exchange.signal, enough.signal]))
+      leftMs !== undefined && leftMs <= 0
+        ? []
+        : events.live(AbortSignal.any([exchange.signal, enough.signal]), wantsPast)
     exchange.startStream(format.mediaType)
     const timer = leftMs === undefined || leftMs <= 0 ? undefined : clock.setTimer(leftMs, () => enough.abort())
     try {

@@ -1,102 +1,129 @@
 import { strict as assert } from 'node:assert'
-import { EventLog } from '#engine/containers/view/events.js'
-import { nullLogger } from '#base/log.js'
-import { WatchQueue } from '#base/watch-queue.js'
-import { ClusterEventLog, type WatchedManager } from '#daemon/backends/cluster-events.js'
+import type { EventsBackend } from '#api/events/backend.js'
 import { eventsBackend } from '#daemon/backends/events.js'
-import type { ClusterEvent } from '#model/control.js'
+import { EventLog } from '#engine/containers/view/events.js'
+import { EventReader } from '#manager/history/event-reader.js'
+import { MemoryStore } from '#manager/store/memory-store.js'
+import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { historyAgeMaxMs } from '#model/history.js'
+import type { TestStore } from '#test/support/memory-cluster.js'
+import { service, serviceSpec } from '#test/support/objects.js'
+import { createHistoryStore, setManagerRelease } from '../../manager/history/fixture.js'
 
 describe('the events of engine and cluster', () => {
-  const startMs = 1_700_000_000_000
-  let clock: ManualClock
+  let leader: TestStore
   let engine: EventLog
-  let cluster: ClusterEventLog
-  let changes: WatchQueue<ClusterEvent>
+  let reader: EventReader
+  let backend: EventsBackend
   let stop: AbortController
-  beforeEach(() => {
-    clock = new ManualClock(startMs)
-    engine = new EventLog(clock)
-    cluster = new ClusterEventLog(nullLogger)
-    changes = new WatchQueue(10)
+  beforeEach(async () => {
+    leader = await createHistoryStore()
+    engine = new EventLog(leader.clock)
+    reader = new EventReader(leader.clock)
+    backend = eventsBackend(engine, reader)
     stop = new AbortController()
   })
   afterEach(() => stop.abort())
 
-  const manager = (leaderKnown: Promise<void> = Promise.resolve()): WatchedManager => ({
-    leaderKnown: () => leaderKnown,
-    watch: (signal) => {
-      const subscription = changes.subscribe()
-      signal.addEventListener('abort', () => subscription.close())
-      return subscription
-    },
-  })
-  const change = (action: ClusterEvent['action'], name: string): void =>
-    changes.publish({ table: 'service', action, id: `${name}-id`, name, timeMs: clock.nowMs(), attributes: { name } })
-  const shown = (events: readonly EventMessage[]): string[] =>
-    events.map(({ Action, Actor, scope }) => `${scope ?? ''} ${Action ?? ''} ${Actor?.Attributes?.['name'] ?? ''}`)
+  const follow = (store = leader.store, hasLeader = true) => {
+    const manager = { store, hasLeader }
+    reader.follow(manager, stop.signal)
+    return manager
+  }
+  const newStore = (): MemoryStore => new MemoryStore(leader.cluster, wireChangeCodec, leader.clock)
+  const catchUp = (store: MemoryStore): void =>
+    leader.cluster.log.forEach((data, at) => at >= store.view().index && store.apply(at + 1, data))
+  const create = (...names: string[]): Promise<void> =>
+    leader.store.update((tx) => {
+      for (const name of names) tx.create('service', { ...service(name), spec: serviceSpec(name) })
+    })
+  const namesOf = (events: readonly EventMessage[]): unknown[] => events.map(({ Actor }) => Actor?.Attributes?.['name'])
+  /** Asks as the API's handler does. The returned function ends the request, and gives the names in its answer. */
+  const request = (wantsPast: boolean): (() => Promise<unknown[]>) => {
+    const ended = new AbortController()
+    const received = wantsPast ? [...backend.listSince(0)] : []
+    const live = backend.live(ended.signal, wantsPast)
+    return async () => {
+      await leader.clock.advance(1)
+      ended.abort()
+      for await (const event of live) received.push(event)
+      return namesOf(received)
+    }
+  }
 
-  it('are returned in order of time, from both sources', async () => {
-    const followed = cluster.follow(manager(), stop.signal)
-    await eventually('it is followed', () => changes.subscriberCount === 1)
-    const backend = eventsBackend(engine, cluster)
+  it('are returned in order of time, from both sources, for 30 days', async () => {
+    const { clock, store } = leader
+    const startMs = clock.nowMs()
+    const shown = (sinceMs: number): string[] =>
+      backend.listSince(sinceMs).map(({ scope, Action }) => `${scope} ${Action}`)
+    follow()
     engine.publish('container', 'start', 'c', { name: 'one' })
     await clock.advance(10)
-    change('create', 'web')
+    await create('web')
     await clock.advance(10)
     engine.publish('container', 'die', 'c', { name: 'one' })
     await clock.advance(10)
-    change('remove', 'web')
-    await eventually('all are there', () => backend.listSince(0).length === 4)
-    assert.deepEqual(shown(backend.listSince(0)), [
-      'local start one',
-      'swarm create web',
-      'local die one',
-      'swarm remove web',
-    ])
-    assert.deepEqual(shown(backend.listSince(startMs + 11)), ['local die one', 'swarm remove web'])
-    // A node that is no longer a manager still has them.
-    stop.abort()
-    await followed
-    assert.deepEqual([shown(backend.listSince(startMs + 25)), changes.subscriberCount], [['swarm remove web'], 0])
+    await store.update((tx) => tx.remove('service', 'web'))
+    assert.deepEqual(shown(0), ['local start', 'swarm create', 'local die', 'swarm remove'])
+    assert.deepEqual(shown(startMs + 11), ['local die', 'swarm remove'])
+    await clock.advance(historyAgeMaxMs)
+    assert.deepEqual(shown(0), ['local start', 'local die', 'swarm remove'])
   })
 
-  it('reach clients that subscribed before this node was a manager', async () => {
-    const subscription = new AbortController()
-    const live = eventsBackend(engine, cluster).live(subscription.signal)
-    const read = (async () => {
-      const received: EventMessage[] = []
-      for await (const event of live) if (received.push(event) === 2) subscription.abort()
-      return received
-    })()
-    let known: () => void = () => undefined
-    void cluster.follow(manager(new Promise((resolve) => (known = resolve))), stop.signal)
-    // Part of the replay of the node's own log, which is skipped.
-    change('create', 'old')
-    known()
-    await eventually('it is followed', () => changes.subscriberCount === 1)
-    change('create', 'web')
-    engine.publish('container', 'start', 'c', { name: 'one' })
-    assert.deepEqual(shown(await read).sort(), ['local start one', 'swarm create web'])
+  it('have no gap and no double for a request right before or after a commit', async () => {
+    follow()
+    await create('a')
+    leader.cluster.hold()
+    const written = create('b')
+    const before = request(true)
+    leader.cluster.release()
+    const after = request(true)
+    await written
+    await create('c')
+    for (const answer of [before, after]) assert.deepEqual(await answer(), ['a', 'b', 'c'])
   })
 
-  it('are lost if they arrive faster than they are read, but later ones are not', async () => {
-    void cluster.follow(manager(), stop.signal)
-    await eventually('it is followed', () => changes.subscriberCount === 1)
-    for (let n = 0; n < 20; n++) change('create', `s${n}`)
-    await eventually('it is followed again', () => changes.subscriberCount === 1)
-    change('create', 'last')
-    await eventually('the last one is there', () => shown(cluster.since(0)).at(-1) === 'swarm create last')
+  it('reach clients from before this node was a manager, and its replayed log only those that want the past', async () => {
+    const [withPast, onlyNew] = [request(true), request(false)]
+    const store = newStore()
+    await create('read')
+    catchUp(store)
+    const manager = follow(store, false)
+    await create('replayed')
+    catchUp(store)
+    manager.hasLeader = true
+    await create('new')
+    catchUp(store)
+    engine.publish('container', 'start', 'c', { name: 'local' })
+    assert.deepEqual(await withPast(), ['read', 'replayed', 'new', 'local'])
+    assert.deepEqual(await onlyNew(), ['new', 'local'])
   })
 
-  it('are kept up to a limit', async () => {
-    changes = new WatchQueue(5_000)
-    void cluster.follow(manager(), stop.signal)
-    await eventually('it is followed', () => changes.subscriberCount === 1)
-    for (let n = 0; n < 2_000; n++) change('create', `s${n}`)
-    await eventually('the last one is there', () => shown(cluster.since(0)).at(-1) === 'swarm create s1999')
-    assert.equal(cluster.since(0).length, 1024)
+  it('have no gap and no double on a manager that catches up by snapshots', async () => {
+    await create('yesterday')
+    await leader.clock.advance(24 * 3_600_000)
+    const { store } = follow(newStore())
+    const [withPast, onlyNew] = [request(true), request(false)]
+    for (const name of ['a', 'b']) {
+      await create(name)
+      await store.restore(leader.store.view().index, leader.store.snapshot())
+    }
+    assert.deepEqual(await withPast(), ['yesterday', 'a', 'b'])
+    assert.deepEqual(await onlyNew(), ['a', 'b'])
+  })
+
+  it('stay in memory, up to a limit, until the last manager is upgraded', async () => {
+    await setManagerRelease(leader.store, '0.2.0')
+    follow()
+    const live = request(false)
+    const early = Array.from({ length: 1_100 }, (_, at) => `s${at}`)
+    await create(...early)
+    assert.equal(leader.store.view().count('event'), 0)
+    await setManagerRelease(leader.store, '0.3.0')
+    await create('late')
+    assert.equal(leader.store.view().count('event'), 2)
+    assert.deepEqual(await live(), [...early, 'm1', 'late'])
+    assert.deepEqual(namesOf(backend.listSince(0)), [...early.slice(-1024), 'm1', 'late'])
   })
 })

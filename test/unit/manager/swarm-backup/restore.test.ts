@@ -7,6 +7,9 @@ import { must } from '#base/assert.js'
 import { idSource } from '#base/id.js'
 import { nextRootCa } from '#manager/control/root-rotation.js'
 import { peerOf } from '#manager/dispatcher/network-tables.js'
+import { recordEvents } from '#manager/history/record.js'
+import { finishSteps } from '#manager/store/steps.js'
+import type { Transaction } from '#manager/store/transaction.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import type { WriteTx } from '#manager/store/store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
@@ -25,7 +28,7 @@ import { parseCertificate } from '#pki/root-ca.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { testNode } from '#test/support/manager-loops.js'
-import { task, taskSpec } from '#test/support/objects.js'
+import { network, task, taskSpec } from '#test/support/objects.js'
 import { controlFixture } from '../control/fixture.js'
 import { member, request } from '../stacks/fixture.js'
 
@@ -105,6 +108,18 @@ describe('the state of a restored swarm', function () {
     const { view } = await restore()
     assert.equal(view.get('stack', 'shop')?.revisions.length, 2)
     assert.deepEqual(view.list('stackEntry'), store.view().list('stackEntry'))
+  })
+
+  it('has the events of the backup, followed by those of the restore', async () => {
+    await store.update((tx) => {
+      tx.create('network', network('back'))
+      finishSteps(recordEvents(tx as Transaction))
+    })
+    const { view } = await restore()
+    assert.deepEqual(
+      view.list('event').map(({ event }) => [event.table, event.attributes['state.new'] ?? event.action].join(' ')),
+      ['network create', 'node create', 'node down'],
+    )
   })
 
   it('has no address of an old node, and the new one as it was asked for', async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { moveEvents } from '#manager/data/moves/events.js'
+import { moveEvents } from '#manager/history/move-events.js'
 import type { ClusterEvent } from '#model/control.js'
 import type { NodeId } from '#model/ids.js'
 import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'

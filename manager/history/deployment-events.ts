@@ -1,0 +1,32 @@
+import type { Actor } from '#model/actor.js'
+import type { ClusterEvent } from '#model/control.js'
+import type { Stack } from '#model/stack-record.js'
+
+/** The attribute `actor`: `socket`, `tls:NAME` or `loop:NAME`. It is absent if the actor is not known. */
+export function actorAttribute(actor: Actor | undefined): Record<string, string> {
+  if (!actor || actor.kind === 'unknown') return {}
+  return { actor: actor.kind === 'socket' ? actor.kind : `${actor.kind}:${actor.name}` }
+}
+
+/** One event for each revision of a stack that has begun, or has got another outcome. */
+export function deploymentEvents(old: Stack | undefined, { id, meta, revisions }: Stack): ClusterEvent[] {
+  const outcomes = new Map(old?.revisions.map(({ number, outcome }) => [number, outcome]))
+  return revisions
+    .filter(({ number, cause, outcome }) => cause !== 'found' && outcomes.get(number) !== outcome)
+    .map(({ number, cause, outcome, actor, commit, rollbackTo, message }) => ({
+      table: 'daemon',
+      action: 'deploy',
+      id,
+      name: id,
+      timeMs: meta.updatedAtMs,
+      attributes: {
+        revision: String(number),
+        cause,
+        outcome,
+        ...actorAttribute(actor),
+        ...(commit !== undefined && { commit }),
+        ...(rollbackTo !== undefined && { rollbackTo: String(rollbackTo) }),
+        ...(message !== '' && { message }),
+      },
+    }))
+}

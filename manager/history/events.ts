@@ -1,0 +1,218 @@
+import type { Actor } from '#model/actor.js'
+import type { ClusterEvent } from '#model/control.js'
+import type { BackupRecord } from '#model/data/backup-record.js'
+import { backupEventsOf } from '#model/data/backup-status.js'
+import { standbyEventsOf } from '#model/data/standby-status.js'
+import { decisionsSince } from '#model/decision.js'
+import { deepEqual } from '#model/equality.js'
+import { isEarlierVersion } from '#model/file-version.js'
+import { fallbackCertificateName } from '#model/http-secret-rows.js'
+import { certificateEventsOf, failureEventsOf } from '#model/http-status.js'
+import type { Node } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import type { VolumeStandby } from '#model/data/volume-standby.js'
+import { actorAttribute, deploymentEvents } from './deployment-events.js'
+import { moveEvents } from './move-events.js'
+import { problemEvents } from './problem-events.js'
+import type { StoreEvent, TableName } from '../store/store.js'
+
+export const tablesWithEvents: readonly TableName[] = [
+  'node',
+  'service',
+  'network',
+  'secret',
+  'config',
+  'volumeMove',
+  'volumeBackup',
+  'volumeStandby',
+  'httpCertificate',
+  'acmeAccount',
+  'stack',
+  'problem',
+]
+
+export function hasEvents({ table }: StoreEvent): boolean {
+  return table !== 'task' && (tablesWithEvents as readonly string[]).includes(table)
+}
+
+/** A change of the store as Docker's event stream shows it. `actor` has asked for the transaction. */
+export function eventsOf(event: StoreEvent, nowMs: number, actor?: Actor): ClusterEvent[] {
+  const found = clusterEvent(event, nowMs)
+  if (found) {
+    // A loop writes the status of other services in the transaction in which it changes the spec of one.
+    const keepsSpec = event.table === 'service' && event.old?.spec === event.object.spec
+    if (!keepsSpec) Object.assign(found.attributes, actorAttribute(actor))
+    return event.table === 'service' && event.old ? withDecisions(found, event.old, event.object) : [found]
+  }
+  if (event.action === 'remove') return event.table === 'problem' ? problemEvents(event.object, undefined, nowMs) : []
+  switch (event.table) {
+    case 'volumeMove':
+      return moveEvents(event.old, event.object)
+    case 'volumeBackup':
+      return backupEvents(event.old, event.object)
+    case 'volumeStandby':
+      return standbyEvents(event.old, event.object)
+    case 'httpCertificate':
+    case 'acmeAccount':
+      return certificateEvents(event)
+    case 'stack':
+      return deploymentEvents(event.old, event.object)
+    case 'problem':
+      return problemEvents(event.old, event.object, nowMs)
+    default:
+      return []
+  }
+}
+
+/** The event for a change of one of Docker's objects, if it has one. `nowMs` is the time of a removal. */
+function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefined {
+  switch (event.table) {
+    case 'node':
+      return eventOf(
+        event,
+        event.table,
+        nodeName(event.object),
+        nowMs,
+        event.old ? nodeChange(event.old, event.object) : {},
+      )
+    case 'service':
+      // Its client renews it every few seconds.
+      if (event.old && isOneOff(event.object.spec)) return undefined
+      return eventOf(
+        event,
+        event.table,
+        event.object.spec.name,
+        nowMs,
+        event.old ? serviceChange(event.old, event.object) : {},
+      )
+    case 'secret':
+    case 'config':
+      // Users see the version that has the name.
+      if (isEarlierVersion(event.object.spec.name)) return undefined
+      return eventOf(event, event.table, event.object.spec.name, nowMs, {})
+    case 'network':
+      // Leases change with each address from an IPAM plugin.
+      if (event.old && !deepEqual(event.old.leases, event.object.leases)) return undefined
+      return eventOf(event, event.table, event.object.spec.name, nowMs, {})
+    default:
+      return undefined
+  }
+}
+
+/** The event of a service's update, once for each decision that the update recorded. */
+function withDecisions(update: ClusterEvent, old: Service, next: Service): ClusterEvent[] {
+  const events = decisionsSince(old.decisions, next.decisions).map(({ kind, reason }) => ({
+    ...update,
+    attributes: { ...update.attributes, decision: kind, reason },
+  }))
+  return events.length > 0 ? events : [update]
+}
+
+function backupEvents(old: BackupRecord | undefined, record: BackupRecord): ClusterEvent[] {
+  const { volume: name, nodeName: node, problem, meta } = record
+  const ofProblem = problem !== '' && problem !== old?.problem ? [{ result: 'failed', error: problem }] : []
+  return [...backupEventsOf(old, record), ...ofProblem].map((attributes) => ({
+    table: 'volume',
+    action: 'backup',
+    id: name,
+    name,
+    timeMs: meta.updatedAtMs,
+    attributes: { ...attributes, node },
+  }))
+}
+
+function standbyEvents(old: VolumeStandby | undefined, record: VolumeStandby): ClusterEvent[] {
+  return standbyEventsOf(old, record).flatMap((attributes) =>
+    record.volumes.map((name) => ({
+      table: 'volume',
+      action: 'copy',
+      id: name,
+      name,
+      timeMs: record.meta.updatedAtMs,
+      attributes: { ...attributes, node: record.primaryName },
+    })),
+  )
+}
+
+function certificateEvents(event: Extract<StoreEvent, { table: 'httpCertificate' | 'acmeAccount' }>): ClusterEvent[] {
+  const { id, meta } = event.object
+  if (id === fallbackCertificateName) return []
+  const all =
+    event.table === 'acmeAccount'
+      ? failureEventsOf(event.old, event.object, 'acme')
+      : certificateEventsOf(event.old, event.object)
+  return all.map((attributes) => ({
+    table: 'daemon',
+    action: 'certificate',
+    id,
+    name: id,
+    timeMs: meta.updatedAtMs,
+    attributes,
+  }))
+}
+
+function eventOf(
+  { action, object }: Extract<StoreEvent, { object: object }>,
+  table: ClusterEvent['table'],
+  name: string,
+  nowMs: number,
+  changed: Record<string, string>,
+): ClusterEvent {
+  const timeMs = action === 'remove' ? nowMs : object.meta.updatedAtMs
+  return { table, action, id: object.id, name, timeMs, attributes: { name, ...changed } }
+}
+
+function nodeName({ spec, description }: Node): string {
+  return spec.name !== '' ? spec.name : (description?.hostname ?? '')
+}
+
+function nodeChange(old: Node, next: Node): Record<string, string> {
+  const version = old.description?.engineVersion
+  return {
+    ...change('state', old.status.state, next.status.state),
+    ...change('availability', old.spec.availability, next.spec.availability),
+    ...change('role', old.spec.role, next.spec.role),
+    ...change('leader', String(old.managerStatus?.leader ?? false), String(next.managerStatus?.leader ?? false)),
+    ...change('reachability', old.managerStatus?.reachability ?? '', next.managerStatus?.reachability ?? ''),
+    ...(version && change('version', version, next.description?.engineVersion ?? '')),
+    ...(!deepEqual(old.spec.labels, next.spec.labels) && { changed: 'labels' }),
+  }
+}
+
+function serviceChange(old: Service, next: Service): Record<string, string> {
+  const replicas = ({ spec: { mode } }: Service) => (mode.kind === 'replicated' ? String(mode.replicas) : '')
+  const image = ({ spec }: Service) => spec.task.container?.image ?? ''
+  const changed = changedSettings(old.spec, next.spec)
+  return {
+    ...change('replicas', replicas(old), replicas(next)),
+    ...change('image', image(old), image(next)),
+    ...change('updatestate', old.updateStatus?.state ?? '', next.updateStatus?.state ?? ''),
+    ...(changed.length > 0 && { changed: changed.join(',') }),
+  }
+}
+
+/** The names of the other settings that differ, such as `env` and `labels`. Their values may be secret. */
+function changedSettings(old: ServiceSpec, next: ServiceSpec): string[] {
+  if (old === next) return []
+  const names = new Set([
+    ...changedFields(old, next),
+    ...changedFields(old.task, next.task),
+    ...changedFields(old.task.container ?? {}, next.task.container ?? {}),
+  ])
+  if (next.mode.kind === 'replicated') names.delete('mode')
+  return [...names].sort()
+}
+
+/** These are compared by themselves, or are not settings. */
+const skippedFields = new Set(['task', 'container', 'image', 'hasEmptyPrivileges', 'omitsEmptyResources'])
+
+function changedFields(old: object, next: object): string[] {
+  return Object.keys({ ...old, ...next }).filter(
+    (key) => !skippedFields.has(key) && !deepEqual(Reflect.get(old, key), Reflect.get(next, key)),
+  )
+}
+
+function change(name: string, old: string, next: string): Record<string, string> {
+  return old === next ? {} : { [`${name}.old`]: old, [`${name}.new`]: next }
+}

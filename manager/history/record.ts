@@ -1,0 +1,45 @@
+import type { ClusterEvent } from '#model/control.js'
+import { historySince } from '#model/history.js'
+import { runsAtLeast } from '#model/release.js'
+import { eventsOf, tablesWithEvents } from './events.js'
+import { managersBefore, useRelease, usesRelease } from '../store/releases.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx } from '../store/store.js'
+import type { Transaction } from '../store/transaction.js'
+
+/** Names and errors come from users and nodes. */
+const textLengthMax = 2_000
+
+/**
+ * The last step of every transaction: stores the events of its changes. They share one entry of the Raft log with those
+ * changes, so no failure loses or repeats one, and they need no commit of their own.
+ */
+export function* recordEvents(tx: Transaction): Steps {
+  const changes = tx.changesIn(tablesWithEvents)
+  if (changes.length === 0 || !canStoreEvents(tx)) return
+  useRelease(tx, historySince, 'the history of events')
+  // With the time in it, the number also grows after all earlier events have expired.
+  let number = Math.max(tx.nowMs * 1000, Number(tx.last('event')?.id ?? 0) + 1)
+  for (const change of changes) {
+    for (const event of eventsOf(change, tx.nowMs, tx.actor))
+      tx.create('event', { id: String(number++).padStart(16, '0'), event: withShortTexts(event) })
+    yield
+  }
+}
+
+function canStoreEvents(tx: ReadTx): boolean {
+  if (usesRelease(tx, historySince)) return true
+  // The first test saves a look at all nodes.
+  return tx.managers().every((node) => runsAtLeast(node, historySince)) && managersBefore(tx, historySince).length === 0
+}
+
+function withShortTexts(event: ClusterEvent): ClusterEvent {
+  const attributes: Record<string, string> = {}
+  for (const [key, text] of Object.entries(event.attributes)) attributes[key] = shorten(text)
+  return { ...event, id: shorten(event.id), name: shorten(event.name), attributes }
+}
+
+/** The copy through UTF-8 frees the long text, and replaces half a surrogate pair. */
+function shorten(text: string): string {
+  return text.length > textLengthMax ? Buffer.from(`${text.slice(0, textLengthMax)}…`).toString() : text
+}
