@@ -156,6 +156,20 @@ describe("the dashboard's services on three hosts", function () {
     assert.deepEqual(await findAccessibilityFaults(page), [])
   })
 
+  it('has past and new events in its timeline, as text, and filters them', async () => {
+    await page.goto('/timeline?search=api')
+    const rows = page.locator('.timeline li')
+    await rows.filter({ hasText: /service api\s*created\s*by socket/ }).waitFor()
+    await manager.skep('service', 'update', '-d', '--label-add', 'a=b', 'api')
+    await rows.filter({ hasText: 'changed labels' }).waitFor()
+    await page.getByLabel('Filter events').fill('')
+    await checkLooks(page)
+    await page.getByLabel('Category').selectOption('Problems')
+    await rows.filter({ hasText: 'service absent' }).first().waitFor()
+    await rows.filter({ hasText: 'changed labels' }).waitFor({ state: 'detached' })
+    assert.equal(await page.locator('main img').count(), 0)
+  })
+
   it('offers no action when it is read-only', async () => {
     await session?.[Symbol.asyncDispose]()
     session = await openDashboard(`unix://${manager.socketPath}`, { flags: ['--read-only'] })

@@ -9,6 +9,7 @@ import { servicesPage } from './services/services.js'
 import { stackPage } from './stacks/stack.js'
 import { containerPage } from './task/container.js'
 import { taskPage } from './task/task.js'
+import { timelinePage } from './timeline/timeline.js'
 import { volumesPage } from './volumes/volumes.js'
 
 /** All pages, in the order of the navigation. */
@@ -21,6 +22,7 @@ export const pages: readonly Page[] = [
   nodePage,
   routesPage,
   volumesPage,
+  timelinePage,
   logsPage,
   taskPage,
   containerPage,

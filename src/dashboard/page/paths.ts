@@ -14,6 +14,7 @@ export const paths = {
   node: (id: string): string => `/nodes/${encode(id)}`,
   routes: '/routes',
   volumes: '/volumes',
+  timeline: '/timeline',
   logs: (query: Partial<Record<'stack' | 'service' | 'task' | 'container' | 'search' | 'at', string>> = {}): string =>
     `/logs?${new URLSearchParams(query).toString()}`.replace(/\?$/, ''),
 }

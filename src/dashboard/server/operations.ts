@@ -7,6 +7,7 @@ import { serviceOperations } from './operations/services.js'
 import { stackOperations } from './operations/stacks.js'
 import { stateOperations } from './operations/state.js'
 import { terminalOperations } from './operations/terminal.js'
+import { timelineOperations } from './operations/timeline.js'
 import { volumeOperations } from './operations/volumes.js'
 
 /** Everything that a page can ask for. No other request reaches the daemon. */
@@ -21,6 +22,7 @@ export const operations = {
   ...nodeOperations,
   ...routeOperations,
   ...volumeOperations,
+  ...timelineOperations,
 }
 
 export type Operations = typeof operations

@@ -1,0 +1,45 @@
+import { strict as assert } from 'node:assert'
+import { timelineEntryOf } from '#dashboard/server/timeline-entry.js'
+import type { EventMessage } from '#model/engine-api/system.js'
+
+function lineOf(
+  Type: NonNullable<EventMessage['Type']>,
+  Action: string,
+  more: Record<string, string>,
+): string | undefined {
+  const entry = timelineEntryOf({ Type, Action, Actor: { ID: 'id', Attributes: { name: 'x', ...more } } })
+  return entry && [entry.category, entry.subject.kind, entry.tone, entry.label, entry.text, entry.by].join('|')
+}
+
+describe("the dashboard's timeline", () => {
+  it('puts each category of events into words', () => {
+    const problem = { subject: 'node', level: 'problem', message: 'x is down' }
+    assert.deepEqual(
+      [
+        lineOf('service', 'update', { 'image.old': 'a:1', 'image.new': 'a:2', changed: 'env', actor: 'tls:ci' }),
+        lineOf('service', 'update', { 'updatestate.old': 'updating', 'updatestate.new': 'paused' }),
+        lineOf('service', 'update', { decision: 'scale', reason: 'busy', actor: 'loop:autoscaling' }),
+        lineOf('daemon', 'deploy', { revision: '2', outcome: 'rolled_back', message: 'web fails' }),
+        lineOf('daemon', 'problem', { ...problem, state: 'started' }),
+        lineOf('daemon', 'problem', { ...problem, state: 'ended' }),
+        lineOf('node', 'update', { 'state.old': 'unknown', 'state.new': 'down' }),
+        lineOf('volume', 'backup', { result: 'failed', error: 'no room' }),
+      ],
+      [
+        'deployment|service|idle|updated|image a:1 → a:2, changed env|ci',
+        'deployment|service|bad|update paused||',
+        'decision|service|idle|scale|busy|the leader',
+        'deployment|stack|warning|rolled back|revision 2: web fails|',
+        'problem|node|bad|problem|x is down|',
+        'problem|node|good|resolved|Was: x is down|',
+        'node|node|bad|down|state unknown → down|',
+        'volume|volume|bad|backup failed|error: no room|',
+      ],
+    )
+  })
+
+  it('leaves out routine steps, such as a node that connects to a new leader', () => {
+    assert.equal(lineOf('service', 'update', {}), undefined)
+    assert.equal(lineOf('node', 'update', { 'state.old': 'unknown', 'state.new': 'ready' }), undefined)
+  })
+})
