@@ -19,6 +19,11 @@ export class TaskDb {
     return this.tasks.list().map(({ value }) => this.withStatus(value))
   }
 
+  get(taskId: string): Task | undefined {
+    const task = this.tasks.get(taskId)
+    return task && this.withStatus(task)
+  }
+
   /** This node's own status of a task. Undefined if it has not started. */
   status(taskId: string): TaskStatus | undefined {
     return this.statuses.get(taskId)

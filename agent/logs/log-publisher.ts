@@ -1,4 +1,5 @@
 import { onAbort } from '#base/abort.js'
+import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
@@ -19,9 +20,11 @@ import type { Rng } from '#base/rng.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { containerName, TaskLabel } from '../executor/container-spec.js'
 import { hasRun, type TaskEngine, type TaskEvents } from '../executor/task-engine.js'
+import type { KeptLog } from './kept-files.js'
+import type { KeptLogs } from './kept-logs.js'
 import { SlowPatternError } from './line-search.js'
 import { SortedUpload } from './sorted-upload.js'
-import { logMessages, type LogHooks } from './task-log.js'
+import { logMessages, type LogHooks, type LogOrigin } from './task-log.js'
 import { UnsortedUpload, type Upload } from './upload.js'
 
 /** Finds the tasks of this node. */
@@ -34,6 +37,8 @@ interface LogPublisherDeps {
   engine: Pick<TaskEngine, 'logs' | 'inspect'>
   events: TaskEvents
   tasks: LoggedTasks
+  /** Without it, a log ends with its container. */
+  kept?: KeptLogs
   clock: Clock
   log: Logger
 }
@@ -106,8 +111,15 @@ export class LogPublisher {
       if (namesOnlyTasks(selector) && selector.taskIds.every((one) => included.has(one))) started?.close()
     }
     if (started) upload.hold(this.followStarts(started, options, include))
-    for (const task of this.deps.tasks.tasks())
-      if (selects(selector, task)) upload.holdForPast(this.includePresent(task, options, include))
+    const kept = options.removed ? this.deps.kept : undefined
+    const present = new Map<string, Task>()
+    for (const task of [...(kept?.listRecordedTasks() ?? []), ...this.deps.tasks.tasks()])
+      if (selects(selector, task)) present.set(task.id, task)
+    const removed = (kept?.list() ?? []).filter(
+      (log) => selects(selector, log) && !present.has(log.id) && log.endedMs >= (options.sinceMs ?? 0),
+    )
+    for (const chain of chainByTime(removed)) upload.add((hooks) => this.linesOfRemoved(chain, options, signal, hooks))
+    for (const task of present.values()) upload.holdForPast(this.includePresent(task, options, include))
     using _aborted = onAbort(signal, () => upload[Symbol.dispose]())
     for await (const part of upload.parts()) {
       if (signal.aborted) return
@@ -119,7 +131,7 @@ export class LogPublisher {
   private async includePresent(task: Task, options: LogOptions, include: Include): Promise<void> {
     const container = task.status.container?.containerId ?? containerName(task)
     const found = await this.deps.engine.inspect(container, { size: false }).catch(() => undefined)
-    if (found && hasRun(found)) include(task, container, options)
+    if (found ? hasRun(found) : this.deps.kept?.has(task.id)) include(task, container, options)
     else if (isTerminal(task.status.state)) include(task, undefined, options)
   }
 
@@ -135,16 +147,37 @@ export class LogPublisher {
     }
   }
 
+  /** The end of one log is not the end of the chain's old lines, so `onCaughtUp` is left out. */
+  private async *linesOfRemoved(
+    chain: readonly KeptLog[],
+    options: LogOptions,
+    signal: AbortSignal,
+    { search }: LogHooks,
+  ): AsyncGenerator<LogMessage, void, undefined> {
+    for (const log of chain)
+      if (!signal.aborted) yield* this.linesOf(log, undefined, options, signal, search ? { search } : {})
+  }
+
+  /** Reads the container's log, or the kept log if the container is gone. */
   private async *linesOf(
-    task: Task,
-    container: string,
+    task: LogOrigin,
+    container: string | undefined,
     options: LogOptions,
     signal: AbortSignal,
     hooks: LogHooks,
   ): AsyncGenerator<LogMessage, void, undefined> {
     const position = options.positions?.find(({ taskId }) => taskId === task.id)
+    const { engine, kept } = this.deps
+    const logs: TaskEngine['logs'] = async (ref, wanted) => {
+      try {
+        if (container !== undefined || !kept) return await engine.logs(ref, wanted, signal)
+      } catch (thrown) {
+        if (kindOf(thrown) !== 'notFound' || !kept?.has(task.id)) throw thrown
+      }
+      return kept.logs(task.id, wanted, signal)
+    }
     try {
-      yield* logMessages(this.deps.engine, task, container, options, signal, position, hooks)
+      yield* logMessages({ logs }, task, container ?? task.id, options, signal, position, hooks)
     } catch (thrown) {
       if (thrown instanceof SlowPatternError) throw thrown
       // A task with unreadable logs must not end the others' logs.
@@ -156,6 +189,20 @@ export class LogPublisher {
 /** Adds the log of a task's container, if it has one, unless it was added before. */
 type Include = (task: Task, container: string | undefined, options: LogOptions) => void
 
+/**
+ * Puts logs whose times do not overlap one after another. Each chain is sorted by time and has one log open at once, so
+ * the memory depends on how many tasks ran together, not on how many were removed.
+ */
+function chainByTime(logs: readonly KeptLog[]): KeptLog[][] {
+  const chains: KeptLog[][] = []
+  for (const log of logs.toSorted((a, b) => a.startedMs - b.startedMs)) {
+    const chain = chains.find((one) => (one.at(-1) as KeptLog).endedMs < log.startedMs)
+    if (chain) chain.push(log)
+    else chains.push([log])
+  }
+  return chains
+}
+
 function isStartOfTask({ Type, Action, Actor }: EventMessage): boolean {
   return Type === 'container' && Action === 'start' && Actor?.Attributes?.[TaskLabel.taskId] !== undefined
 }
@@ -165,7 +212,7 @@ function namesOnlyTasks({ serviceIds, nodeIds }: LogSelector): boolean {
 }
 
 /** An empty selector matches nothing. Its parts are joined by "or". */
-function selects(selector: LogSelector, task: Task): boolean {
+function selects(selector: LogSelector, task: LogOrigin): boolean {
   return (
     selector.taskIds.includes(task.id) ||
     (task.serviceId !== '' && selector.serviceIds.includes(task.serviceId)) ||

@@ -1,8 +1,17 @@
 import { logMessageBytesMax, type LogMessage, type LogOptions } from '#model/control.js'
 import type { LogPosition } from '#model/log-positions.js'
-import type { Task } from '#model/task.js'
+import { shownSlot, type Task } from '#model/task.js'
 import type { TaskEngine } from '../executor/task-engine.js'
 import type { LineSearch } from './line-search.js'
+
+/** The task that wrote a log. */
+export interface LogOrigin extends Pick<Task, 'slot' | 'jobIteration'> {
+  id: string
+  serviceId: string
+  nodeId: string
+}
+
+const skipNotice = Buffer.from('skep: lines are missing here, because the log was rotated faster than it was read\n')
 
 /** What a reader adds to the options of a subscription. */
 export interface LogHooks {
@@ -18,7 +27,7 @@ export interface LogHooks {
  */
 export async function* logMessages(
   engine: Pick<TaskEngine, 'logs'>,
-  task: Task,
+  task: LogOrigin,
   container: string,
   options: LogOptions,
   signal: AbortSignal,
@@ -27,6 +36,7 @@ export async function* logMessages(
 ): AsyncGenerator<LogMessage, void, undefined> {
   // The engine computes times with fractions, which can differ in the last digit.
   const sinceMs = position ? timestampMs(position.timestamp) - 0.001 : options.sinceMs
+  let hasSkipped = false
   const { details, chunks } = await engine.logs(
     container,
     {
@@ -37,14 +47,31 @@ export async function* logMessages(
       timestamps: true,
       ...(options.tail >= 0 && !position && { tail: options.tail }),
       ...(sinceMs !== undefined && { sinceMs }),
+      onSkipped: () => (hasSkipped = true),
       ...(onCaughtUp && { onCaughtUp }),
     },
     signal,
   )
+  const toMessage = (timestamp: string, stream: LogMessage['stream'], data: Uint8Array): LogMessage => ({
+    serviceId: task.serviceId,
+    taskId: task.id,
+    nodeId: task.nodeId,
+    timestampMs: timestampMs(timestamp),
+    timestamp,
+    stream,
+    data,
+    ...(options.details && details && { details }),
+    ...(options.removed && { slot: shownSlot(task) }),
+  })
+  let previousTimestamp: string | undefined
   let known = position?.lines ?? 0
   for await (const { stream, data } of chunks) {
     const { timestamp, line } = cutTimestamp(data)
     if (position && timestamp < position.timestamp) continue
+    // With the time of the next line, the notice would count in a position as one of the lines of that time.
+    if (hasSkipped) yield toMessage(previousTimestamp ?? timestamp, options.stderr ? 'stderr' : 'stdout', skipNotice)
+    hasSkipped = false
+    previousTimestamp = timestamp
     // Before the count below, because a position counts only the lines that were sent.
     if (search && !(await search.matches(line))) {
       if (signal.aborted) return
@@ -53,16 +80,7 @@ export async function* logMessages(
     // The engine's parts of a long line are a little longer than the leader accepts.
     for (let start = 0; start === 0 || start < line.length; start += logMessageBytesMax) {
       if (timestamp === position?.timestamp && known-- > 0) continue
-      yield {
-        serviceId: task.serviceId,
-        taskId: task.id,
-        nodeId: task.nodeId,
-        timestampMs: timestampMs(timestamp),
-        timestamp,
-        stream,
-        data: line.subarray(start, start + logMessageBytesMax),
-        ...(options.details && details && { details }),
-      }
+      yield toMessage(timestamp, stream, line.subarray(start, start + logMessageBytesMax))
     }
   }
 }

@@ -24,6 +24,7 @@ import { swarmRoutes } from './swarm/handlers.js'
 import { rebalanceRoutes } from './swarm/rebalance.js'
 import { systemRoutes } from './system/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
+import { LoggedTasks } from './tasks/logged-tasks.js'
 import { traceRoutes } from './trace/handlers.js'
 import { volumeArchiveRoutes } from './volumes/archives.js'
 import { volumeBackupRoutes } from './volumes/backups.js'
@@ -31,6 +32,7 @@ import { volumeRoutes } from './volumes/handlers.js'
 
 /** All operations of the Engine API. */
 export function apiRoutes(deps: ApiDeps): Route[] {
+  const loggedTasks = new LoggedTasks(deps.clock)
   return [
     ...systemRoutes(deps),
     ...eventRoutes(deps),
@@ -50,8 +52,8 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...alertRoutes(deps),
     ...swarmBackupRoutes(deps),
     ...nodeRoutes(deps),
-    ...serviceRoutes(deps),
-    ...taskRoutes(deps),
+    ...serviceRoutes(deps, loggedTasks),
+    ...taskRoutes(deps, loggedTasks),
     ...secretRoutes(deps),
     ...configRoutes(deps),
     ...changeRoutes(deps),

@@ -87,7 +87,12 @@ export class ServicesClient {
 
   /** Not in Docker's API: the logs of services and tasks, merged by time. Throws `unsupported` for an older daemon. */
   async mergedLogs(
-    query: Omit<LogsQuery, 'timestamps' | 'until'> & { service: string[]; task: string[]; grep?: string },
+    query: Omit<LogsQuery, 'timestamps' | 'until'> & {
+      service: string[]
+      task: string[]
+      grep?: string
+      removed?: boolean
+    },
     signal?: AbortSignal,
   ): Promise<AsyncIterable<MergedLogJson>> {
     try {

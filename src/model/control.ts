@@ -239,6 +239,8 @@ export interface LogOptions {
   positions?: LogPosition[]
   /** Only for `mergedLogs`: a pattern in RE2's syntax that the lines must contain. It applies after `tail`. */
   grep?: string
+  /** Also read the logs that nodes keep of the services' removed tasks. */
+  removed?: boolean
 }
 
 /** The next lines of merged logs. */
@@ -261,6 +263,8 @@ export interface LogMessage {
   data: Uint8Array
   /** The attributes: `name=value` pairs, URL-encoded and separated by commas. */
   details?: string
+  /** With the option `removed`: the task's slot, as the API shows it. */
+  slot?: number
 }
 
 /** The most `data` in a `LogMessage`. Agents send a longer line in parts. */

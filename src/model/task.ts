@@ -116,6 +116,11 @@ export function taskName(task: Pick<Task, 'serviceAnnotations' | 'slot' | 'nodeI
   return `${task.serviceAnnotations.name}.${task.slot > 0 ? String(task.slot) : task.nodeId}.${task.id}`
 }
 
+/** Docker's slots of jobs start at 0. Its client waits forever if the first slot is 1. */
+export function shownSlot({ slot, jobIteration }: Pick<Task, 'slot' | 'jobIteration'>): number {
+  return jobIteration !== undefined && slot > 0 ? slot - 1 : slot
+}
+
 /** Whether the task was given to its node and has not ended. */
 export function isPlaced({ nodeId, status }: Pick<Task, 'nodeId' | 'status'>): boolean {
   return nodeId !== '' && status.state >= TaskState.assigned && status.state <= TaskState.running

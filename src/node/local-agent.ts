@@ -8,7 +8,9 @@ import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
 import { NodeProxy } from '#agent/http/node-proxy.js'
 import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
+import { KeptLogs } from '#agent/logs/kept-logs.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
+import { logBounds } from '#agent/logs/retention.js'
 import { ManagerContact } from '#agent/manager-contact.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { RoutedPorts } from '#agent/network/routed-ports.js'
@@ -106,12 +108,22 @@ export class LocalAgent implements AgentSide, Disposable {
   private nodeId = ''
 
   private readonly files: TmpfsFileKeeper
+  private readonly keptLogs: KeptLogs
 
   constructor(private readonly deps: LocalAgentDeps) {
     this.contact = new ManagerContact({ ...deps, records: deps.parts.db.bucket('manager-contact') })
     this.cleanup = new CleanupSwitch(deps.parts.db, deps.log)
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
     const { images, registries, events, db } = deps.parts
+    this.keptLogs = new KeptLogs({
+      directory: join(deps.config['data-root'], 'task-logs'),
+      bounds: logBounds,
+      db: new TaskDb(db),
+      isRotationOn: () => this.cleanup.isOn,
+      clock: deps.clock,
+      log: deps.log.child({ part: 'logs' }),
+    })
+    deps.parts.engine.context.logs.policy = this.keptLogs
     const imageDeps = { clock: deps.clock, log: deps.log.child({ part: 'images' }) }
     const signatures = db.bucket<string>('image-signatures')
     this.images = new SwarmImages({
@@ -252,6 +264,7 @@ export class LocalAgent implements AgentSide, Disposable {
   /** Ends the timers and sockets of the cluster's networks, before the host's networks close. The rules stay. */
   [Symbol.dispose](): void {
     this.cluster[Symbol.dispose]()
+    this.keptLogs[Symbol.dispose]()
   }
 
   async clear(): Promise<void> {
@@ -261,6 +274,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.usage?.[Symbol.dispose]()
     await worker.leave()
     await worker.close()
+    await this.keptLogs.clear()
     await this.deps.parts.clusterVolumes.clear()
     await this.transfers.clear()
     this.dataPath.end()
@@ -357,7 +371,8 @@ export class LocalAgent implements AgentSide, Disposable {
     const { parts, clock, rng } = this.deps
     const log = this.deps.log.child({ part: 'logs' })
     if (!this.worker) return
-    const publisher = new LogPublisher({ engine: parts.engine, events: parts.events, tasks: this.worker, clock, log })
+    const { engine, events } = parts
+    const publisher = new LogPublisher({ engine, events, tasks: this.worker, kept: this.keptLogs, clock, log })
     await keepPublishing({ publisher, connect, clock, rng, log }, signal)
   }
 

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { existsSync } from 'node:fs'
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mountsBelow } from '#engine/kernel/mount.js'
@@ -369,6 +370,59 @@ describe('a service on three hosts', function () {
         .filter((line) => line.includes('serving version 1'))
       return lines.length === 3 && new Set(lines.map((line) => /@(\w+)/.exec(line)?.[1])).size === 3
     })
+  })
+
+  it('shows the logs of pruned and removed tasks, from a node that has no task left', async () => {
+    const worker = lab.host(2)
+    await manager.docker(
+      ...['service', 'create', '-d', '--name', 'crash', '--restart-condition', 'none', '--replicas', '2'],
+      ...['--constraint', `node.hostname==${worker.name}`, 'busybox', 'sh', '-c', 'echo cause; exit 1'],
+    )
+    const failed = await eventually('both tasks have failed', async () => {
+      const found = (await tasks(manager, 'crash')).filter(({ Status }) => Status.State === 'failed')
+      return found.length === 2 && found
+    })
+    const expected = failed.map(({ ID, Slot }) => `crash.${Slot}.${ID.slice(0, 12)}@${worker.name}    | cause`).sort()
+    // On a busy machine, a node may be given up before it answers.
+    const shows = (client: 'docker' | 'skep', ...flags: string[]): Promise<boolean> =>
+      eventually(`${client} shows both lines`, async () => {
+        assert.deepEqual((await manager[client]('service', 'logs', ...flags, 'crash')).split('\n').sort(), expected)
+        return true
+      })
+    await eventually('one container is pruned', async () => {
+      await worker.docker('container', 'prune', '-f', '--filter', `label=com.docker.swarm.task.id=${failed[0]?.ID}`)
+      return !(await worker.docker('ps', '-aq')).includes('\n')
+    })
+    await shows('docker')
+    await manager.docker('service', 'scale', '-d', 'crash=0')
+    await eventually(
+      'the tasks are gone',
+      async () => (await tasks(manager, 'crash')).length === 0 && (await worker.docker('ps', '-aq')) === '',
+    )
+    await shows('skep', '--since', '1h', '--grep', 'cause')
+    await shows('skep', '--since', '1h')
+    await shows('docker', '--since', '1h')
+    assert.equal(await manager.docker('service', 'logs', 'crash'), '')
+  })
+
+  it('rotates the log of a task without log options', async () => {
+    const script =
+      'trap "echo after" USR1; yes $(seq 300) | head -n 11000; echo before; while :; do sleep 1000 & wait; done'
+    await manager.docker(
+      ...['service', 'create', '-d', '--name', 'loud', '--stop-signal', 'KILL', '--constraint', 'node.role==manager'],
+      ...['busybox', 'sh', '-c', script],
+    )
+    const [task] = await converged(manager, 'loud', 1)
+    const id = task?.Status.ContainerStatus?.ContainerID ?? ''
+    const path = await manager.docker('inspect', '-f', '{{.LogPath}}', id)
+    const endsWith = async (text: string): Promise<boolean> =>
+      (await manager.docker('service', 'logs', '--raw', '--tail', '2', 'loud')).endsWith(text)
+    await eventually(
+      'the log is rotated',
+      async () => existsSync(`${path}.1`) && existsSync(path) && endsWith('before'),
+    )
+    await manager.docker('kill', '-s', 'USR1', id)
+    await eventually('the lines of both files are read', () => endsWith('before\nafter'))
   })
 
   it('restarts a container that dies', async () => {

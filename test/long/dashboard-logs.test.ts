@@ -132,6 +132,16 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     assert.deepEqual(await readLines(), ['hello', 'hello'])
   })
 
+  it('has the lines of removed tasks among the earlier lines', async () => {
+    await create('gone', 'echo farewell; exec sleep 1d')
+    await waitUntil('the line', async () => (await manager.skep('service', 'logs', 'gone')).includes('farewell'))
+    await manager.skep('service', 'scale', '-d', 'gone=0')
+    await waitUntil('the task is removed', async () => (await manager.skep('service', 'logs', 'gone')) === '')
+    await page.goto('/logs?service=gone')
+    await page.getByRole('link', { name: 'Show earlier lines' }).click()
+    await lineWith('farewell').waitFor()
+  })
+
   it('neither loses nor repeats a line when the daemon restarts', async () => {
     await page.goto(`/logs?task=${shellTask}`)
     await lineWith('started').waitFor()

@@ -141,7 +141,16 @@ const layers: Record<string, readonly string[]> = {
   'agent/data': [...foundations, 'src/wire', 'agent/engine/volume'],
   'agent/data/csi': ['src/wire', ...foundations, 'agent/engine/plugin-protocol', 'agent/engine/kernel'],
   'agent/usage': ['src/wire', ...foundations, 'agent/engine/containers'],
-  'agent/logs': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/executor'],
+  'agent/logs': [
+    'src/wire',
+    'src/pki',
+    'src/sys',
+    'src/model',
+    'src/base',
+    'agent/executor',
+    'agent/engine/containers',
+    'agent/engine/log-drivers',
+  ],
   'agent/data/backups': [...foundations, 'agent/engine/volume', 'agent/engine/kernel'],
   'agent/http': [
     ...foundations,

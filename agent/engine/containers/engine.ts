@@ -194,7 +194,7 @@ export class Engine implements AsyncDisposable {
       await recover(context)
       // Containers that ended between their adoption and now.
       context.exitWatch.reportAll()
-      context.logs.removeTemporaryFiles(context.store.all())
+      context.logs.recover(context.store.all())
       // Lines that remote targets do not have yet, also of ended containers.
       for (const container of context.store.all()) context.logs.ship(container)
       context.logs.begin(() => context.store.all())

@@ -306,7 +306,12 @@ export interface LogLimits {
   files: number
   /** Whether full files are compressed. */
   compress: boolean
+  /** How many files stay open for a follower that is behind, even if they are deleted. Undefined for none. */
+  heldFiles?: number
 }
+
+/** The limits of a log without options, while the engine's `LogPolicy` has it rotated. */
+export const policyLimits: LogLimits = { fileBytesMax: 10 * 1024 * 1024, files: 5, compress: false, heldFiles: 25 }
 
 /** The defaults of Docker's driver `local`, and of its cache for remote drivers. */
 const localFileBytes = 20 * 1024 * 1024

@@ -59,6 +59,7 @@ export async function* readRaw(
   signal: AbortSignal,
 ): AsyncGenerator<RawChunk, void, undefined> {
   using follower = options.follow ? new Follower(segments.path, writer, signal) : undefined
+  using held = options.follow ? segments.addFollower() : undefined
   const open = segments.open()
   let current: OpenSegment | undefined
   let atBytes = 0
@@ -145,7 +146,8 @@ export async function* readRaw(
       if (signal.aborted) return
       // The supervisor writes to the renamed file until it has opened the new one, which exists only then.
       const from: OpenSegment | undefined = current
-      open.push(...(from ? segments.after(from) : segments.open()))
+      const heldNext = held?.takeAfter(from?.generation ?? -Infinity)
+      open.push(...(heldNext ? [heldNext] : from ? segments.after(from) : segments.open()))
       const next = open[0]
       if (next) {
         // Read what was written between the last read and the change of files.

@@ -17,6 +17,7 @@ import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
 import { errnoOf } from '#base/errors.js'
 import { namesIn } from '#sys/files.js'
+import { HeldFiles } from './held-files.js'
 import type { LogLimits } from './options.js'
 
 const readBytes = 256 * 1024
@@ -54,6 +55,7 @@ export class LogSegments {
   private mayHavePlain = true
   private compressing: Promise<void> | undefined
   private discarded = 0
+  private readonly followers = new Set<HeldFiles<OpenSegment>>()
 
   constructor(
     readonly path: string,
@@ -87,6 +89,28 @@ export class LogSegments {
     }
   }
 
+  /** The paths of all files, newest first. */
+  listPaths(): string[] {
+    return Array.from({ length: this.limits.files }, (_, back) =>
+      back === 0 ? [this.path] : [`${this.path}.${back}`, `${this.path}.${back}.gz`],
+    ).flatMap((paths) => paths.find((path) => existsSync(path)) ?? [])
+  }
+
+  /** Collects the files that become full from now on, if the limits allow it. */
+  addFollower(): HeldFiles<OpenSegment> {
+    const held = new HeldFiles<OpenSegment>(this.limits.heldFiles ?? 0, () => this.followers.delete(held))
+    if (this.limits.heldFiles) this.followers.add(held)
+    return held
+  }
+
+  /** Opens the current file for each follower, before it is renamed or deleted. */
+  holdCurrent(): void {
+    for (const held of this.followers) {
+      const segment = this.openOne(0, this.generation)
+      if (segment) held.add(segment)
+    }
+  }
+
   /** False once the log continues in another file. */
   isCurrent(segment: OpenSegment): boolean {
     if (segment.generation !== this.generation) return false
@@ -106,6 +130,7 @@ export class LogSegments {
    * afterwards.
    */
   rotate(): void {
+    this.holdCurrent()
     const { path } = this
     const kept = this.limits.files - 1
     for (const suffix of ['', '.gz']) this.discard(kept === 0 ? `${path}${suffix}` : `${path}.${kept}${suffix}`)

@@ -159,6 +159,7 @@ export class LogBroker {
     this.subscriptions.set(subscription.id, subscription)
     const aborted = onAbort(signal, () => subscription.sink.close())
     for (const nodeId of subscription.collect(store.view())) this.sendSubscription(subscription, nodeId)
+    this.askForRemovedTasks(subscription)
     this.settle(subscription)
     return {
       [Symbol.dispose]: () => {
@@ -168,6 +169,18 @@ export class LogBroker {
         const view = store.view()
         for (const [nodeId, listener] of this.listeners) listener.push(subscription.message(view, nodeId, true))
       },
+    }
+  }
+
+  /**
+   * Nothing records where removed tasks ran, so all nodes are asked. A node that is down may have no such log, so it
+   * does not fail the request.
+   */
+  private askForRemovedTasks(subscription: LogSubscription): void {
+    for (const { id, status } of subscription.listOtherNodes(this.deps.store.view())) {
+      if (status.state === 'ready')
+        for (const nodeId of subscription.includeNode(id)) this.sendSubscription(subscription, nodeId)
+      else subscription.skipNode(id, `${this.describeNode(id)} is not available: lines of removed tasks may be missing`)
     }
   }
 

@@ -12,6 +12,8 @@ export interface LogSink {
   send(nodeId: string, lines: readonly LogMessage[], progress: PublishLogsMessage['progress']): Promise<boolean>
   /** The node has sent everything, or `reason` says why it cannot. */
   finish(nodeId: string, reason?: string): void
+  /** Tells the reader something about a node. Docker's format has no place for it. */
+  warn?(nodeId: string, warning: string): void
   /** Accepts no more lines. The reader gets the remaining ones, then the end, or `failure` thrown. */
   close(failure?: Error): void
 }

@@ -113,7 +113,7 @@ export class SortedSink implements LogSink {
     this.warn(nodeId, `lines are missing: ${reason}`)
   }
 
-  private warn(nodeId: string, warning: string): void {
+  warn(nodeId: string, warning: string): void {
     if (this.warned.get(nodeId) === warning) return
     this.warned.set(nodeId, warning)
     this.unread.set(nodeId, warning)

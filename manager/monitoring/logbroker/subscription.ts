@@ -1,11 +1,16 @@
 import { notFound } from '#base/errors.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
+import type { Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { PublishLogsMessage, SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { LogSink } from './sink.js'
 import type { ReadTx } from '../../store/store.js'
+
+/** The first release whose nodes keep the logs of removed tasks. */
+const keptLogsSince = '0.3.0'
 
 /** One caller's request for logs: the nodes that take part, what they sent, and when everything has arrived. */
 export class LogSubscription {
@@ -32,6 +37,9 @@ export class LogSubscription {
   /** The request for the node's agent. It continues after the lines that have arrived. */
   message(tx: ReadTx, nodeId: string, close = false): SubscriptionMessage {
     const positions = close ? [] : tx.tasksByNode(nodeId).flatMap(({ id }) => this.positions.of(id) ?? [])
+    // The store does not know on which node a removed task ran.
+    if (!close && this.options.removed)
+      positions.push(...this.positions.list().filter(({ taskId }) => !tx.get('task', taskId)))
     const options: LogOptions = {
       ...this.options,
       // A log that began after the request is wanted whole.
@@ -65,6 +73,25 @@ export class LogSubscription {
       if (isAwaited && !this.sink.isSorted) this.reasons.set(task.id, `task ${task.id} has not been scheduled`)
       return []
     }
+    return this.includeNode(nodeId, isNew)
+  }
+
+  /** The nodes that were not asked, and may have logs of removed tasks. */
+  listOtherNodes(tx: ReadTx): Node[] {
+    if (!this.wantsRemoved) return []
+    return tx
+      .list('node')
+      .filter((node) => runsAtLeast(node, keptLogsSince) && !this.open.has(node.id) && !this.finished.has(node.id))
+  }
+
+  /** Goes on without a node. A follower asks it when it connects. */
+  skipNode(nodeId: string, warning: string): void {
+    this.finished.add(nodeId)
+    this.sink.warn?.(nodeId, warning)
+  }
+
+  /** Adds a node. Returns it if it has to be asked. */
+  includeNode(nodeId: string, isNew = false): string[] {
     if (this.open.has(nodeId)) return []
     if (this.finished.has(nodeId) && !this.options.follow) return []
     if (isNew && !this.finished.has(nodeId)) this.late.add(nodeId)
@@ -73,11 +100,11 @@ export class LogSubscription {
     return [nodeId]
   }
 
-  /** The node's agent has a new connection. A follower continues with it while it has something to run. */
+  /** The node's agent has a new connection. A follower continues with it if it may have more lines. */
   reconnect(tx: ReadTx, nodeId: string): void {
     this.connections.set(nodeId, this.connectionOf(nodeId) + 1)
     if (!this.options.follow || !this.finished.has(nodeId)) return
-    if (tx.tasksByNode(nodeId).some((task) => isLive(task) && this.matches(task))) {
+    if (this.wantsRemoved || tx.tasksByNode(nodeId).some((task) => isLive(task) && this.matches(task))) {
       this.open.add(nodeId)
       this.reasons.delete(nodeId)
     }
@@ -128,6 +155,10 @@ export class LogSubscription {
           ),
     )
     return true
+  }
+
+  private get wantsRemoved(): boolean {
+    return this.options.removed === true && this.selector.serviceIds.length > 0
   }
 
   private tasks(tx: ReadTx): Task[] {

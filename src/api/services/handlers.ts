@@ -12,6 +12,7 @@ import type { ApiDeps } from '../backends.js'
 import { completeSpec, type CompletionDeps } from './completed-spec.js'
 import { decodeServiceSpec } from './empty-objects.js'
 import { encodeRun, encodeService, withDefaults } from './encode.js'
+import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
 import { oneOffRoutes } from './one-off-handlers.js'
@@ -19,9 +20,9 @@ import { volumeWarningsOf } from './volume-warnings.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'randomName'> & CompletionDeps
 
-export function serviceRoutes(deps: Deps): Route[] {
+export function serviceRoutes(deps: Deps, loggedTasks: LoggedTasks): Route[] {
   const handlers = serviceHandlers(deps)
-  const logs = serviceLogHandlers(deps.swarm)
+  const logs = serviceLogHandlers(deps.swarm, loggedTasks)
   return [
     { method: 'GET', path: '/services', handle: handlers.list },
     { method: 'POST', path: '/services/create', handle: handlers.create },
@@ -32,7 +33,7 @@ export function serviceRoutes(deps: Deps): Route[] {
     { method: 'GET', path: '/tasks/:id/logs', handle: logs.ofTask },
     { method: 'POST', path: '/skep/v1/services/:id/run', handle: handlers.run },
     { method: 'POST', path: '/skep/v1/services/:id/promote', handle: handlers.promote },
-    { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps.swarm) },
+    { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps.swarm, loggedTasks) },
     ...oneOffRoutes(deps),
   ]
 }

@@ -5,10 +5,11 @@ import { readLogsOptions } from '../containers/stream-handlers.js'
 import { encodeLogFailure, streamType } from '../hijack.js'
 import type { Handler } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
+import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { resumeAtNextLeader } from './resumed-logs.js'
 
 /** Logs of services and tasks, collected from their nodes. */
-export function serviceLogHandlers(swarm: SwarmBackend) {
+export function serviceLogHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
   const ofService: Handler = async (exchange) => {
     const service = await swarm.control().getService(exchange.param('id'))
     await send(
@@ -33,6 +34,8 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
       details,
       tail: tail ?? -1,
       ...(sinceMs !== undefined && { sinceMs }),
+      // Docker's SDKs send 0 for no time.
+      ...(Boolean(sinceMs) && { removed: true }),
     }
     const toFrame = (message: LogMessage): Uint8Array => {
       const line = formatLine(message, timestamps, details)
@@ -43,8 +46,10 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
     try {
       const control = swarm.control()
       const request = (from: LogOptions) => control.serviceLogs(selector, from, exchange.signal)
-      for await (const messages of resumeAtNextLeader(request, options, exchange.signal))
+      for await (const messages of resumeAtNextLeader(request, options, exchange.signal)) {
+        loggedTasks.record(messages)
         if (messages.length > 0) await exchange.write(Buffer.concat(messages.map(toFrame)))
+      }
     } catch (thrown) {
       if (exchange.signal.aborted) throw thrown
       await exchange.write(encodeLogFailure(tty, thrown))

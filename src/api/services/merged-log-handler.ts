@@ -4,13 +4,14 @@ import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
 import type { Handler } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
+import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { resumeAtNextLeader } from './resumed-logs.js'
 
 /**
  * Not in Docker's API: `GET /skep/v1/logs?service=REF&task=REF&grep=PATTERN` answers with the logs of any number of
  * services and tasks, merged by time, as lines of `MergedLogJson`.
  */
-export function mergedLogHandler(swarm: SwarmBackend): Handler {
+export function mergedLogHandler(swarm: SwarmBackend, loggedTasks: LoggedTasks): Handler {
   return async (exchange) => {
     const { query, signal } = exchange
     const control = swarm.control()
@@ -19,6 +20,7 @@ export function mergedLogHandler(swarm: SwarmBackend): Handler {
       throw invalid('the query parameters service and task are missing: name at least one service or task')
     const { stdout, stderr, follow, details = false, tail = -1, sinceMs } = readLogsOptions(query)
     const grep = query.text('grep')
+    const removed = query.text('removed') === undefined ? Boolean(sinceMs) : query.flag('removed')
     const options: LogOptions = {
       stdout,
       stderr,
@@ -27,12 +29,14 @@ export function mergedLogHandler(swarm: SwarmBackend): Handler {
       tail,
       ...(sinceMs !== undefined && { sinceMs }),
       ...(grep !== undefined && { grep }),
+      ...(removed && { removed }),
     }
     const batches = resumeAtNextLeader((from) => control.mergedLogs(selector, from, signal), options, signal)
     try {
       for await (const batch of batches) {
         // The first batch says that the leader accepts the request. Until then, an error gets its status code.
         if (exchange.open) exchange.startStream('application/x-ndjson')
+        loggedTasks.record(batch.messages)
         await exchange.write(encodeBatch(batch))
       }
     } catch (thrown) {

@@ -5,7 +5,7 @@ import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import { genericResources } from '#model/resources.js'
 import { portConfig, type Service } from '#model/service.js'
-import { isWithdrawn, type ContainerStatus, type Task } from '#model/task.js'
+import { isWithdrawn, shownSlot, type ContainerStatus, type Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeSwarmNetwork } from '../networks/encode.js'
@@ -19,7 +19,7 @@ export function encodeTask(task: Task): SwarmTask {
     ...omitEmpty({ Name: task.annotations.name }),
     Labels: task.annotations.labels,
     Spec: encodeTaskSpec(task.spec, task.serviceAnnotations.labels),
-    ...omitEmpty({ ServiceID: task.serviceId, Slot: slotOf(task), NodeID: task.nodeId }),
+    ...omitEmpty({ ServiceID: task.serviceId, Slot: shownSlot(task), NodeID: task.nodeId }),
     Status: encodeStatus(task),
     DesiredState: taskStateName(task.desiredState) as TaskStateJson,
     ...omitEmpty({
@@ -41,7 +41,7 @@ export function encodeTask(task: Task): SwarmTask {
 export function encodeTaskSummary(task: Task, service: Service | undefined): TaskSummary {
   return {
     ...encodeMeta(task.id, task.meta),
-    ...omitEmpty({ ServiceID: task.serviceId, Slot: slotOf(task), NodeID: task.nodeId }),
+    ...omitEmpty({ ServiceID: task.serviceId, Slot: shownSlot(task), NodeID: task.nodeId }),
     Status: encodeStatus(task),
     DesiredState: taskStateName(task.desiredState) as TaskStateJson,
     ...(task.jobIteration !== undefined && { JobIteration: { Index: task.jobIteration } }),
@@ -54,11 +54,6 @@ export function encodeTaskSummary(task: Task, service: Service | undefined): Tas
 export function isUpToDate(task: Task, service: Service | undefined): boolean {
   if (!service) return false
   return service.specVersion === task.specVersion || taskSpecsEqual(service.spec.task, task.spec)
-}
-
-/** Docker's slots of jobs start at 0. Its client waits forever if the first slot is 1. */
-function slotOf({ slot, jobIteration }: Task): number {
-  return jobIteration !== undefined && slot > 0 ? slot - 1 : slot
 }
 
 const noContainer: ContainerStatus = { containerId: '', pid: 0, exitCode: 0 }

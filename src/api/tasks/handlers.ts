@@ -7,9 +7,10 @@ import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import type { ApiDeps } from '../backends.js'
 import { encodeTask, isUpToDate } from './encode.js'
+import type { LoggedTasks } from './logged-tasks.js'
 
-export function taskRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
-  const handlers = taskHandlers(swarm)
+export function taskRoutes({ swarm }: Pick<ApiDeps, 'swarm'>, loggedTasks: LoggedTasks): Route[] {
+  const handlers = taskHandlers(swarm, loggedTasks)
   return [
     { method: 'GET', path: '/tasks', handle: handlers.list },
     { method: 'GET', path: '/tasks/:id', handle: handlers.inspect },
@@ -19,7 +20,7 @@ export function taskRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 const listFilters = ['_up-to-date', 'desired-state', 'id', 'label', 'name', 'node', 'runtime', 'service'] as const
 const desiredStates = ['running', 'shutdown', 'accepted', 'ready', 'complete', 'remove']
 
-function taskHandlers(swarm: SwarmBackend) {
+function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
     for (const state of filters.get('desired-state')) {
@@ -49,7 +50,14 @@ function taskHandlers(swarm: SwarmBackend) {
   }
 
   const inspect: Handler = async (exchange) => {
-    exchange.json(200, encodeTask(await swarm.control().getTask(exchange.param('id'))))
+    const ref = exchange.param('id')
+    try {
+      exchange.json(200, encodeTask(await swarm.control().getTask(ref)))
+    } catch (thrown) {
+      const removed = kindOf(thrown) === 'notFound' && loggedTasks.describeRemoved(ref)
+      if (!removed) throw thrown
+      exchange.json(200, removed)
+    }
   }
 
   return { list, inspect }

@@ -9,7 +9,9 @@ export const logFlags = {
   'no-task-ids': flag.bool('Do not include task IDs in output'),
   'no-trunc': flag.bool('Do not truncate output'),
   raw: flag.bool('Do not neatly format logs'),
-  since: flag.string('Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)'),
+  since: flag.string(
+    'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes), also of removed tasks',
+  ),
   tail: flag.string('Number of lines to show from the end of the logs', { short: 'n', default: 'all' }),
   timestamps: flag.bool('Show timestamps', { short: 't' }),
 } as const

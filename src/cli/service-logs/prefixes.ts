@@ -79,7 +79,7 @@ export class Prefixes {
     return `${name}@${resolve || !trunc ? node : shortId(node)}${padding}`
   }
 
-  /** Undefined for a task that is no longer in the history. */
+  /** Undefined for a task that the daemon no longer knows. */
   private async task(id: string): Promise<SwarmTask | undefined> {
     this.present ??= tasksOf(this.context, this.sources).then(
       (tasks) => new Map(tasks.map((task) => [task.ID ?? '', task])),

@@ -22,6 +22,8 @@ export interface LogsOptions {
   joinLines?: boolean
   /** With `chunks`, called whenever the reader has taken all that was written so far. */
   onCaughtUp?: () => void
+  /** With `chunks`, called where lines are missing, because they were rotated away before the follower read them. */
+  onSkipped?: () => void
 }
 
 /** Output that one stream produced at once. */

@@ -23567,6 +23567,9 @@ export namespace skep {
             /** LogOptions grep. */
             grep?: (string|null);
 
+            /** LogOptions removed. */
+            removed?: (boolean|null);
+
             /**
              * Creates a new LogOptions instance using the specified properties.
              * @param [properties] Properties to set
@@ -23622,6 +23625,9 @@ export namespace skep {
 
                 /** LogOptions grep */
                 grep?: (string|null);
+
+                /** LogOptions removed */
+                removed?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23751,6 +23757,9 @@ export namespace skep {
             /** LogMessage details. */
             details?: (string|null);
 
+            /** LogMessage slot. */
+            slot?: (number|null);
+
             /**
              * Creates a new LogMessage instance using the specified properties.
              * @param [properties] Properties to set
@@ -23806,6 +23815,9 @@ export namespace skep {
 
                 /** LogMessage details */
                 details?: (string|null);
+
+                /** LogMessage slot */
+                slot?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -35849,6 +35849,7 @@ export const skep = $root.skep = (() => {
             LogOptions.prototype.details = false;
             LogOptions.prototype.positions = $util.emptyArray;
             LogOptions.prototype.grep = null;
+            LogOptions.prototype.removed = null;
 
             let $oneOfFields;
 
@@ -35861,6 +35862,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(LogOptions.prototype, "_grep", {
                 get: $util.oneOfGetter($oneOfFields = ["grep"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LogOptions.prototype, "_removed", {
+                get: $util.oneOfGetter($oneOfFields = ["removed"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35892,6 +35899,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.LogPosition.encode(message.positions[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.grep != null)
                     writer.uint32(66).string(message.grep);
+                if (message.removed != null)
+                    writer.uint32(72).bool(message.removed);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35990,6 +35999,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.grep = reader.stringVerify();
                             message._grep = "grep";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.removed = reader.bool();
+                            message._removed = "removed";
                             continue;
                         }
                     }
@@ -36139,12 +36155,19 @@ export const skep = $root.skep = (() => {
             LogMessage.prototype.stream = "";
             LogMessage.prototype.data = $util.newBuffer([]);
             LogMessage.prototype.details = null;
+            LogMessage.prototype.slot = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(LogMessage.prototype, "_details", {
                 get: $util.oneOfGetter($oneOfFields = ["details"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LogMessage.prototype, "_slot", {
+                get: $util.oneOfGetter($oneOfFields = ["slot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -36175,6 +36198,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(58).bytes(message.data);
                 if (message.details != null)
                     writer.uint32(66).string(message.details);
+                if (message.slot != null)
+                    writer.uint32(72).uint32(message.slot);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36276,6 +36301,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.details = reader.stringVerify();
                             message._details = "details";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.slot = reader.uint32();
+                            message._slot = "slot";
                             continue;
                         }
                     }

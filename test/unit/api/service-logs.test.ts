@@ -164,6 +164,7 @@ describe('logs of services', () => {
           details: true,
           tail: 5,
           sinceMs: 1_700_000_000_000,
+          removed: true,
           grep: 'a|b',
         })
       }

@@ -7,7 +7,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { deliveryOf } from '../../log-drivers/delivery.js'
 import { onGrowth } from '../../log-drivers/growth.js'
-import { isBuiltIn, isReadable, isRemote, logLimits, type LogOptions } from '../../log-drivers/options.js'
+import { isBuiltIn, isReadable, isRemote, logLimits, policyLimits, type LogOptions } from '../../log-drivers/options.js'
 import { findLogPlugin, type LogPlugins } from '../../log-drivers/plugins.js'
 import type { LogWriter } from '../../log-drivers/read.js'
 import { LogSegments } from '../../log-drivers/segments.js'
@@ -25,6 +25,8 @@ import type { EnginePaths } from '../paths.js'
 const pollPeriodMs = 250
 /** How often to check a growing log, or sooner if it will be full before. One that does not grow is watched instead. */
 const growthCheckPeriodMs = 50
+/** The period for logs that the policy rotates, which are many, and have large files. */
+const policyCheckPeriodMs = 500
 /** More frequent rotation would cost more than the disk space it saves. */
 const checkDelayMinMs = 25
 /** How long a log must be quiet before full files are compressed. */
@@ -52,6 +54,14 @@ interface KnownLog {
   rotatedMs: number
 }
 
+/** Lets the owner of containers decide about their logs. */
+export interface LogPolicy {
+  /** Whether a log without options is rotated. The answer may change while the container runs. */
+  rotates(container: ContainerRecord): boolean
+  /** Called before the files of a readable log are deleted with their container. */
+  keep(container: ContainerRecord, source: LogSource): void
+}
+
 export interface ContainerLogsDeps {
   paths: EnginePaths
   clock: Clock
@@ -62,6 +72,7 @@ export interface ContainerLogsDeps {
 
 /** The logs of all containers: their files, their rotation, and their delivery to remote targets. */
 export class ContainerLogs {
+  policy: LogPolicy | undefined
   private readonly known = new Map<string, KnownLog>()
   private readonly leaving = new Set<LogShipper>()
   private readonly timers = new Map<string, Timer>()
@@ -83,12 +94,17 @@ export class ContainerLogs {
     })
   }
 
-  /** Removes temporary files of an earlier daemon for these containers. */
-  removeTemporaryFiles(containers: readonly Container[]): void {
+  /** Removes the temporary files of an earlier daemon, and completes a rotation during which it was killed. */
+  recover(containers: readonly Container[]): void {
     for (const container of containers) {
       const { segments } = this.of(container)
       // Only logs with a limit are rotated.
-      if (segments.limits.fileBytesMax !== undefined) segments.removeLeftovers()
+      if (segments.limits.fileBytesMax === undefined) continue
+      segments.removeLeftovers()
+      if (container.isUp && !existsSync(segments.path) && segments.listPaths().length > 0)
+        this.reopen(container).catch((err: unknown) =>
+          this.deps.log.warn('cannot rotate a log', { container: container.id, err }),
+        )
     }
   }
 
@@ -177,7 +193,8 @@ export class ContainerLogs {
     const { driver, options } = configOf(container.record)
     if (driver === 'none') return undefined
     requireTag(contextOf(container.record), driver, options)
-    const { fileBytesMax } = this.of(container).segments.limits
+    // The supervisor discards the full file, so it gets only a limit that the user has chosen.
+    const { fileBytesMax } = logLimits(driver, options)
     return {
       path: this.deps.paths.log(container.id),
       ...(fileBytesMax !== undefined && { bytesMax: fileBytesMax + Math.max(fileBytesMax, overshootBytes) }),
@@ -219,6 +236,19 @@ export class ContainerLogs {
     })
   }
 
+  /** Offers the log to its followers and the policy. A failure does not stop the removal, which may free a full disk. */
+  handOver(container: Container): void {
+    const { driver, options } = configOf(container.record)
+    try {
+      if (!isReadable(driver, options)) return
+      const source = this.files(container, false)
+      source.segments.holdCurrent()
+      this.policy?.keep(container.record, source)
+    } catch (err) {
+      this.deps.log.warn('cannot keep the log of a removed container', { container: container.id, err })
+    }
+  }
+
   /** The container's files will be removed. */
   forget(container: Container): void {
     this.withdraw(container)
@@ -238,12 +268,16 @@ export class ContainerLogs {
   async rotate(container: Container): Promise<void> {
     const known = this.of(container)
     const { segments } = known
-    const limit = segments.limits.fileBytesMax
+    const limit = this.limitOf(container)
     if (limit === undefined || !container.isUp || segments.currentBytes <= limit) return
     known.rotatedMs = this.deps.clock.monotonicMs()
     known.bytes = 0
     segments.rotate()
     // Until the supervisor opens the new file, it writes to the renamed one, so nothing is lost.
+    await this.reopen(container)
+  }
+
+  private async reopen(container: Container): Promise<void> {
     await reopenLog(this.deps.paths.bundle(container.id)).catch((thrown: unknown) => {
       // If it has just ended, it opens no new file.
       if (!['ENXIO', 'EPIPE', 'ENOENT'].includes(errnoOf(thrown) ?? '')) throw thrown
@@ -303,20 +337,21 @@ export class ContainerLogs {
   private keepWithinLimits(container: Container): void {
     const known = this.of(container)
     const { segments } = known
-    const limit = segments.limits.fileBytesMax
+    const limit = this.limitOf(container)
     if (limit === undefined || !container.isUp || this.closed) return
     const nowMs = this.deps.clock.monotonicMs()
     const bytes = segments.currentBytes
     const grewBytes = bytes - known.bytes
     const perMs = Math.max(0, grewBytes) / Math.max(1, nowMs - known.lastCheckMs)
-    Object.assign(known, { bytes, lookedMs: nowMs })
+    Object.assign(known, { bytes, lastCheckMs: nowMs })
     const logFailure = (err: unknown): void =>
       this.deps.log.warn('cannot rotate a log', { container: container.id, err })
     if (bytes > limit) this.rotate(container).catch(logFailure)
     else if (nowMs - known.rotatedMs > compressAfterIdleMs) segments.compress().catch(logFailure)
     const fullInMs = perMs === 0 ? Infinity : (bytes > limit ? limit : limit - bytes) / perMs
+    const periodMs = segments.limits === policyLimits ? policyCheckPeriodMs : growthCheckPeriodMs
     if (grewBytes !== 0 || bytes > limit)
-      this.scheduleCheck(container, Math.max(checkDelayMinMs, Math.min(growthCheckPeriodMs, fullInMs)))
+      this.scheduleCheck(container, Math.max(checkDelayMinMs, Math.min(periodMs, fullInMs)))
     else if (!segments.mayCompress) this.watchGrowth(container, known)
   }
 
@@ -343,11 +378,19 @@ export class ContainerLogs {
     }
   }
 
+  /** The size at which the log is rotated at present. Undefined if it is not. */
+  private limitOf(container: Container): number | undefined {
+    const { limits } = this.of(container).segments
+    return limits !== policyLimits || this.policy?.rotates(container.record) ? limits.fileBytesMax : undefined
+  }
+
   private of(container: Container): KnownLog {
     let known = this.known.get(container.id)
     if (!known) {
       const { driver, options } = configOf(container.record)
-      const segments = new LogSegments(this.deps.paths.log(container.id), logLimits(driver, options))
+      const hasNoOptions = driver === 'json-file' && Object.keys(options).length === 0
+      const limits = hasNoOptions ? policyLimits : logLimits(driver, options)
+      const segments = new LogSegments(this.deps.paths.log(container.id), limits)
       known = { segments, bytes: segments.currentBytes, lastCheckMs: this.deps.clock.monotonicMs(), rotatedMs: 0 }
       this.known.set(container.id, known)
     }

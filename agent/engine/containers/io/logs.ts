@@ -41,7 +41,8 @@ export async function* readLogs(
     })
   // A plugin does not say where its old lines end.
   if (source.fromPlugin && options.follow) options.onCaughtUp?.()
-  for await (const { data, idle } of chunksOf(source, options, signal)) {
+  for await (const { data, idle, droppedBytes } of chunksOf(source, options, signal)) {
+    if (droppedBytes) options.onSkipped?.()
     yield* toOutputChunks(decoder.decode(data))
     // Followers see a prompt at once, before its line is complete.
     if ((idle || decoder.hasPassed) && unfinished) yield* toOutputChunks(decoder.flush())
@@ -92,7 +93,7 @@ function chunksOf(
   )
 }
 
-type Chunk = Pick<RawChunk, 'data' | 'idle'>
+type Chunk = Pick<RawChunk, 'data' | 'idle'> & { droppedBytes?: number }
 
 async function* withEnd(chunks: AsyncIterable<Buffer>): AsyncGenerator<Chunk, void, undefined> {
   for await (const data of chunks) yield { data, idle: false }

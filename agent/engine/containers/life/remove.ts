@@ -30,6 +30,8 @@ export async function removeContainer(
     const hadExit = !container.isTakenDown
     const { written } = await tearDown(context, container)
     if (options.volumes) await removeVolumes(context, container)
+    // After the mark, a daemon that starts would delete the log.
+    context.logs.handOver(container)
     const isMarked = container.isTemporary || mark(context, id)
     gone = Promise.all([written, context.store.delete(container)])
     if (!isMarked) await gone

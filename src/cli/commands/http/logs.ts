@@ -18,7 +18,9 @@ export const logs = verb({
   flags: {
     follow: logFlags.follow,
     format: flag.string(inspectFormatHelp),
-    since: logFlags.since,
+    since: flag.string(
+      'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
+    ),
     tail: logFlags.tail,
     until: flag.string('Show logs before a timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m")'),
   },

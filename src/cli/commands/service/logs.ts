@@ -3,7 +3,7 @@ import type { Output } from '#client/streams.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { timeQuery } from '../../options/formats.js'
-import { logFlags } from '../../service-logs/flags.js'
+import { logFlags, type LogFlags } from '../../service-logs/flags.js'
 import { printMergedLogs } from '../../service-logs/merged.js'
 import { attributesOf, formatDetails, Prefixes, swarmLabel } from '../../service-logs/prefixes.js'
 import { findSource, tasksOf, type LogSource } from '../../service-logs/sources.js'
@@ -38,9 +38,9 @@ export const logs = verb({
       source.kind === 'task'
         ? await api.tasks.logs(source.id, source.tty, query, context.signal)
         : await api.services.logs(source.id, source.tty, query, context.signal)
+    await warnOfMissingNodes(context, source, flags)
     if (flags.raw) return writeOutput(context, output)
     const prefixes = new Prefixes(context, [source], flags)
-    if (flags.follow) await warnOfMissingNodes(context, source)
     await writeOutput(context, readable(output, prefixes, flags))
   },
 })
@@ -65,12 +65,19 @@ async function* readable(
   }
 }
 
-/** Names the nodes whose lines a follower lacks until they are back. Without `-f`, the daemon says it at the end. */
-async function warnOfMissingNodes(context: Context, source: LogSource): Promise<void> {
+/** Names the nodes whose lines may be missing. The daemon names only those with tasks, and only without `-f`. */
+async function warnOfMissingNodes(context: Context, source: LogSource, flags: LogFlags): Promise<void> {
+  const follows = flags.follow && !flags.raw
+  const readsRemoved = flags.since !== undefined && source.kind === 'service'
+  if (!follows && !readsRemoved) return
   const { api, stderr } = context
   const [tasks, nodes] = await Promise.all([tasksOf(context, [source]), api.nodes.list()])
   const used = new Set(tasks.filter(({ DesiredState }) => DesiredState === 'running').map(({ NodeID }) => NodeID))
   for (const { ID, Description, Status } of nodes)
-    if (used.has(ID) && Status?.State === 'down')
+    if (follows && used.has(ID) && Status?.State === 'down')
       stderr.write(`WARNING: node ${ID} (${Description?.Hostname}) is down: its lines are missing until it is back\n`)
+    else if (readsRemoved && Status?.State !== 'ready')
+      stderr.write(
+        `WARNING: node ${ID} (${Description?.Hostname}) is not available: lines of removed tasks may be missing\n`,
+      )
 }

@@ -49,6 +49,7 @@ export function LiveLog(options: RowOptions): VNode {
   const leftOut = entries.reduce((sum, one) => sum + ('leftOut' in one ? Number(one.leftOut) || 0 : 0), 0)
   const oldest = entries.find((entry) => 'time' in entry)
   const scope = `the last ${formatCount(tail, 'line')}${resolved.origins > 1 ? ' of each task' : ''}`
+  const mayHaveRemovedTasks = selection.kind === 'service' || selection.kind === 'stack'
   return (
     <div class="log-frame card">
       <div class="log-status">
@@ -66,9 +67,10 @@ export function LiveLog(options: RowOptions): VNode {
         </button>
       </div>
       <div ref={scroller} class="log-rows" role="group" aria-label="Log lines" tabIndex={0} onScroll={onScroll}>
-        {start === 0 && live && (search || dropped > 0 || entries.length >= tail) && (
+        {start === 0 && live && (search || mayHaveRemovedTasks || dropped > 0 || entries.length >= tail) && (
           <LogNote>
             {dropped > 0 ? 'Earlier lines are left out.' : `${search ? 'Searched' : 'Begins with'} ${scope}.`}{' '}
+            {mayHaveRemovedTasks && 'Earlier lines include removed tasks. '}
             <a href={momentPath(selection, oldest?.time ?? new Date().toISOString(), search)}>
               {search ? 'Search earlier lines' : 'Show earlier lines'}
             </a>

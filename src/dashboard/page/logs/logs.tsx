@@ -59,7 +59,10 @@ function Logs({ query }: PageProps): VNode {
       </PageHeader>
       {!source && (at || shownKey.current !== key) ? (
         <Empty title={`There is no ${kind} ${name}`}>
-          Its logs were removed with it. <a href={paths.logs()}>Choose another log</a>.
+          {kind === 'task'
+            ? 'The earlier lines of its service may still have its log.'
+            : 'Its logs were removed with it.'}{' '}
+          <a href={paths.logs()}>Choose another log</a>.
         </Empty>
       ) : at ? (
         <MomentLog key={key} at={at} line={query.get('line')} {...options} />

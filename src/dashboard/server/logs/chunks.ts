@@ -20,6 +20,8 @@ export interface LogChunk extends Output {
 export interface ChunkQuery extends Pick<LogsQuery, 'follow' | 'tail' | 'since'> {
   /** Lines without this text may be left out. */
   search: string
+  /** Whether the services' removed tasks are read too. */
+  removed: boolean
 }
 
 const grepLengthMax = 100
@@ -30,7 +32,7 @@ const prefixLength = '2026-01-01T00:00:00.000000000Z '.length
 export async function openChunks(
   api: EngineApi,
   source: LogSource,
-  { search, ...range }: ChunkQuery,
+  { search, removed, ...range }: ChunkQuery,
   signal: AbortSignal,
 ): Promise<AsyncIterable<LogChunk | string>> {
   const query = { ...range, stdout: true, stderr: true }
@@ -42,7 +44,7 @@ export async function openChunks(
   }
   const grep = toGrep(search)
   const lines = await api.services.mergedLogs(
-    { ...query, service: source.services, task: source.tasks, ...(grep && { grep }) },
+    { ...query, removed, service: source.services, task: source.tasks, ...(grep && { grep }) },
     signal,
   )
   return (async function* () {

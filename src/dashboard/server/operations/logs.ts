@@ -66,7 +66,8 @@ async function* followLog({ api, clock, signal }: OperationContext, query: Follo
     positions.length === 0
       ? { tail: String(tail) }
       : { tail: String(Math.max(tail, resumedTailMin)), since: rfc3339(oldestMs - clockSkewMs) }
-  const chunks = await openChunks(api, source, { ...range, search, follow: true }, signal)
+  // The page forgets the positions of removed tasks, so a later run would repeat their lines.
+  const chunks = await openChunks(api, source, { ...range, search, follow: true, removed: false }, signal)
   const joiner = new LineJoiner(search)
   const backlog = new Backlog(positions)
   let hasEnded = false
@@ -111,7 +112,7 @@ async function readMoment(context: OperationContext, query: MomentQuery, sinceMs
     }
   }
   const range = sinceMs > 0 ? { since: rfc3339(sinceMs) } : {}
-  const chunks = await openChunks(context.api, source, { ...range, search }, context.signal)
+  const chunks = await openChunks(context.api, source, { ...range, search, removed: true }, context.signal)
   try {
     for await (const chunk of chunks) {
       if (typeof chunk === 'string') moment.warnings.push(chunk)

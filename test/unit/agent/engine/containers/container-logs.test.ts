@@ -8,10 +8,12 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
+import { logMessages } from '#agent/logs/task-log.js'
 import { Container } from '#engine/containers/container.js'
 import { ContainerLogs } from '#engine/containers/io/container-logs.js'
 import { readLogs, type LogSource } from '#engine/containers/io/logs.js'
@@ -20,6 +22,7 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
+import { taskOf } from '#test/support/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
 import { ManualClock } from '#test/support/manual-clock.js'
 import { PluginServer } from '#test/support/plugin-server.js'
@@ -71,6 +74,66 @@ describe('the logs of a container', () => {
     await eventually('the growth is noticed again', () => clock.pendingTimers === 1)
     await clock.advance(25)
     assert.equal(existsSync(`${path}.2`), true)
+  })
+
+  for (const [options, isRotated] of [
+    [{}, true],
+    [{ 'max-file': '1' }, false],
+  ] as const)
+    it(`${isRotated ? 'without options follow' : 'with options ignore'} a policy that begins while they run`, async () => {
+      container.record.hostConfig.LogConfig = { Type: 'json-file', Config: options }
+      let isOn = false
+      logs.policy = { rotates: () => isOn, keep: () => undefined }
+      truncateSync(path, 11 * 2 ** 20)
+      logs.begin(() => [container])
+      await clock.advance(1_000)
+      assert.equal(existsSync(`${path}.1`), false)
+      isOn = true
+      await clock.advance(1_000)
+      assert.equal(existsSync(`${path}.1`), isRotated)
+      assert.deepEqual(logs.supervisorLog(container), { path })
+    })
+
+  /** The follower stalls after line 0, while each further line gets a file and the container is removed. */
+  const followSlowly = async (rotations: number): Promise<string[]> => {
+    container.record.hostConfig.LogConfig = { Type: 'json-file', Config: {} }
+    const write = (line: number): void => writeFileSync(path, `2024-05-06T07:08:09.000000000+00:00 stdout F ${line}\n`)
+    const source = logs.source(container)
+    write(0)
+    const messages = logMessages(
+      { logs: async (_ref, options, signal) => ({ ...source, chunks: readLogs(source, options, signal) }) },
+      taskOf('t1'),
+      id,
+      { stdout: true, stderr: true, follow: true, tail: -1 },
+      new AbortController().signal,
+    )
+    await messages.next()
+    for (let line = 1; line <= rotations; line++) {
+      source.segments.rotate()
+      write(line)
+    }
+    logs.handOver(container)
+    for (const file of source.segments.listPaths()) rmSync(file)
+    await logs.close()
+    const lines: string[] = []
+    for await (const { data } of messages) lines.push(String(data).trim())
+    return lines
+  }
+
+  it('lose no line for a follower whose files were deleted', async () => {
+    assert.deepEqual(
+      await followSlowly(25),
+      Array.from({ length: 25 }, (_, at) => String(at + 1)),
+    )
+  })
+
+  it('tell a follower that is too far behind where lines are missing', async () => {
+    const [notice = '', ...lines] = await followSlowly(30)
+    assert.match(notice, /^skep: lines are missing here/)
+    assert.deepEqual(
+      lines,
+      Array.from({ length: 25 }, (_, at) => String(at + 6)),
+    )
   })
 
   it('are announced to a plugin, which may refuse, and are read from it while it can', async () => {

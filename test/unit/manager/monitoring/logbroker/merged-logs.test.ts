@@ -1,15 +1,18 @@
 import { strict as assert } from 'node:assert'
 import { containerName, TaskLabel } from '#agent/executor/container-spec.js'
+import type { KeptLogs } from '#agent/logs/kept-logs.js'
 import { LogPublisher } from '#agent/logs/log-publisher.js'
 import { messageOf } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { LogBroker } from '#manager/monitoring/logbroker/log-broker.js'
 import type { LogOptions, MergedLogBatch } from '#model/control.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
+import type { NodeDescription } from '#model/node.js'
 import type { Task } from '#model/task.js'
 import { taskOf } from '#test/support/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
 import { FakeEngine } from '#test/support/fake-engine.js'
+import { KeptLogsFixture } from '#test/support/kept-logs.js'
 import { settle } from '#test/support/manual-clock.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { node, task } from '#test/support/objects.js'
@@ -18,6 +21,7 @@ import type { SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import { Reader } from '../../dispatcher/fixture.js'
 
 const selector = { serviceIds: ['web-id'], taskIds: [], nodeIds: [] }
+const description = { engineVersion: '0.3.0', hostname: '' } as NodeDescription
 const timeOf = (number: number): string => `2024-05-06T07:08:09.${String(number).padStart(9, '0')}Z`
 
 /** What an agent of 0.1.0 understands of a subscription. */
@@ -54,12 +58,17 @@ describe('merged logs, from the agents to the reader', () => {
   const addNode = async (
     nodeId: string,
     logs: string[][],
-    { isOld = false, disk, network }: { isOld?: boolean; disk?: Promise<void>; network?: Promise<void> } = {},
+    {
+      isOld = false,
+      disk,
+      network,
+      kept,
+    }: { kept?: KeptLogs; isOld?: boolean; disk?: Promise<void>; network?: Promise<void> } = {},
   ): Promise<void> => {
     const engine = new FakeEngine()
     const tasks: Task[] = logs.map((_, at) => taskOf(`${nodeId}t${at}`))
     await test.store.update((tx) => {
-      tx.create('node', node(nodeId))
+      tx.create('node', node(nodeId, kept && { description }))
       for (const { id } of tasks)
         tx.create('task', task(id, { serviceId: 'web-id' as ServiceId, nodeId: nodeId as NodeId }))
     })
@@ -81,6 +90,7 @@ describe('merged logs, from the agents to the reader', () => {
       },
       events: engine.events,
       tasks: { tasks: () => tasks, task: () => undefined },
+      ...(kept && { kept }),
       clock: test.clock,
       log: nullLogger,
     })
@@ -141,6 +151,28 @@ describe('merged logs, from the agents to the reader', () => {
     await logs.waitForEnd()
     assert.deepEqual(logs.lines(), ['1 hit again', '3 hit', '4 hit'])
   })
+
+  for (const follow of [false, true])
+    it(`have removed tasks on request, also of a node without tasks${follow ? ', for a follower' : ''}`, async () => {
+      using disk = new KeptLogsFixture()
+      await disk.remove(taskOf('a'), { '': [1, 3, 6] })
+      await disk.remove(taskOf('b'), { '': [2, 5] })
+      await disk.remove(taskOf('c', { serviceId: 'db-id' as ServiceId }), { '': [2] })
+      await addNode('n1', [['4']])
+      await addNode('n2', [], { kept: disk.kept })
+      await test.store.update((tx) =>
+        tx.create('node', node('n3', { description, status: { state: 'down', message: '', address: '' } })),
+      )
+      const logs = read({ follow, removed: true, positions: [{ taskId: 'a', timestamp: timeOf(1), lines: 1 }] })
+      await (follow ? logs.waitForLines(5) : logs.waitForEnd())
+      assert.deepEqual(
+        [logs.lines(), logs.warnings(), logs.reader.failure],
+        [numbers(5, 2, 1), ['node n3 is not available: lines of removed tasks may be missing'], undefined],
+      )
+      const present = read()
+      await present.waitForEnd()
+      assert.deepEqual([present.lines(), present.warnings()], [['4'], []])
+    })
 
   it('name a node that is away after 2 s, and show the others', async () => {
     await addNode('n1', [['1', '3']])
