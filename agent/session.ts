@@ -35,6 +35,8 @@ export interface SessionDeps {
   reporter: Reporter
   /** Hears of each heartbeat that is answered, and may ask for one. */
   contact?: ManagerContact
+  /** Goes with each heartbeat: see `digestOfFindings`. */
+  findingsDigest?: () => number | undefined
   clock: Clock
   rng: Rng
   log: Logger
@@ -421,7 +423,9 @@ export class Session {
     const timeoutMs = (): number => periodMs + this.next.pace.patienceMs
     while (!signal.aborted) {
       const sentMs = clock.monotonicMs()
-      const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs: timeoutMs() })
+      const findingsDigest = this.deps.findingsDigest?.()
+      const request = { sessionId: this.sessionId, ...(findingsDigest !== undefined && { findingsDigest }) }
+      const answer = await dispatcher.heartbeat(request, { signal, timeoutMs: timeoutMs() })
       const nextMs = answer.periodMs > 0 ? answer.periodMs : firstHeartbeatMs
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })

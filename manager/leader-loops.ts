@@ -27,6 +27,7 @@ import { roleManagerLoop, type RaftMembership } from './membership/role-manager.
 import { alertLoop } from './monitoring/alerts/alert-loop.js'
 import type { AlertSender } from './monitoring/alerts/notification.js'
 import type { LogBroker } from './monitoring/logbroker/log-broker.js'
+import { problemLoop } from './monitoring/problems/problem-loop.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import { canaryLoop } from './orchestrator/canary/loop.js'
 import { constraintEnforcerLoop } from './orchestrator/constraint-enforcer.js'
@@ -49,7 +50,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   identity: IdentitySource
   raft: RaftMembership & { confirmRead(): Promise<void> }
   /** Serves the agents' sessions. */
-  dispatcher: Pick<Dispatcher, 'start' | 'stop' | 'ask' | 'waitForTables'> & {
+  dispatcher: Pick<Dispatcher, 'start' | 'stop' | 'ask' | 'waitForTables' | 'findingsDigestOf'> & {
     images: Pick<Dispatcher['images'], 'isComplete' | 'holdersOf' | 'allow'>
   }
   /** Collects the logs of services. */
@@ -96,7 +97,7 @@ export function leaderLoops({
     confirmLead: () => raft.confirmRead(),
     areProblemsCurrent: () => true,
   }
-  return [
+  const loops: LeaderLoop[] = [
     signingLoop(
       certificates,
       externalSigner(() => identity.current(), deps.clock),
@@ -134,8 +135,10 @@ export function leaderLoops({
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
     stackOutcomeLoop(orchestration),
+    problemLoop({ ...asking, findingsDigestOf: (id) => dispatcher.findingsDigestOf(id), listLoops: () => loops }),
     ...(alertSender ? [alertLoop({ ...alerts, alertSender })] : []),
   ]
+  return loops
 }
 
 /** A service as a loop. It keeps its object over the terms, while loops are created for each. */

@@ -12,6 +12,7 @@
 #   npm run bench -- http-routes http-changes           a new route beside 1,000 names; requests lost while the swarm changes
 #   npm run bench -- wake --peer docker                 from a sleeping service to its first answer, beside a scale from 0 to 1
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules
+#   npm run bench -- at-rest --peer 0.2.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4

@@ -10,6 +10,7 @@ import { helps as usageHelps } from '#daemon/metrics/usage-metrics.js'
 import { helps as swarmBackupHelps } from '#daemon/swarm-backups/reports.js'
 import { unsupportedSettings } from '#daemon/unsupported-settings.js'
 import { describePackages, hostPrograms, type HostProgram } from '#model/host-programs.js'
+import { problemCodes } from '#model/problem-codes.js'
 import { shownLabel } from '#model/settings/advice.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import type { DeclaredLabel } from '#model/settings/setting.js'
@@ -29,6 +30,7 @@ export const pageUpdates: Readonly<Record<string, Update>> = {
   'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
   'docs/reference/labels.md': replaceTable(labelsTable),
   'docs/reference/metrics.md': replaceTable(metricsTable),
+  'docs/reference/problems.md': replaceTable(problemsTable),
 }
 
 function replaceTable(update: Update): Update {
@@ -58,6 +60,15 @@ function routesTable(previous: string): string {
     .sort((a, b) => a.path.localeCompare(b.path, 'en'))
     .map(({ method, path }) => [`\`${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}\``])
   return formatReleaseTable(['route', 'description'], rows, previous)
+}
+
+function problemsTable(): string {
+  const rows = Object.entries(problemCodes).map(([code, { meaning, remedy }]) => [
+    `\`${code}\``,
+    meaning,
+    remedy.replaceAll('"', '`'),
+  ])
+  return formatTable(['code', 'meaning', 'remedy'], rows)
 }
 
 function labelsTable(): string {

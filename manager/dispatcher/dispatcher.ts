@@ -179,6 +179,10 @@ export class Dispatcher {
     }
   }
 
+  findingsDigestOf(nodeId: string): number | undefined {
+    return this.sessions.of(nodeId)?.findingsDigest
+  }
+
   /** Resolves when the nodes have applied their tables as of now, except those that are down, silent or too slow. */
   async waitForTables(signal: AbortSignal): Promise<void> {
     // The tables follow the store in a turn of their own.
@@ -230,8 +234,13 @@ export class Dispatcher {
     }
   }
 
-  private async heartbeat({ sessionId, goodbye }: HeartbeatRequest, call: CallContext): Promise<HeartbeatResponse> {
-    const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
+  private async heartbeat(
+    { sessionId, goodbye, findingsDigest }: HeartbeatRequest,
+    call: CallContext,
+  ): Promise<HeartbeatResponse> {
+    const session = this.sessions.get(this.callerOf(call), sessionId)
+    const { nodeId } = session
+    if (findingsDigest !== undefined) session.findingsDigest = findingsDigest
     this.networkTables.recordContact(nodeId)
     const view = this.deps.store.view()
     const { periodMs, waitMs } = this.liveness.onHeartbeat(nodeId)

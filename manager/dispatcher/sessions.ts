@@ -8,6 +8,8 @@ import { WakeQueue } from '#base/wake-queue.js'
 export interface Session {
   readonly id: string
   readonly nodeId: string
+  /** From the last heartbeat that had one. */
+  findingsDigest?: number
 }
 
 interface OpenSession extends Session {

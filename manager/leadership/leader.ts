@@ -17,6 +17,7 @@ export interface LeaderLoop extends AsyncDisposable {
   /** Starts. Returns at once, or resolves when it can serve. */
   start(): void | Promise<void>
   figures?(): LoopFigures
+  whyStuck?(): string | undefined
 }
 
 /** The metrics of one loop. Each term runs a new instance under the same name. */

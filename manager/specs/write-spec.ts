@@ -130,7 +130,12 @@ function changed(
     }
     case 'failed-update': {
       const message = losses.length > 0 ? change.message + lossesMark + losses.join('; ') : change.message
-      const updateStatus = { ...service.updateStatus, state: UpdateState.rollbackStarted, message }
+      const updateStatus = {
+        ...service.updateStatus,
+        state: UpdateState.rollbackStarted,
+        message,
+        failure: change.message,
+      }
       return { ...rolledBack(service, spec), updateStatus }
     }
     default:

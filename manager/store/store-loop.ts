@@ -1,6 +1,6 @@
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -49,6 +49,9 @@ export interface LoopFigures {
   currentRunMs: number
 }
 
+/** A loop is stuck when no run has ended well for this long, although it has work. */
+const stuckAfterMs = 45_000
+
 const isNotCommit = ({ table }: StoreEvent): boolean => table !== 'commit'
 const isNotOfTask = ({ table }: StoreEvent): boolean => table !== 'task' && table !== 'commit'
 
@@ -63,6 +66,10 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
   private wanted = false
   /** Set during a run, on the monotonic clock. */
   private runningSinceMs: number | undefined
+  /** Set from a failed run until one succeeds. */
+  private failing: { sinceMs: number; error: string } | undefined
+  /** When it last began a transaction. A long run that keeps writing does not hang. */
+  private wroteAtMs = -Infinity
   private readonly totals = { runs: 0, failures: 0, runMs: 0 }
   /** Set while the handler reads the store, with the events that have come since. */
   private reading: { steps: Steps; backlog: StoreEvent[][] } | undefined
@@ -76,9 +83,10 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
     this.deps = deps
     this.backoff = new Backoff(deps.rng, 20, 5_000)
     this.scope = new LoopScope(deps, () => this.wake())
-    const store = withUpdate(deps.store, (...transaction) =>
-      this.stopped ? Promise.reject(this.scope.signal.reason as Error) : deps.store.update(...transaction),
-    )
+    const store = withUpdate(deps.store, (...transaction) => {
+      this.wroteAtMs = deps.clock.monotonicMs()
+      return this.stopped ? Promise.reject(this.scope.signal.reason as Error) : deps.store.update(...transaction)
+    })
     this.handler = new Handler({ ...deps, store }, this.scope)
   }
 
@@ -97,6 +105,14 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
     const nowMs = this.deps.clock.monotonicMs()
     const currentRunMs = nowMs - (this.runningSinceMs ?? nowMs)
     return { runs, failures: failures + this.scope.jobFailures, runMs, currentRunMs }
+  }
+
+  /** Undefined unless a run hangs, or all runs have failed for some time. */
+  whyStuck(): string | undefined {
+    const nowMs = this.deps.clock.monotonicMs()
+    if (this.failing && nowMs - this.failing.sinceMs >= stuckAfterMs) return `keeps failing: ${this.failing.error}`
+    const idleMs = nowMs - Math.max(this.runningSinceMs ?? nowMs, this.wroteAtMs)
+    return idleMs >= stuckAfterMs ? 'hangs' : undefined
   }
 
   /** Ends the timers, jobs and writes at once. Then it waits for an unfinished run to end. */
@@ -194,6 +210,7 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
         this.wanted = false
         await this.runOnce()
         this.backoff.reset()
+        this.failing = undefined
       } catch (thrown) {
         await this.recover(thrown)
       }
@@ -215,6 +232,7 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
   private async recover(thrown: unknown): Promise<void> {
     if (this.stopped) return
     this.totals.failures++
+    this.failing = { sinceMs: this.failing?.sinceMs ?? this.deps.clock.monotonicMs(), error: messageOf(thrown) }
     const level = kindOf(thrown) === 'unavailable' ? 'debug' : 'error'
     this.deps.log[level](`${this.handler.name}: failed and will try again`, { err: thrown })
     await delay(this.deps.clock, this.backoff.nextMs(), this.scope.signal).catch(() => undefined)

@@ -43,6 +43,7 @@ import { swarmBackupsBackend } from './backends/swarm-backups.js'
 import { systemBackend } from './backends/system.js'
 import { proxySettings, type DaemonConfig } from './config.js'
 import { Doctor } from './doctor/doctor.js'
+import { SelfCheck } from './doctor/self-check.js'
 import { lockFolder, lockNetworks, claimPidfile } from './folder-lock.js'
 import { checkHost, hostCheckOptions } from './host-check.js'
 import { openHostParts } from './host-parts.js'
@@ -249,11 +250,18 @@ export async function startDaemon(
       swarm,
       schedules,
       swarmSchedule,
-      standbys,
       proxy: agent.proxy,
       clock,
     })
-    agent.answers.set(questions.doctor, () => doctor.examine('services'))
+    const selfCheck = scope.use(
+      new SelfCheck({
+        examine: () => doctor.examine('services'),
+        isInSwarm: () => swarm.membership !== undefined,
+        onDigest: (digest) => (agent.findingsDigest = digest),
+        clock,
+      }),
+    )
+    agent.answers.set(questions.doctor, () => selfCheck.examine())
     agent.answers.set(questions.clock, () => clock.nowMs())
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))

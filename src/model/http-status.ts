@@ -115,3 +115,28 @@ export function failureEventsOf(
   const isNew = error !== '' && (error !== old?.error || failures > old.failures)
   return isNew ? [{ result: 'failed', source, error }] : []
 }
+
+/** The finding for a certificate. Its message does not have the name, which several may share. */
+export function certificateFinding(status: HttpCertificateStatus): Finding {
+  const { Source: source, State: state, NotAfter: end = '', Error: error, NextAttempt: next } = status
+  const origin = { acme: 'ACME', swarm: "the swarm's authority", secret: 'a secret' }[source]
+  const day = end.slice(0, 10)
+  const fact = {
+    pending: `there is no certificate from ${origin} yet`,
+    valid: `the certificate from ${origin} is valid until ${day}`,
+    expiring: `the certificate from ${origin} ends on ${day}`,
+    expired: `the certificate from ${origin} has ended on ${day}`,
+  }[state]
+  const isBroken = state === 'expired' || (state === 'pending' && error !== undefined)
+  const level = isBroken ? 'problem' : state === 'valid' && error === undefined ? 'ok' : 'warning'
+  const remedy =
+    source === 'secret'
+      ? 'store a new certificate with "skep secret update SECRET FILE"'
+      : next && `remove the cause: the next attempt is at ${next.slice(0, 16).replace('T', ' ')} UTC`
+  return {
+    Check: 'certificate',
+    Level: level,
+    Message: error === undefined ? fact : `${fact}: ${error}`,
+    ...(level !== 'ok' && remedy && { Remedy: remedy }),
+  }
+}

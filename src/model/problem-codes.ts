@@ -32,8 +32,8 @@ export const problemCodes = {
   'node-impaired': {
     section: 'between',
     check: 'ports',
-    meaning: 'Other nodes do not reach a node, or it takes no new tasks.',
-    remedy: '"skep node inspect --pretty NODE" shows its status',
+    meaning: 'Packets of overlay networks do not reach a node.',
+    remedy: 'let 4789/udp and 7946/udp through between the hosts, and check --data-path-addr',
   },
   'manager-unreachable': {
     section: 'between',
@@ -146,8 +146,8 @@ export const problemCodes = {
   'schedules-held': {
     section: 'services',
     check: 'schedules',
-    meaning: 'A restored swarm holds its scheduled jobs and backups.',
-    remedy: 'resume the schedules once the old swarm is off',
+    meaning: 'A restored swarm holds its scheduled backups.',
+    remedy: 'once the old swarm is off for good, run "skep swarm resume"',
   },
   'proxy-failed': {
     section: 'services',
@@ -172,6 +172,12 @@ export const problemCodes = {
     check: 'disk',
     meaning: "Less than a tenth of the data directory's disk is free.",
     remedy: 'see what uses it with "skep system df", and remove what is unused with "skep system prune"',
+  },
+  'disk-failed': {
+    section: 'host',
+    check: 'disk',
+    meaning: "The data directory's file system is read-only, or gives I/O errors.",
+    remedy: '"dmesg" shows the cause: drain the node, then repair or replace its disk',
   },
   'program-missing': {
     section: 'host',

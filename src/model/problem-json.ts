@@ -1,4 +1,6 @@
-import type { Problem, ProblemSubject, ServiceRestarts } from './problem.js'
+import type { Finding } from './doctor-report.js'
+import type { Fault, Problem, ProblemSubject, ServiceRestarts } from './problem.js'
+import { problemKindOf, type ProblemCode } from './problem-codes.js'
 
 /** The answer of `GET /skep/v1/problems`. */
 export interface ProblemsJson {
@@ -55,4 +57,18 @@ export function encodeProblem(problem: Omit<Problem, 'meta'>): ProblemJson {
 
 export function encodeRestarts({ id, total, recent }: ServiceRestarts): RestartsJson {
   return { ServiceID: id, Total: total, LastAt: new Date(recent.at(-1)?.timeMs ?? 0).toISOString() }
+}
+
+/** A fault or problem as a line of doctor's report. */
+export function findingOf({ code, subject, level, message, remedy }: Fault | Problem, sinceMs?: number): Finding {
+  const kind = problemKindOf(code)
+  return {
+    Check: kind.check,
+    Level: level,
+    Message: message,
+    Remedy: remedy ?? kind.remedy,
+    Code: code as ProblemCode,
+    Subject: encodeSubject(subject),
+    ...(sinceMs !== undefined && { Since: new Date(sinceMs).toISOString() }),
+  }
 }

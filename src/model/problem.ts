@@ -1,5 +1,8 @@
+import type { Finding } from './doctor-report.js'
+import { nodeName, type Node } from './node.js'
 import type { Meta } from './object.js'
 import type { ProblemCode } from './problem-codes.js'
+import type { Service } from './service.js'
 
 /** The first release whose leader keeps problems and counts restarts. */
 export const problemsSince = '0.3.0'
@@ -7,6 +10,9 @@ export const problemsFeature = 'the set of problems'
 
 /** An ended problem stays in the store this long, so that every reader sees its end. */
 export const endedProblemKeptMs = 15 * 60_000
+
+/** A certificate that is still not renewed this long before it expires is a problem, and no longer a warning. */
+export const certificateUrgentMs = 7 * 24 * 3600_000
 
 /** What a problem is about. The swarm's `id` is empty. Things without an id, such as stacks, have their name there. */
 export interface ProblemSubject {
@@ -16,6 +22,8 @@ export interface ProblemSubject {
 }
 
 export const swarmSubject: ProblemSubject = { kind: 'swarm', id: '', name: 'swarm' }
+export const nodeSubject = (node: Node): ProblemSubject => ({ kind: 'node', id: node.id, name: nodeName(node) })
+export const serviceSubject = ({ id, spec }: Service): ProblemSubject => ({ kind: 'service', id, name: spec.name })
 
 /** Something that is wrong in the swarm, or was until a short time ago. Only the leader's problem loop writes these. */
 export interface Problem {
@@ -47,6 +55,10 @@ export interface Fault extends Pick<Problem, 'subject' | 'level' | 'message'> {
   /** Without it, the problem gets the remedy of its code. */
   remedy?: string
   nodeId?: string
+  /** It is part of ordinary work, as a task that starts. Doctor shows it as a warning, and it is not stored. */
+  isPassing?: boolean
+  /** What the node has reported, if a node has found it. */
+  finding?: Finding
 }
 
 /** For example `node-down/NODE_ID`, or `program-missing/NODE_ID/rsync`. */

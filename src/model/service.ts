@@ -414,6 +414,8 @@ export interface UpdateStatus {
   startedAtMs?: number
   completedAtMs?: number
   message: string
+  /** Why the update was rolled back automatically. It stays when the rollback has completed. */
+  failure?: string
 }
 
 /** The values that the allocator chose for a service. */

@@ -69,6 +69,8 @@ export const preparesAheadSince = '0.2.0'
 
 /** Its message if something else has to happen before it starts. The error says what. */
 export const waitsForStartOrder = 'waiting for its turn to start'
+/** Its error then, while a `pre_start` of its service runs. */
+export const waitsForPreStart = 'waits until its pre_start has completed'
 
 /** The beginning of its error if its program has run, and ended with another code than 0. */
 export const nonZeroExit = 'task: non-zero exit'

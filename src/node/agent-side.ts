@@ -49,6 +49,8 @@ export interface AgentSide {
   readonly contact?: ManagerContact
   /** Streams to and from other nodes. */
   readonly peers: HostPeers
+  /** See `digestOfFindings`. Undefined until the host has been examined. */
+  readonly findingsDigest?: number | undefined
   /** Called when this host takes part in a swarm as this node. Known tasks continue. */
   begin(nodeId: string, swarm: SwarmAccess): Promise<void>
   /** Stops managing tasks. Their containers keep running. */

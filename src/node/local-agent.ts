@@ -77,6 +77,7 @@ export class LocalAgent implements AgentSide, Disposable {
   readonly contact: ManagerContact
   readonly cleanup: CleanupSwitch
   readonly peers = new HostPeers()
+  findingsDigest: number | undefined
   readonly consumer: AgentSide['consumer'] = {
     onAssignments: async (assignments) => {
       if (!this.worker) throw new Error('this node is not ready')

@@ -132,6 +132,7 @@ export class SwarmMembership {
       consumer: agent.consumer,
       networks: agent.networks,
       reporter: agent.reporter,
+      findingsDigest: () => agent.findingsDigest,
       ...(agent.contact && { contact: agent.contact }),
       clock,
       rng,

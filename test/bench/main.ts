@@ -17,6 +17,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { earlierReleases, isEarlierRelease } from '../support/earlier-release.js'
 import { benchAnyNode } from './any-node.js'
+import { benchAtRest } from './at-rest.js'
 import { benchAutoscale } from './autoscale.js'
 import { benchBackup } from './backup.js'
 import type { Bench, BenchContext } from './bench.js'
@@ -103,6 +104,8 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   dashboard: benchDashboard,
   raft: benchRaft,
   usage: benchUsage,
+  'at-rest': (context) =>
+    benchAtRest(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),
   'idle-services': benchIdleServices,
   writes: (context) =>
     values.peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)]),
@@ -160,7 +163,10 @@ async function main(): Promise<void> {
   const context = { scale, say: (line: string) => void process.stderr.write(`-- ${line}\n`) }
   const machine = machineFacts()
 
-  const earlier = release === undefined ? [] : await measureRelease(release, argsForRelease(), context.say)
+  // `at-rest` runs the earlier daemon itself, because no earlier release has that bench.
+  const ofRelease = positionals.filter((name) => name !== 'at-rest')
+  const needsRelease = release !== undefined && wanted.some((name) => name !== 'at-rest')
+  const earlier = !needsRelease ? [] : await measureRelease(release, argsForRelease(ofRelease), context.say)
   const own: Figure[] = []
   const onEngines = wanted.filter((name) => name in engineBenches)
   // A daemon with a probe must not be used for measuring memory and speed.
@@ -194,13 +200,10 @@ async function main(): Promise<void> {
 }
 
 /** The arguments, without those that concern only the current source. */
-function argsForRelease(): string[] {
+function argsForRelease(benches: readonly string[]): string[] {
   const options = tokens.filter((token) => token.kind === 'option')
   const shared = options.filter(({ name }) => !['peer', 'daemon', 'json', 'profiles'].includes(name))
-  return [
-    ...positionals,
-    ...shared.map(({ name, value }) => (value === undefined ? `--${name}` : `--${name}=${value}`)),
-  ]
+  return [...benches, ...shared.map(({ name, value }) => (value === undefined ? `--${name}` : `--${name}=${value}`))]
 }
 
 function positive(option: 'managers' | 'replicas'): number {

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { DoctorReport } from '#model/doctor-report.js'
+import type { ProblemJson, ProblemsJson } from '#model/problem-json.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
@@ -89,6 +90,22 @@ describe('joining a swarm', function () {
     const between = report.Between.map(({ Check, Level, Message }) => `${Level}: ${Check}: ${Message}`)
     for (const expected of ['ok: nodes: h2 answers', 'ok: clocks: show the same time', 'ok: mtu: 1500 on all hosts'])
       assert.ok(between.includes(expected), `${expected} in ${between.join('\n')}`)
+  })
+
+  it("has the leader record a worker's fault and its end, without anybody running doctor", async () => {
+    const [, worker, second] = lab.hosts as [LabHost, LabHost, LabHost]
+    const findProblem = async (): Promise<ProblemJson | undefined> => {
+      const { Problems } = JSON.parse((await second.api('GET', '/skep/v1/problems')).body) as ProblemsJson
+      return Problems.find(({ Code }) => Code === 'firewall-drops')
+    }
+    const chain = 'add chain inet strict forward { type filter hook forward priority 0; policy drop; }'
+    await worker.runOk('nft', [`add table inet strict; ${chain}`])
+    const { Subject, Since } = await eventually('the problem is in the set', findProblem, { timeoutMs: 60_000 })
+    assert.equal(Subject.Name, 'h2')
+    const { Hosts } = JSON.parse((await second.trySkep('doctor', '--format', 'json')).stdout) as DoctorReport
+    assert.equal(Hosts.flatMap(({ Findings }) => Findings).find(({ Code }) => Code === 'firewall-drops')?.Since, Since)
+    await worker.runOk('nft', ['delete table inet strict'])
+    await eventually('the problem has ended', async () => (await findProblem())?.EndedAt, { timeoutMs: 60_000 })
   })
 
   it('a worker that leaves is down, can be removed, and joins again as another node', async () => {

@@ -20,7 +20,7 @@ import type { ManualClock } from './manual-clock.js'
 import { createTestStore, type MemoryCluster } from './memory-cluster.js'
 import { cluster, node, service, serviceSpec } from './objects.js'
 
-/** The loops of a leader, except for ACME and roles, with a store in memory, fake agents and a manual clock. */
+/** The loops of a leader, except for ACME, roles and problems, with a store in memory, fake agents and a manual clock. */
 export class TestManager implements AsyncDisposable {
   readonly store: MemoryStore
   readonly raft: MemoryCluster
@@ -33,8 +33,11 @@ export class TestManager implements AsyncDisposable {
   /** Every manager has it, whether it leads or not. */
   private readonly released: ReleasedAddresses
   private loops: LeaderLoop[] = []
-  /** There is no Raft group, so the role manager would take the status of a manager from the nodes that tests give it to. */
-  private readonly leftOut = new Set(['role manager'])
+  /**
+   * There is no Raft group, so the role manager would take the status of a manager from the nodes that tests give it to.
+   * The problem loop has a round every few seconds, and some tests let months pass.
+   */
+  private readonly leftOut = new Set(['role manager', 'problems'])
 
   constructor(seed = 1) {
     const made = createTestStore({ seed })
@@ -104,6 +107,7 @@ export class TestManager implements AsyncDisposable {
         start: done,
         stop: done,
         waitForTables: done,
+        findingsDigestOf: () => undefined,
         ask: (_nodeId, _kind, _body, signal) => unlessAborted(new Promise(() => undefined), signal),
         images: {
           isComplete: false,

@@ -19,6 +19,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
+import { countRestart } from '../rules/restart-count.js'
 import { wantedBeside } from '../rules/slot-tasks.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
 import { newTask, serviceForReplacement, serviceInVersionOf, type NewTask, type TaskFactory } from '../task-factory.js'
@@ -134,6 +135,7 @@ export class RestartSupervisor {
     const attempts = attemptsUsed(replacement, this.history.get(service.id, key), nowMs)
     if (replacement.spec.restart?.maxAttempts) replacement.attempts = attempts
     this.create(tx, replacement)
+    if (!job && !service.runs) countRestart(tx, task)
     if (isEarly) recordEarlyReplacement(tx, task, this.clock.nowMs())
     if (replacement.desiredState === TaskState.ready) this.delayStart(tx, replacement.id, delayMs, task)
   }

@@ -2,7 +2,7 @@ import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isRolledBackJob, isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
-import { isPlaced } from '#model/task.js'
+import { isPlaced, waitsForPreStart } from '#model/task.js'
 import { fallbackOf } from '#model/worked.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import { batch } from '../../store/batch.js'
@@ -143,8 +143,7 @@ class StartOrderLoop implements LoopHandler {
     const id = this.deps.ids.objectId() as ServiceId
     const spec = jobSpec(service, hook, next)
     const refusal = tryWriteSpec(tx, { cause: 'pre-start', id, spec, owner: service }, this.origin())
-    const waitsFor =
-      refusal === undefined ? 'waits until its pre_start has completed' : `pre_start cannot run: ${refusal}`
+    const waitsFor = refusal === undefined ? waitsForPreStart : `pre_start cannot run: ${refusal}`
     this.write(tx, service, { ...order, waitsFor })
     return false
   }

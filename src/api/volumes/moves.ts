@@ -7,8 +7,8 @@ import {
   describeMove,
   encodePromotionPlan,
   encodeVolumeMove,
+  isUnfinishedMove,
   latestMoves,
-  moveHasEnded,
   type VolumeMoveDetails,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
@@ -70,11 +70,9 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
  * The moves that are under way or have failed, and takeovers that wait for their source, unless a later one has replaced
  * them. Empty under a leader of 0.1.0.
  */
-export async function unfinishedMoves(control: Control): Promise<VolumeMoveJson[]> {
+async function unfinishedMoves(control: Control): Promise<VolumeMoveJson[]> {
   try {
-    return latestMoves(await listMoves(control)).filter(
-      (move) => !moveHasEnded(move) || move.Phase === 'failed' || (move.Takeover && !move.CleanedUp),
-    )
+    return latestMoves(await listMoves(control)).filter(isUnfinishedMove)
   } catch (thrown) {
     if (kindOf(thrown) !== 'unsupported') throw thrown
     return []

@@ -3,8 +3,8 @@ import { hostname } from 'node:os'
 import { BackupScheduler, type SchedulerDeps } from '#agent/data/backups/scheduler.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import { invalid, messageOf } from '#base/errors.js'
-import { holdsSchedules, withoutHeldTime } from '#manager/activities/rules/schedule-hold.js'
-import type { ReadTx } from '#manager/store/store.js'
+import { holdsSchedules } from '#manager/activities/rules/schedule-hold.js'
+import { listBackupStatuses } from '#manager/data/rules/backup-statuses.js'
 import {
   BackupLabel,
   backupLabelsOf,
@@ -15,9 +15,8 @@ import {
 import type { BackupOrder, BackupReports } from '#model/data/backup-record.js'
 import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
-import { backupStatusOf, type BackupStatus, type VolumeBackupStatus } from '#model/data/backup-status.js'
+import type { BackupStatus, VolumeBackupStatus } from '#model/data/backup-status.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
-import { NodeState } from '#model/node.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
@@ -68,9 +67,9 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
   }
 
   /** The schedules of all services, from this manager's copy of the store. Empty on other hosts. */
-  listOfSwarm(): VolumeBackupStatus[] {
+  private listOfSwarm(): VolumeBackupStatus[] {
     const view = this.deps.swarm.membership?.manager?.store.view()
-    return view ? listRecorded(view, this.deps.clock.nowMs()) : []
+    return view ? listBackupStatuses(view, this.deps.clock.nowMs()) : []
   }
 
   /** Whether this host is a manager of a swarm that holds its schedules. */
@@ -112,20 +111,6 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
     do await this.scheduler.check()
     while (await this.creations.takeAll())
   }
-}
-
-function listRecorded(view: ReadTx, nowMs: number): VolumeBackupStatus[] {
-  return view.list('volumeBackup').flatMap(({ volume, nodeId, nodeName: name, schedule, last, problem }) => {
-    if (!schedule) return []
-    const isDown = (view.get('node', nodeId)?.status.state ?? NodeState.down) === NodeState.down
-    const node = { id: nodeId, name, isDown }
-    const status = backupStatusOf(withoutHeldTime(view, schedule), last, nowMs)
-    if (holdsSchedules(view)) {
-      const { NextTime: _next, OverdueSince: _overdue, Error: _error, ...known } = status
-      return { volume, node, status: { ...known, State: 'held' } }
-    }
-    return { volume, node, status: problem ? { ...status, State: 'failed', Error: problem } : status }
-  })
 }
 
 async function readCredentialsFile(path: string): Promise<string> {

@@ -2,11 +2,12 @@ import { encodeNode } from '#api/nodes/encode.js'
 import { encodeService } from '#api/services/encode.js'
 import { encodeTaskSummary } from '#api/tasks/encode.js'
 import { delay, type Clock } from '#base/clock.js'
+import { judgeService } from '#manager/monitoring/problems/judge.js'
+import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import { deepEqual, taskSpecsEqual } from '#model/equality.js'
-import { managerFindings, nodeFindings } from '../doctor/between-hosts.js'
-import { serviceFindings } from '../doctor/service-findings.js'
+import { findingOf } from '#model/problem-json.js'
 
 /** How long changes are collected for one round. */
 const roundMs = 200
@@ -139,7 +140,6 @@ class SwarmFindings {
   async renew(changed: ChangedIds): Promise<ObjectFinding[] | undefined> {
     const { store, clock } = this.deps
     const nodeList = store.view().list('node')
-    const nodes = new Map(nodeList.map((node) => [node.id as string, node]))
     const serviceIds = new Set([...changed.services, ...changed.servicesOfTasks])
     for (const id of changed.nodesWithNewState)
       for (const task of store.view().tasksByNode(id)) serviceIds.add(task.serviceId)
@@ -152,8 +152,8 @@ class SwarmFindings {
     for (const id of serviceIds) {
       const service = store.view().get('service', id)
       const tasks = store.view().tasksByService(id)
-      const found = service ? serviceFindings({ service, nodes, nowMs }, tasks) : []
-      const placed = found.map((finding) => ({ ...finding, ServiceID: id }))
+      const found = service ? judgeService(store.view(), nodeList, service, nowMs) : []
+      const placed = found.map((fault) => ({ ...findingOf(fault), ServiceID: id }))
       if (placed.length > 0) this.byService.set(id, placed)
       else this.byService.delete(id)
       examined += tasks.length + 1
@@ -162,10 +162,12 @@ class SwarmFindings {
       await store.nextTurn()
     }
     const all = [
-      ...nodeList.flatMap((node) => nodeFindings(node, undefined).map((finding) => ({ ...finding, NodeID: node.id }))),
-      ...managerFindings(nodeList),
+      ...faultsBetweenHosts(nodeList, new Map()).map((fault) => ({
+        ...findingOf(fault),
+        ...(fault.subject.kind === 'node' && { NodeID: fault.subject.id }),
+      })),
       ...[...this.byService.values()].flat(),
-    ].filter(({ Level }) => Level !== 'ok')
+    ]
     if (deepEqual(all, this.sent)) return undefined
     this.sent = all
     return all

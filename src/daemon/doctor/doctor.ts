@@ -1,21 +1,18 @@
-import { unfinishedMoves } from '#api/volumes/moves.js'
 import { must } from '#base/assert.js'
-import type { Clock } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
-import { listSome } from '#base/list-some.js'
+import { withTimeout, type Clock } from '#base/clock.js'
+import { messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
 import type { Node } from '#model/node.js'
-import type { ProblemsJson } from '#model/problem-json.js'
-import { ask } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
-import type { Service } from '#model/service.js'
-import { isAsleep } from '#model/sleep.js'
+import { swarmSubject } from '#model/problem.js'
+import { findingOf, type ProblemsJson } from '#model/problem-json.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { containerMark } from '#engine/network/firewall/host-ruleset.js'
+import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
+import { examineNode, type NodeAnswer, type NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
+import { runSteps } from '#manager/store/steps.js'
 import type { SwarmNode } from '#node/swarm-node.js'
-import type { StandbysBackend } from '#api/volumes/standbys-backend.js'
 import { resolveHostName } from '#sys/host-lookup.js'
 import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
@@ -23,33 +20,34 @@ import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
-import { backupFindings, scheduleHoldFinding } from './backup-findings.js'
-import { betweenHosts, type NodeAnswer } from './between-hosts.js'
-import { problem } from './finding.js'
+import { backupFindings } from './backup-findings.js'
+import { problem, withCode } from './finding.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
-import { standbyFindings } from './standby-findings.js'
-import { moveFinding, supersededFindings } from './move-findings.js'
-import { routeFindings } from './route-findings.js'
+import { supersededFindings } from './move-findings.js'
+import { nameFindings } from './name-findings.js'
 import { networkFindings } from './network-findings.js'
-import { serviceFindings } from './service-findings.js'
+import { swarmReport } from './swarm-report.js'
 
 interface DoctorDeps {
   config: DaemonConfig
   parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes'>
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
-  schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm' | 'areHeld'>
-  standbys: Pick<StandbysBackend, 'list'>
+  schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   proxy: Pick<NodeProxy, 'problem'>
   clock: Clock
 }
 
-/** The most nodes to ask, or services to look at, at once. */
+/** The most nodes to ask at once. */
 const askedAtOnce = 16
+const catchUpMaxMs = 10_000
 
-/** Looks for faults of this host, between the hosts of the swarm, and of its services. */
+const membershipProblem = (message: string, remedy?: string): Finding =>
+  withCode('membership-broken', problem('swarm', message, remedy))
+
+/** Examines this host, and on a manager shows the problems of the swarm. */
 export class Doctor {
   constructor(private readonly deps: DoctorDeps) {}
 
@@ -61,67 +59,47 @@ export class Doctor {
     return listProblems(store.view(), hasLeader)
   }
 
-  /** Asks every other node and looks at the services too, if this one is a manager. */
+  /**
+   * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
+   * which would mislead a user who has just mended something, and beside an older manager there is none.
+   */
   async examineAll(signal: AbortSignal): Promise<DoctorReport> {
-    const { swarm } = this.deps
-    const own = await this.examine(swarm.membership?.manager ? 'services' : undefined)
-    if (!swarm.membership?.manager) return { Hosts: [own], Between: [] }
-    let nodes: Node[]
+    const { swarm, clock } = this.deps
+    const manager = swarm.membership?.manager
+    const own = await this.examine(manager ? 'services' : undefined)
+    if (!manager) return { Hosts: [own], Between: [] }
+    const { store, raft } = manager
+    let answers: NodeAnswers
     try {
-      nodes = await swarm.control().listNodes()
+      answers = await this.askNodes(own, await swarm.control().listNodes(), signal)
+      await withTimeout(clock, catchUpMaxMs, raft.confirmRead(), () =>
+        unavailable('this manager does not hear from the leader'),
+      )
     } catch (thrown) {
-      return { Hosts: [own], Between: [{ Check: 'managers', Level: 'problem', Message: messageOf(thrown) }] }
+      const message = messageOf(thrown)
+      return {
+        Hosts: [own],
+        Between: [findingOf({ code: 'no-leader', subject: swarmSubject, level: 'problem', message })],
+      }
     }
-    const answers = new Map<string, NodeAnswer | string>()
-    const turns = new Semaphore(askedAtOnce)
-    const others = nodes.filter(({ id, status }) => id !== own.NodeID && status.state === 'ready')
-    answers.set(own.NodeID, { report: own, aheadMs: 0, errorMs: 0 })
-    await Promise.all(
-      others.map(({ id }) =>
-        turns.run(async () => void answers.set(id, await this.askNode(id, signal).catch(messageOf)), signal),
-      ),
+    const tx = store.view()
+    const services = tx.list('service').toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
+    const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, services }), clock, () =>
+      store.nextTurn(),
     )
-    const reports = others.flatMap(({ id }) => {
-      const answer = answers.get(id)
-      return answer === undefined || typeof answer === 'string' ? [] : [answer.report]
-    })
-    const services = await this.examineServices(nodes, signal).catch((thrown: unknown): Finding[] => [
-      { Check: 'services', Level: 'problem', Message: `cannot list services and tasks: ${messageOf(thrown)}` },
-    ])
-    const view = swarm.membership?.manager?.store.view()
-    if (view) services.push(...(await routeFindings({ lookUp: resolveHostName, clock: this.deps.clock }, view, signal)))
-    return { Hosts: [own, ...reports], Between: betweenHosts(nodes, answers), Services: services }
+    return swarmReport(tx, faults, answers, await nameFindings({ lookUp: resolveHostName, clock }, tx, signal))
   }
 
-  /** Takes a few services at a time, because all tasks of a large swarm would need much memory. */
-  private async examineServices(list: readonly Node[], signal: AbortSignal): Promise<Finding[]> {
-    const { swarm, clock } = this.deps
-    const nodes = new Map(list.map((node) => [node.id as string, node]))
-    const services = [...(await swarm.control().listServices())].sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
+  /** This host's answer comes first. */
+  private async askNodes(own: HostReport, nodes: readonly Node[], signal: AbortSignal): Promise<NodeAnswers> {
+    const asking = { askNode: this.deps.swarm.control().askNode, clock: this.deps.clock }
     const turns = new Semaphore(askedAtOnce)
-    const examine = async (service: Service): Promise<Finding[]> => {
-      const tasks = await swarm.control().listTasks({ serviceId: service.id })
-      return serviceFindings({ service, nodes, nowMs: clock.nowMs() }, tasks)
-    }
-    const found = (await Promise.all(services.map((service) => turns.run(() => examine(service), signal)))).flat()
-    found.push(...(await unfinishedMoves(swarm.control())).map(moveFinding))
-    found.push(...backupFindings(this.deps.schedules.listOfSwarm()))
-    found.push(...standbyFindings(this.deps.standbys.list()))
-    if (found.length > 0 || services.length === 0) return found
-    const asleep = services.filter(({ spec }) => isAsleep(spec)).map(({ spec }) => spec.name)
-    const note = asleep.length > 0 ? `, or is asleep: ${listSome(asleep)}` : ''
-    return [{ Check: 'tasks', Level: 'ok', Message: `every service runs as it should${note}` }]
-  }
-
-  private async askNode(nodeId: string, signal: AbortSignal): Promise<NodeAnswer> {
-    const { swarm, clock } = this.deps
-    const asking = { askNode: swarm.control().askNode, clock }
-    const report = await ask(asking, nodeId, questions.doctor, undefined, signal)
-    // A question of its own, because the time that its answer takes is the error.
-    const askedMs = clock.monotonicMs()
-    const time = await ask(asking, nodeId, questions.clock, undefined, signal)
-    const errorMs = (clock.monotonicMs() - askedMs) / 2
-    return { report, aheadMs: time + errorMs - clock.nowMs(), errorMs }
+    const askOne = async ({ id }: Node): Promise<[string, NodeAnswer | string]> => [
+      id,
+      await turns.run(() => examineNode(asking, id, signal).catch(messageOf), signal),
+    ]
+    const others = nodes.filter(({ id, status }) => id !== own.NodeID && status.state === 'ready')
+    return new Map([[own.NodeID, { report: own, aheadMs: 0, errorMs: 0 }], ...(await Promise.all(others.map(askOne)))])
   }
 
   /** `except` leaves out the backups of services' volumes and the proxy, which a manager reports with the services. */
@@ -146,27 +124,30 @@ export class Doctor {
       ...startFindings('container', unstarted),
       ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
-      ...swarmBackupFindings(this.deps.swarmSchedule.status()),
+      ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),
     ]
-    if (this.deps.schedules.areHeld()) findings.push(scheduleHoldFinding)
     const proxyProblem = except ? undefined : this.deps.proxy.problem
-    if (proxyProblem !== undefined) findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem })
+    if (proxyProblem !== undefined)
+      findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem, Code: 'proxy-failed' })
     const { membership } = swarm
-    if (swarm.locked) findings.push(problem('swarm', 'this manager is locked after its restart', 'skep swarm unlock'))
+    if (swarm.locked) findings.push(membershipProblem('this manager is locked after its restart', 'skep swarm unlock'))
     else if (swarm.error !== '')
-      findings.push(problem('swarm', `this node cannot take part in its swarm: ${swarm.error}`))
+      findings.push(membershipProblem(`this node cannot take part in its swarm: ${swarm.error}`))
     if (membership) {
       const remedy = 'let the node leave the swarm and join again: docs/operate/failover.md has the steps for managers'
       const { certPem } = membership.identity.current()
       findings.push(
-        certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
-        ...(membership.managerFailure === '' ? [] : [problem('swarm', membership.managerFailure)]),
+        withCode(
+          'host-certificate-late',
+          certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
+          'node',
+        ),
+        ...(membership.managerFailure === '' ? [] : [membershipProblem(membership.managerFailure)]),
       )
       const { state } = membership.session
       if (!state.connected)
         findings.push(
-          problem(
-            'swarm',
+          membershipProblem(
             `this node reaches no leading manager: ${state.error}`,
             'start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here: the node keeps its id and its tasks',
           ),

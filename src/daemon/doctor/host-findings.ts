@@ -3,6 +3,7 @@ import type { StatsFs } from 'node:fs'
 import { messageOf } from '#base/errors.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import type { Finding } from '#model/doctor-report.js'
+import { certificateUrgentMs } from '#model/problem.js'
 import { shortageOf } from '#node/space-watch.js'
 import { ok } from './finding.js'
 
@@ -12,6 +13,11 @@ const startFailuresMax = 10
 /** Shares of a disk that are free. */
 const lowShare = 0.1
 const emptyShare = 0.02
+/** A disk that has less than both is about to be full. */
+const urgentShare = 0.05
+const urgentBytes = 5e9
+/** A node renews its certificate long before only this share of its life is left. */
+const overdueShare = 0.05
 /** Certificates of the API are renewed by people, who need some time. */
 const expiresSoonMs = 30 * dayMs
 
@@ -63,7 +69,8 @@ export function diskFinding(path: string, stats: StatsFs): Finding {
   const isShort = shortageOf(path, stats) !== undefined
   return {
     Check: 'disk',
-    Level: isShort || share < emptyShare ? 'problem' : 'warning',
+    Level:
+      isShort || share < emptyShare || (bytes < urgentShare && bavail * bsize < urgentBytes) ? 'problem' : 'warning',
     Message: isShort ? `${left}: too little for new tasks of a swarm` : left,
     Remedy: 'see what uses it with "skep system df", and remove what is unused with "skep system prune"',
   }
@@ -105,8 +112,12 @@ export function certificateFinding(
       Remedy: "set the host's clock",
     }
   if (nowMs > until) return { Check, Level: 'problem', Message: `${name} expired on ${day(until)}`, Remedy: remedy }
-  if (!renewed && until - nowMs < expiresSoonMs)
-    return { Check, Level: 'warning', Message: `${name} expires on ${day(until)}`, Remedy: remedy }
+  const leftMs = until - nowMs
+  if (leftMs < (renewed ? overdueShare * (until - from) : expiresSoonMs)) {
+    const Level = leftMs < certificateUrgentMs ? 'problem' : 'warning'
+    const Remedy = renewed ? '"journalctl -u skepd" on the node and on the leader says why it is not renewed' : remedy
+    return { Check, Level, Message: `${name} expires on ${day(until)}`, Remedy }
+  }
   return ok(Check, `${name} is valid until ${day(until)}`)
 }
 
@@ -120,7 +131,14 @@ export function startFindings(
     .map(({ name, reason }) => `${name} is down: ${reason.replace(`cannot start ${kind} ${name}: `, '')}`)
   if (failures.length > messages.length) messages.push(`${failures.length - messages.length} more are down`)
   const Remedy = 'remove the cause: it then starts by itself'
-  return messages.map((Message) => ({ Check: `${kind}s`, Level: 'problem', Message, Remedy }))
+  return messages.map((Message, at) => ({
+    Check: `${kind}s`,
+    Level: 'problem',
+    Message,
+    Remedy,
+    Code: 'start-failing',
+    Key: at < startFailuresMax ? `${kind}/${failures[at]?.name}` : kind,
+  }))
 }
 
 /** `dropping` are chains that drop packets of containers, `passed` the firewalls that have a rule for them. */
@@ -132,5 +150,7 @@ export function firewallFindings(passed: readonly string[], dropping: readonly s
     Level: 'problem',
     Message: `the chain ${chain} drops packets of containers`,
     Remedy: `nft insert rule ${chain} meta mark and ${mark} != 0 accept`,
+    Code: 'firewall-drops',
+    Key: chain,
   }))
 }

@@ -1,16 +1,17 @@
 import { existsSync } from 'node:fs'
-import { readFile, statfs } from 'node:fs/promises'
+import { open, readFile, statfs } from 'node:fs/promises'
 import { hostname, release } from 'node:os'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { Clock } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
+import { errnoOf, messageOf } from '#base/errors.js'
 import type { Finding, HostReport } from '#model/doctor-report.js'
+import { problemCodes } from '#model/problem-codes.js'
 import { Links } from '#engine/kernel/link.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
 import { readCgroupSupport } from '#engine/runtime/cgroup/support.js'
 import type { DaemonConfig } from '../config.js'
 import { findTools, hostCheckOptions, type HostTools } from '../host-check.js'
-import { ok } from './finding.js'
+import { ok, problem, withCode } from './finding.js'
 import {
   certificateFinding,
   controllerFinding,
@@ -25,16 +26,35 @@ import { programFindings } from './program-findings.js'
 export async function hostReport(config: DaemonConfig, clock: Clock, found?: HostTools): Promise<HostReport> {
   const dataRoot = existingFolder(config['data-root'])
   const findings = [
-    ...toolFindings(found ? { missing: [], tools: found } : await findTools({ ...hostCheckOptions(config), dataRoot })),
+    ...toolFindings(
+      found ? { missing: [], tools: found } : await findTools({ ...hostCheckOptions(config), dataRoot }),
+    ).map((one) => withCode('host-limited', one, one.Check)),
     ...(await programFindings(config['init-path'] ?? '', process.env)),
-    found && isInUserNamespace()
-      ? delegatedFinding(readCgroupSupport(found.cgroupMode))
-      : controllerFinding(await readFile('/proc/cgroups', 'utf8').catch(() => '')),
-    diskFinding(dataRoot, await statfs(dataRoot)),
-    networkMtu(config),
+    withCode(
+      'host-limited',
+      found && isInUserNamespace()
+        ? delegatedFinding(readCgroupSupport(found.cgroupMode))
+        : controllerFinding(await readFile('/proc/cgroups', 'utf8').catch(() => '')),
+      'limits',
+    ),
+    await checkDisk(dataRoot),
+    withCode('host-limited', networkMtu(config), 'mtu'),
     ...(await apiCertificates(config, clock.nowMs())),
   ]
   return { Hostname: hostname(), NodeID: '', DataPathMtu: 0, Findings: findings }
+}
+
+async function checkDisk(dataRoot: string): Promise<Finding> {
+  try {
+    // A file system that has given up refuses to open a file for writing, so nothing has to be written.
+    await (await open(join(dataRoot, 'engine-id'), 'r+')).close()
+  } catch (thrown) {
+    const errno = errnoOf(thrown)
+    const message = `the file system of ${dataRoot} is read-only or broken (${errno})`
+    if (errno === 'EROFS' || errno === 'EIO')
+      return withCode('disk-failed', problem('disk', message, problemCodes['disk-failed'].remedy))
+  }
+  return withCode('disk-filling', diskFinding(dataRoot, await statfs(dataRoot)))
 }
 
 function toolFindings({ missing, tools }: Awaited<ReturnType<typeof findTools>>): Finding[] {
@@ -69,5 +89,11 @@ async function apiCertificates(config: DaemonConfig, nowMs: number): Promise<Fin
   const path = config.tlscert
   const pem = await readFile(path, 'utf8').catch(() => '')
   const remedy = `put a new one at ${path}, and restart skepd`
-  return [certificateFinding(`the API's certificate ${path}`, pem, nowMs, { renewed: false, remedy })]
+  return [
+    withCode(
+      'host-certificate-late',
+      certificateFinding(`the API's certificate ${path}`, pem, nowMs, { renewed: false, remedy }),
+      'api',
+    ),
+  ]
 }

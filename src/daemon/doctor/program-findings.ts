@@ -12,10 +12,17 @@ const checkedAtStart: readonly HostProgram[] = [hostPrograms.runtime, hostProgra
  */
 export async function programFindings(initPath: string, environment: NodeJS.ProcessEnv): Promise<Finding[]> {
   const findings: Finding[] = []
-  for (const program of Object.values<HostProgram>(hostPrograms)) {
+  for (const [Key, program] of Object.entries<HostProgram>(hostPrograms)) {
     if (!['required', 'feature'].includes(program.need) || checkedAtStart.includes(program)) continue
     const warn = (fault: string, Remedy: string): void => {
-      findings.push({ Check: 'programs', Level: 'warning', Message: `${fault}: needed for ${program.purpose}`, Remedy })
+      findings.push({
+        Check: 'programs',
+        Level: 'warning',
+        Message: `${fault}: needed for ${program.purpose}`,
+        Remedy,
+        Code: 'program-missing',
+        Key,
+      })
     }
     if (program === hostPrograms.init && initPath !== '') {
       if (!(await isExecutable(initPath))) warn(`cannot run ${initPath}`, 'install it, or correct "init-path"')

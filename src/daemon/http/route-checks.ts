@@ -1,8 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import type { ReadTx } from '#manager/store/store.js'
-import type { Finding } from '#model/doctor-report.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
-import type { HttpCertificateStatus } from '#model/http-status.js'
 import { nodeName } from '#model/node.js'
 import { isAddressOfThisHost } from './route-probes.js'
 
@@ -25,31 +23,6 @@ export function isCertificateOf(tx: ReadTx, name: string, served: X509Certificat
 export function isOfSwarm(tx: ReadTx, name: string, served: X509Certificate | undefined): boolean {
   const names = [name, name.replace(/^[^.]+/, '*'), fallbackCertificateName]
   return names.some((one) => isCertificateOf(tx, one, served))
-}
-
-/** The finding for a certificate. Its message does not have the name, which several may share. */
-export function certificateFinding(status: HttpCertificateStatus): Finding {
-  const { Source: source, State: state, NotAfter: end = '', Error: error, NextAttempt: next } = status
-  const origin = { acme: 'ACME', swarm: "the swarm's authority", secret: 'a secret' }[source]
-  const day = end.slice(0, 10)
-  const fact = {
-    pending: `there is no certificate from ${origin} yet`,
-    valid: `the certificate from ${origin} is valid until ${day}`,
-    expiring: `the certificate from ${origin} ends on ${day}`,
-    expired: `the certificate from ${origin} has ended on ${day}`,
-  }[state]
-  const isBroken = state === 'expired' || (state === 'pending' && error !== undefined)
-  const level = isBroken ? 'problem' : state === 'valid' && error === undefined ? 'ok' : 'warning'
-  const remedy =
-    source === 'secret'
-      ? 'store a new certificate with "skep secret update SECRET FILE"'
-      : next && `remove the cause: the next attempt is at ${next.slice(0, 16).replace('T', ' ')} UTC`
-  return {
-    Check: 'certificate',
-    Level: level,
-    Message: error === undefined ? fact : `${fact}: ${error}`,
-    ...(level !== 'ok' && remedy && { Remedy: remedy }),
-  }
 }
 
 export const recordRemedy = 'add an A or AAAA record with the address of a node'

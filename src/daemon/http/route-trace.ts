@@ -8,17 +8,10 @@ import type { ServiceRoute } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { Finding } from '#model/doctor-report.js'
 import { namesOf, routeAddress } from '#model/http-route.js'
-import type { HttpRouteStatus, HttpTrace } from '#model/http-status.js'
+import { certificateFinding, type HttpRouteStatus, type HttpTrace } from '#model/http-status.js'
 import { nodeName } from '#model/node.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
-import {
-  addressOwnersIn,
-  certificateFinding,
-  foreignAddressRemedy,
-  isCertificateOf,
-  isOfSwarm,
-  recordRemedy,
-} from './route-checks.js'
+import { addressOwnersIn, foreignAddressRemedy, isCertificateOf, isOfSwarm, recordRemedy } from './route-checks.js'
 import { probeAnswer, probePort, resolveName, type ProbeDeps, type Target } from './route-probes.js'
 import { ok, problem } from '../doctor/finding.js'
 

@@ -68,3 +68,11 @@ export function backupEventsOf(
   if (isOverdue && !old?.schedule?.isOverdue) events.push({ result: 'overdue', repository })
   return events
 }
+
+/** The remedy for the fault that `describeBackupFault` names. */
+export function backupRemedy({ volume, node, status }: VolumeBackupStatus): string {
+  if (node.isDown) return `bring ${node.name} back, or run "skep volume restore ${volume} --node NODE"`
+  if (status.State === 'overdue')
+    return "it may still run, or wait for other backups. A service's volume also needs a leading manager"
+  return `remove the cause, and try it with "skep volume backup ${volume}"`
+}

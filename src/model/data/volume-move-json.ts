@@ -139,6 +139,11 @@ export function describePlannedTasks({ Service, Count, Outcome, Reason }: Planne
 
 export const moveHasEnded = ({ Phase: phase }: VolumeMoveJson): boolean => hasEnded({ phase })
 
+/** Whether the move is under way, has failed, or has left data on its source that is not set aside yet. */
+export function isUnfinishedMove(move: VolumeMoveJson): boolean {
+  return !moveHasEnded(move) || move.Phase === 'failed' || (move.Takeover !== undefined && !move.CleanedUp)
+}
+
 /** Leaves out each move after which one of its volumes was moved from the same node again. `moves` has the oldest first. */
 export function latestMoves(moves: readonly VolumeMoveJson[]): VolumeMoveJson[] {
   const keysOf = ({ Volumes, SourceID }: VolumeMoveJson): string[] => Volumes.map((name) => `${SourceID}/${name}`)

@@ -8870,6 +8870,9 @@ export namespace skep {
             /** UpdateStatus message. */
             message: string;
 
+            /** UpdateStatus failure. */
+            failure?: (string|null);
+
             /**
              * Creates a new UpdateStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -8913,6 +8916,9 @@ export namespace skep {
 
                 /** UpdateStatus message */
                 message?: (string|null);
+
+                /** UpdateStatus failure */
+                failure?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20067,6 +20073,9 @@ export namespace skep {
             /** HeartbeatRequest goodbye. */
             goodbye?: (boolean|null);
 
+            /** HeartbeatRequest findingsDigest. */
+            findingsDigest?: (number|null);
+
             /**
              * Creates a new HeartbeatRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -20104,6 +20113,9 @@ export namespace skep {
 
                 /** HeartbeatRequest goodbye */
                 goodbye?: (boolean|null);
+
+                /** HeartbeatRequest findingsDigest */
+                findingsDigest?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

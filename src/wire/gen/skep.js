@@ -13652,6 +13652,7 @@ export const skep = $root.skep = (() => {
             UpdateStatus.prototype.startedAtMs = null;
             UpdateStatus.prototype.completedAtMs = null;
             UpdateStatus.prototype.message = "";
+            UpdateStatus.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -13664,6 +13665,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(UpdateStatus.prototype, "_completedAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["completedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UpdateStatus.prototype, "_failure", {
+                get: $util.oneOfGetter($oneOfFields = ["failure"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -13686,6 +13693,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(25).double(message.completedAtMs);
                 if (message.message != null && message.message !== "")
                     writer.uint32(34).string(message.message);
+                if (message.failure != null)
+                    writer.uint32(42).string(message.failure);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13749,6 +13758,13 @@ export const skep = $root.skep = (() => {
                                 message.message = value;
                             else
                                 delete message.message;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = reader.stringVerify();
+                            message._failure = "failure";
                             continue;
                         }
                     }
@@ -30699,12 +30715,19 @@ export const skep = $root.skep = (() => {
 
             HeartbeatRequest.prototype.sessionId = "";
             HeartbeatRequest.prototype.goodbye = null;
+            HeartbeatRequest.prototype.findingsDigest = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(HeartbeatRequest.prototype, "_goodbye", {
                 get: $util.oneOfGetter($oneOfFields = ["goodbye"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(HeartbeatRequest.prototype, "_findingsDigest", {
+                get: $util.oneOfGetter($oneOfFields = ["findingsDigest"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -30723,6 +30746,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(10).string(message.sessionId);
                 if (message.goodbye != null)
                     writer.uint32(16).bool(message.goodbye);
+                if (message.findingsDigest != null)
+                    writer.uint32(24).uint32(message.findingsDigest);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30770,6 +30795,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.goodbye = reader.bool();
                             message._goodbye = "goodbye";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.findingsDigest = reader.uint32();
+                            message._findingsDigest = "findingsDigest";
                             continue;
                         }
                     }

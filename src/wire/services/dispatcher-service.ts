@@ -53,6 +53,8 @@ export interface HeartbeatRequest {
   sessionId: string
   /** The daemon stops, and its tasks keep running. */
   goodbye?: boolean
+  /** See `digestOfFindings`. */
+  findingsDigest?: number
 }
 
 export interface HeartbeatResponse {

@@ -183,6 +183,7 @@ export const anyService = record<Service>(
         startedAtMs: timeMs,
         completedAtMs: timeMs,
         message: text,
+        failure: text,
       },
       'startedAtMs',
       'completedAtMs',

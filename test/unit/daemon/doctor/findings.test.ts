@@ -1,7 +1,4 @@
 import { strict as assert } from 'node:assert'
-import type { HostReport } from '#model/doctor-report.js'
-import type { Node } from '#model/node.js'
-import { betweenHosts, type NodeAnswer } from '#daemon/doctor/between-hosts.js'
 import {
   certificateFinding,
   controllerFinding,
@@ -53,6 +50,7 @@ describe('the findings of skep doctor', () => {
       diskFinding('/data', { type: 0, bsize: 1e6, blocks: 1e5, bfree: bavail, bavail, files: 1000, ffree })
     assert.equal(disk(5e4, 900).Level, 'ok')
     assert.deepEqual([disk(5e3, 900).Level, disk(5e3, 900).Message], ['warning', '/data has 5.0 GB free (5%)'])
+    assert.equal(disk(4e3, 900).Level, 'problem')
     assert.equal(disk(100, 900).Level, 'problem')
     assert.deepEqual(
       [disk(5e4, 10).Level, disk(5e4, 10).Message],
@@ -79,70 +77,6 @@ describe('the findings of skep doctor', () => {
     assert.deepEqual(
       firewallFindings([], ['inet own forward'], '0x1').map(({ Level, Remedy }) => [Level, Remedy]),
       [['problem', 'nft insert rule inet own forward meta mark and 0x1 != 0 accept']],
-    )
-  })
-})
-
-describe('the comparison of hosts', () => {
-  const node = (name: string, more: Partial<Node['status']> = {}, manager?: 'reachable' | 'unreachable'): Node =>
-    ({
-      id: name,
-      spec: { name },
-      status: { state: 'ready', message: '', address: '192.0.2.1', ...more },
-      ...(manager && { managerStatus: { reachability: manager, address: '192.0.2.1:2377' } }),
-    }) as Node
-  const answer = (name: string, aheadMs: number, mtu = 1500, errorMs = 5): [string, NodeAnswer] => {
-    const report: HostReport = { Hostname: name, NodeID: name, DataPathMtu: mtu, Findings: [] }
-    return [name, { report, aheadMs, errorMs }]
-  }
-  const found = (nodes: Node[], ...answers: [string, NodeAnswer | string][]): string[] =>
-    betweenHosts(nodes, new Map(answers)).map(({ Check, Level, Message }) => `${Level} ${Check}: ${Message}`)
-
-  it('finds nothing wrong with equal hosts', () => {
-    const all = found([node('a'), node('b')], answer('a', 0), answer('b', 900))
-    assert.ok(
-      all.every((one) => one.startsWith('ok ')),
-      all.join('\n'),
-    )
-  })
-
-  it('names clocks that are apart by more than the time that the question took', () => {
-    const nodes = [node('a'), node('b'), node('c')]
-    const [clocks = ''] = found(nodes, answer('a', 0), answer('b', 5000), answer('c', -2000)).filter((one) =>
-      one.includes('clocks'),
-    )
-    assert.match(clocks, /^problem clocks: the clock of b is 7\.0 s ahead of that of c: /)
-    assert.ok(found(nodes, answer('a', 0), answer('b', 5000, 1500, 4500)).includes('ok clocks: show the same time'))
-  })
-
-  it('names hosts that send larger packets than others take', () => {
-    const all = found([node('a'), node('b')], answer('a', 0, 9000), answer('b', 0))
-    assert.ok(all.some((one) => one.startsWith('problem mtu: a sends packets of up to 9000 bytes, and b takes 1500')))
-  })
-
-  it("names no address for a node from a swarm's backup", () => {
-    const all = found([node('a'), node('b', { state: 'down', address: '' })], answer('a', 0))
-    assert.ok(all.includes('problem nodes: b is down'))
-  })
-
-  it('names nodes that are down, silent or cut off', () => {
-    const nodes = [
-      node('a', {}, 'reachable'),
-      node('b', { state: 'down' }),
-      node('c', { message: 'its data path is blocked' }),
-      node('d', {}, 'unreachable'),
-      node('e'),
-    ]
-    const all = found(nodes, answer('a', 0), answer('c', 0), answer('d', 0), ['e', 'too old'])
-    assert.deepEqual(
-      all.filter((one) => !one.startsWith('ok')),
-      [
-        'problem nodes: b (192.0.2.1) is down',
-        'problem ports: c: its data path is blocked',
-        'problem managers: the other managers do not reach d at 192.0.2.1:2377',
-        'warning nodes: e did not answer: too old',
-        'warning managers: there are two managers: if one fails, nothing can be changed',
-      ],
     )
   })
 })

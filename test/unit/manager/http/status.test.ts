@@ -3,7 +3,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { must } from '#base/assert.js'
-import { routeFindings } from '#daemon/doctor/route-findings.js'
+import { nameFindings } from '#daemon/doctor/name-findings.js'
+import { swarmReport } from '#daemon/doctor/swarm-report.js'
+import { withIds } from '#manager/monitoring/problems/judge.js'
+import { routeFaults } from '#manager/monitoring/problems/route-faults.js'
 import { traceRoute } from '#daemon/http/route-trace.js'
 import { certificateMetrics } from '#daemon/metrics/certificate-metrics.js'
 import { watchCluster } from '#manager/control/watch.js'
@@ -40,7 +43,12 @@ describe('the state of routes and certificates', () => {
   let records: Record<string, string[]>
   const lookUp = async (name: string): Promise<string[]> => records[name] ?? []
   const statuses = () => routeStatuses(swarm.store.view(), swarm.clock.nowMs())
-  const examine = async () => linesOf(await routeFindings({ lookUp, clock: swarm.clock }, swarm.store.view(), never))
+  const examine = async () => {
+    const view = swarm.store.view()
+    const ofNames = await nameFindings({ lookUp, clock: swarm.clock }, view, never)
+    const { Services = [] } = swarmReport(view, withIds(routeFaults(view, swarm.clock.nowMs())), new Map(), ofNames)
+    return linesOf(Services.filter(({ Check }) => Check !== 'tasks'))
+  }
   const trace = async (url: string, healthy = 1): Promise<string[]> => {
     const all = statuses().map((route) => ({ ...route, HealthyTasks: healthy, DesiredTasks: 1 }))
     const deps = { view: swarm.store.view(), statuses: all, lookUp, clock: swarm.clock, signal: never }
@@ -129,17 +137,19 @@ describe('the state of routes and certificates', () => {
     await swarm.write((tx) => tx.create('acmeAccount', { ...acmeAccount(directory), error: 'away' }))
     await swarm.passDays(7)
     const lines = await examine()
-    assert.deepEqual(lines.slice(0, 3), [
-      'problem proxy: n2, n3: HAProxy is not installed',
+    assert.deepEqual(lines.slice(0, 5), [
+      'problem proxy: n2: HAProxy is not installed',
+      'problem proxy: n3: HAProxy is not installed',
       'problem proxy: n4: it runs skep 0.1.0, which has no proxy: upgrade it to 0.2.0',
-      'problem certificate: a.com, b.com: there is no certificate from ACME yet: away',
+      'problem certificate: a.com: there is no certificate from ACME yet: away',
+      'problem certificate: b.com: there is no certificate from ACME yet: away',
     ])
     assert.match(
-      lines.slice(3).join('\n'),
-      /^warning certificate: c.com: the certificate from ACME ends on [\d-]+: away$/,
+      lines.slice(5).join('\n'),
+      /^problem certificate: c.com: the certificate from ACME ends on [\d-]+: away$/,
     )
     await swarm.passDays(2)
-    assert.match((await examine())[3] ?? '', /^problem certificate: c.com: the certificate from ACME has ended/)
+    assert.match((await examine())[5] ?? '', /^problem certificate: c.com: the certificate from ACME has ended/)
   })
 
   it('has doctor name the names that do not lead to the swarm, but not those behind NAT', async () => {

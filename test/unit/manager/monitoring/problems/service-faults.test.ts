@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { serviceFindings } from '#daemon/doctor/service-findings.js'
+import { serviceFaults } from '#manager/monitoring/problems/service-faults.js'
 import type { Node } from '#model/node.js'
 import type { Service, ServiceMode } from '#model/service.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
@@ -30,13 +30,21 @@ function parse(line: string, over: Partial<Task> = {}): Task {
 
 function findings(mode: ServiceMode | number, tasks: (string | Task)[], over: Partial<Service> = {}): string[] {
   const spec = serviceSpec('db', { mode: typeof mode === 'number' ? { kind: 'replicated', replicas: mode } : mode })
-  const given = { service: service('db', { spec, ...over }) as Service, nodes, nowMs }
-  const found = serviceFindings(
+  const given = {
+    service: service('db', { spec, ...over }) as Service,
+    nodes,
+    nowMs,
+    restarts: [],
+    wasDown: false,
+    awaitsWork: false,
+    findMissingNode: () => undefined,
+  }
+  const found = serviceFaults(
     given,
     tasks.map((one) => (typeof one === 'string' ? parse(one) : one)),
   )
-  for (const { Remedy: remedy } of found) assert.ok(remedy)
-  return found.map(({ Level: level, Message: message }) => `${level}: ${message}`)
+  for (const { remedy } of found) assert.ok(remedy)
+  return found.map(({ level, message }) => `${level}: ${message}`)
 }
 
 describe('findings about a service', () => {
@@ -63,7 +71,7 @@ describe('findings about a service', () => {
     ])
   })
 
-  it('only warn of a start for its first minute', () => {
+  it('only warn of a start at first', () => {
     const levelOf = (...tasks: string[]): string | undefined => findings(1, tasks)[0]?.split(':')[0]
     assert.equal(levelOf('slot1 - pending>running 5s: waits until a is healthy'), 'warning')
     assert.deepEqual(findings(1, ['slot1 - pending>running 90s: waits until a is healthy']), [
@@ -78,10 +86,10 @@ describe('findings about a service', () => {
 
   it('name a crash loop, also in the moment in which its task runs', () => {
     assert.deepEqual(findings(1, [...crashes, 'slot1 h2 ready>ready 1s']), [
-      'problem: db is down: a task on h1 keeps failing: exit (2)',
+      'problem: db keeps failing on h1: exit (2)',
     ])
     assert.deepEqual(findings(1, [...crashes, 'slot1 h2 running>running 1s']), [
-      'problem: db runs 1 of 1 tasks: a task on h1 keeps failing: exit (2)',
+      'problem: db keeps failing on h1: exit (2)',
     ])
   })
 
@@ -138,6 +146,15 @@ describe('findings about a service', () => {
       findings(1, [up], { spec: serviceSpec('db', { labels }) }).join('\n')
     assert.match(withLabels({ 'skep.backup.schedule': '@daily' }), /^warning: service db: .* belongs on a volume/)
     assert.match(withLabels({ 'skep.http': 'db.test=port' }), /^problem: service db: .*db\.test=port/)
+  })
+
+  it('keep the failure of a scheduled job while its next run is under way', () => {
+    const withRuns = (...states: string[]): string[] => {
+      const recent = states.map((state, number) => ({ number, state, error: 'exit (3)' }))
+      return findings(0, [], { runs: { recent } } as Partial<Service>)
+    }
+    assert.deepEqual(withRuns('failed', 'running'), ['problem: db: run 0 failed: exit (3)'])
+    assert.deepEqual(withRuns('failed', 'complete', 'running'), [])
   })
 
   it('judge a job by its last run', () => {

@@ -2,17 +2,11 @@ import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import { Semaphore } from '#base/semaphore.js'
 import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
-import { certificateStatuses, listRoutes, proxyProblems, routeStatuses } from '#manager/http/status.js'
+import { listRoutes } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { Finding } from '#model/doctor-report.js'
 import { isWildcardName, namesOf } from '#model/http-route.js'
-import {
-  addressOwnersIn,
-  certificateFinding,
-  foreignAddressRemedy,
-  isOfSwarm,
-  recordRemedy,
-} from '../http/route-checks.js'
+import { addressOwnersIn, foreignAddressRemedy, isOfSwarm, recordRemedy } from '../http/route-checks.js'
 import { probePort, resolveName, type ProbeDeps } from '../http/route-probes.js'
 
 /** Each look-up occupies one of the few threads that Node.js also needs for files. */
@@ -21,27 +15,7 @@ const lookUpsAtOnce = 2
 const namesMaxMs = 10_000
 const addressesMax = 16
 
-/** Findings for the nodes' proxies, and for the routes' certificates and names. */
-export async function routeFindings(deps: ProbeDeps, view: ReadTx, signal: AbortSignal): Promise<Finding[]> {
-  const nowMs = deps.clock.nowMs()
-  const routes = routeStatuses(view, nowMs)
-  if (routes.length === 0) return []
-  const found = [
-    ...merge(
-      proxyProblems(view).map((one) => [one.NodeName, { Check: 'proxy', Level: 'problem', Message: one.Error }]),
-    ),
-    ...merge(routes.map(({ URL, Error: error }) => [URL, routeFinding(error)])),
-    ...merge(certificateStatuses(view, nowMs).map((status) => [status.Name, certificateFinding(status)])),
-    ...(await nameFindings(deps, view, signal)),
-  ]
-  return found.length > 0 ? found : [{ Check: 'routes', Level: 'ok', Message: 'proxies, names and certificates work' }]
-}
-
 type FindingOf = readonly [subject: string, finding: Finding | undefined]
-
-function routeFinding(error: string | undefined): Finding | undefined {
-  return error === undefined ? undefined : { Check: 'route', Level: 'problem', Message: error }
-}
 
 /** One finding for all subjects that have the same fault. */
 function merge(all: readonly FindingOf[]): Finding[] {
@@ -52,7 +26,8 @@ function merge(all: readonly FindingOf[]): Finding[] {
   })
 }
 
-async function nameFindings(deps: ProbeDeps, view: ReadTx, signal: AbortSignal): Promise<Finding[]> {
+/** Whether the names of routes lead to the swarm. The answer holds only for this host, so it is not in the set of problems. */
+export async function nameFindings(deps: ProbeDeps, view: ReadTx, signal: AbortSignal): Promise<Finding[]> {
   const names = new Set(listRoutes(view).flatMap(({ route }) => (isWildcardName(route.name) ? [] : namesOf(route))))
   const ownerOf = addressOwnersIn(view)
   const port = httpSettingsIn(view).httpsPort

@@ -1,0 +1,96 @@
+import { groupBy } from '#base/group.js'
+import { matches, parseConstraints } from '#model/constraint.js'
+import type { Node } from '#model/node.js'
+import type { Fault } from '#model/problem.js'
+import { problemKindOf } from '#model/problem-codes.js'
+import { stackLabel } from '#model/stack.js'
+import type { Task } from '#model/task.js'
+import { VolumeHomes } from '../../data/rules/volume-homes.js'
+import { hasCrashed } from '../../orchestrator/rules/restart-count.js'
+import type { ReadTx } from '../../store/store.js'
+import { isDeadHost } from './node-faults.js'
+
+/** A fault with its place in the set. */
+export interface JudgedFault extends Fault {
+  id: string
+  causeId: string
+}
+
+const takesNoTasks = (node: Node | undefined): boolean =>
+  node !== undefined && (node.status.state !== 'ready' || node.spec.availability !== 'active')
+
+/** The node that keeps a slot from running because it is dead, away or drained, given the slot's tasks, the newest first. */
+export function findMissingNode(
+  tx: ReadTx,
+  nodes: readonly Node[],
+  [task, previous]: readonly Task[],
+): string | undefined {
+  if (!task) return undefined
+  const isUnplaced = task.nodeId === ''
+  const home = isUnplaced
+    ? new VolumeHomes(tx).of(task).find(({ nodeId }) => takesNoTasks(tx.get('node', nodeId)))
+    : undefined
+  const lost = [task, previous].find((one) => {
+    const node = one && !hasCrashed(one) ? tx.get('node', one.nodeId) : undefined
+    return isUnplaced || one === task ? takesNoTasks(node) : isDeadHost(node)
+  })
+  if (home || lost || !isUnplaced) return (home ?? lost)?.nodeId
+  const allowed = allowedNodes(task, nodes)
+  return allowed.every(takesNoTasks) ? (allowed.find(isDeadHost) ?? allowed[0])?.id : undefined
+}
+
+function allowedNodes({ spec }: Task, nodes: readonly Node[]): Node[] {
+  try {
+    const constraints = parseConstraints(spec.placement?.constraints ?? [])
+    return nodes.filter((node) => matches(constraints, node))
+  } catch {
+    // A constraint that cannot be parsed matches no node.
+    return []
+  }
+}
+
+/** Sets `causeId` of each fault that another one explains. A cause never has a cause itself. */
+export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[]): void {
+  const byNode = (...codes: Fault['code'][]): Map<string | undefined, JudgedFault> =>
+    new Map(
+      faults.filter((fault) => codes.includes(fault.code) && !fault.isPassing).map((fault) => [fault.nodeId, fault]),
+    )
+  const [dead, cutOff] = [byNode('node-down', 'node-away'), byNode('manager-unreachable')]
+  for (const fault of faults) {
+    const cause = dead.get(fault.nodeId) ?? (fault.code === 'quorum-at-risk' ? cutOff.get(fault.nodeId) : undefined)
+    if (cause && cause !== fault && problemKindOf(fault.code).section !== 'host') link(fault, cause)
+  }
+  const ofServices = faults.filter(
+    ({ subject, code }) =>
+      subject.kind === 'service' && code !== 'setting-invalid' && problemKindOf(code).section !== 'host',
+  )
+  linkDependents(tx, ofServices)
+  const byStack = groupBy(
+    ofServices.filter(({ level }) => level === 'problem'),
+    ({ subject }) => tx.get('service', subject.id)?.spec.labels[stackLabel],
+  )
+  for (const fault of faults) {
+    const cause = fault.code === 'deployment-failed' ? byStack.get(fault.subject.id)?.[0] : undefined
+    if (cause) link(fault, cause)
+  }
+}
+
+/** A dead host that has taken a service down also explains the faults of those that depend on it, and so on. */
+function linkDependents(tx: ReadTx, faults: readonly JudgedFault[]): void {
+  const explained = new Map(faults.filter(({ causeId }) => causeId !== '').map((fault) => [fault.subject.name, fault]))
+  for (let size = 0; size < explained.size; ) {
+    size = explained.size
+    for (const fault of faults.filter(({ causeId }) => causeId === '')) {
+      const { dependsOn = [] } = tx.get('service', fault.subject.id)?.spec.before ?? {}
+      const [cause] = dependsOn.flatMap(({ service }) => explained.get(service) ?? [])
+      if (!cause) continue
+      link(fault, cause)
+      explained.set(fault.subject.name, fault)
+    }
+  }
+}
+
+function link(fault: JudgedFault, cause: JudgedFault): void {
+  fault.causeId = cause.causeId || cause.id
+  fault.nodeId = cause.nodeId ?? ''
+}

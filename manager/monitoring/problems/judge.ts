@@ -1,0 +1,87 @@
+import { hasActivity } from '#model/activity.js'
+import type { Node } from '#model/node.js'
+import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/problem.js'
+import type { Service } from '#model/service.js'
+import { waitsForPreStart } from '#model/task.js'
+import type { Steps } from '../../store/steps.js'
+import type { ReadTx } from '../../store/store.js'
+import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
+import type { NodeAnswers } from './node-answers.js'
+import { faultsBetweenHosts } from './node-faults.js'
+import { reportedFaults } from './reported-faults.js'
+import { routeFaults } from './route-faults.js'
+import { deploymentFaults, serviceFaults } from './service-faults.js'
+import type { ServiceFacts } from './task-faults.js'
+import { backupFaults, moveFaults, standbyFaults } from './volume-faults.js'
+
+const restartMaxMs = 45_000
+
+/** The checks that need only the store. They run every few seconds, so none may read all tasks. */
+const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
+  deploymentFaults,
+  moveFaults,
+  backupFaults,
+  standbyFaults,
+  routeFaults,
+]
+
+export interface Evidence {
+  tx: ReadTx
+  nowMs: number
+  answers: NodeAnswers
+  /** The services to look at. All others are known to be well. */
+  services: readonly Service[]
+}
+
+/** Everything that is wrong in the swarm at this moment. Nothing else decides that. */
+export function* judgeSwarm({ tx, nowMs, answers, services }: Evidence): Steps<JudgedFault[]> {
+  const nodes = tx.list('node')
+  const found = [faultsBetweenHosts(nodes, answers)]
+  yield
+  found.push(reportedFaults(tx, answers))
+  for (const service of services) {
+    yield
+    found.push(judgeService(tx, nodes, service, nowMs))
+  }
+  for (const check of storeChecks) {
+    yield
+    found.push(check(tx, nowMs))
+  }
+  const faults = withIds(found.flat())
+  for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
+  linkCauses(tx, faults)
+  return faults
+}
+
+/** Nothing restarts the tasks of a node without its daemon, so an absence that outlasts a restart is a problem. */
+function isAwayForLong(tx: ReadTx, { id, code, isPassing }: JudgedFault, nowMs: number): boolean {
+  const stored = code === 'node-away' && !isPassing ? tx.get('problem', id) : undefined
+  return stored !== undefined && isOpenProblem(stored) && nowMs - stored.sinceMs >= restartMaxMs
+}
+
+/** Faults that would have the same id are numbered. */
+export function withIds(faults: readonly Fault[]): JudgedFault[] {
+  const counts = new Map<string, number>()
+  return faults.map((fault) => {
+    const id = problemId(fault)
+    const count = (counts.get(id) ?? 0) + 1
+    counts.set(id, count)
+    return { ...fault, id: count === 1 ? id : `${id}#${count}`, causeId: '' }
+  })
+}
+
+export function judgeService(tx: ReadTx, nodes: readonly Node[], service: Service, nowMs: number): Fault[] {
+  const down = tx.get('problem', problemId({ code: 'service-down', subject: serviceSubject(service) }))
+  const dependencies = service.spec.before?.dependsOn.flatMap(({ service: name }) => tx.byName('service', name) ?? [])
+  const isBusy = (other: Service): boolean => hasActivity(other, 'update') || hasActivity(other, 'held')
+  const facts: ServiceFacts = {
+    service,
+    nowMs,
+    nodes: { get: (id) => tx.get('node', id) },
+    restarts: tx.get('serviceRestarts', service.id)?.recent ?? [],
+    wasDown: down !== undefined && isOpenProblem(down),
+    awaitsWork: service.startOrder?.waitsFor === waitsForPreStart || dependencies?.some(isBusy) === true,
+    findMissingNode: (slot) => findMissingNode(tx, nodes, slot),
+  }
+  return serviceFaults(facts, tx.tasksByService(service.id))
+}

@@ -1,0 +1,147 @@
+import { messageOf } from '#base/errors.js'
+import { problemsFeature, problemsSince, swarmSubject, type Fault } from '#model/problem.js'
+import { batch } from '../../store/batch.js'
+import type { Loop } from '../../store/loop-scope.js'
+import { managersBefore, useRelease, usesRelease } from '../../store/releases.js'
+import { runSteps } from '../../store/steps.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import type { ReadTx } from '../../store/store.js'
+import type { JudgedFault } from './causes.js'
+import { judgeSwarm, withIds } from './judge.js'
+import { NodeSurvey, type NodeSurveyDeps } from './node-answers.js'
+import { planEnds, planFaults, writeRow } from './rows.js'
+
+const roundMs = 5_000
+/** A change brings the next round forward to this. */
+const afterChangeMs = 1_000
+/** The other loops pass through states that look wrong, such as a new global service without tasks. */
+const confirmAfterMs = 2_000
+/** A round is followed by a pause of this many times its length, so a large swarm that is busy spends little on them. */
+const pauseFactor = 20
+const pauseMaxMs = 10_000
+
+export interface ProblemLoopDeps extends LoopDeps, NodeSurveyDeps {
+  /** The loops of this term. */
+  listLoops(): readonly { name: string; whyStuck?(): string | undefined }[]
+}
+
+/** Keeps the table of problems equal to what the judge finds. */
+class ProblemKeeper implements LoopHandler {
+  readonly name = 'problems'
+  private readonly survey: NodeSurvey
+  /** The services that have changed or had a fault. The others need no look, because time alone breaks none. */
+  private suspects = new Set<string>()
+  /** When each present fault was first seen, by the monotonic clock. */
+  private seenAtMs = new Map<string, number>()
+  private isDue = true
+  private isSurveyDue = true
+  private pauseMs = 0
+
+  constructor(
+    private readonly deps: ProblemLoopDeps,
+    private readonly loop: Loop,
+  ) {
+    this.survey = new NodeSurvey(deps, loop, () => this.lookWithin(afterChangeMs))
+  }
+
+  reset(tx: ReadTx): void {
+    this.suspects = new Set([...tx.list('service'), ...tx.list('serviceRestarts')].map(({ id }) => id))
+    this.isDue = true
+    this.isSurveyDue = true
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'task') {
+      if (this.suspects.has(change.object.serviceId)) return
+      this.suspects.add(change.object.serviceId)
+    } else if (change.table === 'service') this.suspects.add(change.object.id)
+    else if (change.table === 'node') {
+      const { id, status, managerStatus } = change.object
+      const view = this.deps.store.view()
+      if (managerStatus && !usesRelease(view, problemsSince)) this.isDue = true
+      if (change.action === 'remove' || status.state === 'down')
+        for (const { serviceId } of view.tasksByNode(id)) this.suspects.add(serviceId)
+    } else return
+    this.lookWithin(afterChangeMs)
+  }
+
+  async run(): Promise<void> {
+    if (!this.isDue) return
+    this.isDue = false
+    const { store } = this.deps
+    if (!usesRelease(store.view(), problemsSince)) {
+      // The change of the last older manager's node wakes this loop.
+      if (managersBefore(store.view(), problemsSince).length > 0) return
+      await store.update(
+        (tx) => managersBefore(tx, problemsSince).length > 0 || useRelease(tx, problemsSince, problemsFeature),
+      )
+      if (!usesRelease(store.view(), problemsSince)) return
+    }
+    if (this.isSurveyDue) {
+      this.isSurveyDue = false
+      this.survey.askDue(store.view())
+      this.loop.wakeAfter('survey', Math.max(roundMs, this.pauseMs), () => (this.isDue = this.isSurveyDue = true))
+    }
+    await this.updateProblems()
+  }
+
+  private lookWithin(delayMs: number): void {
+    this.loop.wakeWithin('round', Math.max(delayMs, this.pauseMs), () => (this.isDue = true))
+  }
+
+  private async updateProblems(): Promise<void> {
+    const { store, clock } = this.deps
+    const [tx, nowMs, startMs] = [store.view(), Math.floor(clock.nowMs()), clock.monotonicMs()]
+    // Answers keep coming while the judge pauses.
+    const answers = new Map(this.survey.answers)
+    const serviceIds = [...this.suspects]
+    this.suspects.clear()
+    const services = serviceIds.flatMap((id) => tx.get('service', id) ?? [])
+    const stuck = this.deps.listLoops().flatMap((one) => loopFaults(one.name, one.whyStuck?.()))
+    const judged = await runSteps(judgeSwarm({ tx, nowMs, answers, services }), clock, () => store.nextTurn()).catch(
+      (thrown: unknown) => {
+        // A judge that fails must not look like a healthy swarm.
+        stuck.push(...loopFaults(this.name, `keeps failing: ${messageOf(thrown)}`))
+        for (const { id } of services) this.suspects.add(id)
+      },
+    )
+    for (const { subject } of judged ?? []) if (subject.kind === 'service') this.suspects.add(subject.id)
+    const faults = [...(judged ?? []), ...withIds(stuck)].filter(({ isPassing }) => !isPassing)
+    this.seenAtMs = new Map(faults.map(({ id }) => [id, this.seenAtMs.get(id) ?? startMs]))
+    const sinceMsOf = ({ id, finding }: JudgedFault): number | undefined => {
+      const ageMs = Math.floor(startMs - (this.seenAtMs.get(id) ?? startMs))
+      if (finding || ageMs >= confirmAfterMs) return nowMs - ageMs
+      return void this.lookWithin(confirmAfterMs - ageMs)
+    }
+    const changes = [
+      ...planFaults(tx, faults, sinceMsOf, nowMs),
+      ...(judged ? planEnds(tx, faults, answers, nowMs) : []),
+    ]
+    this.pauseMs = Math.min(pauseMaxMs, pauseFactor * (clock.monotonicMs() - startMs))
+    await batch(store, changes, writeRow)
+    const removedIds = serviceIds.filter((id) => !tx.get('service', id) && tx.get('serviceRestarts', id))
+    await batch(
+      store,
+      removedIds,
+      (write, id) => write.get('serviceRestarts', id) && write.remove('serviceRestarts', id),
+    )
+  }
+}
+
+function loopFaults(name: string, reason: string | undefined): Fault[] {
+  if (reason === undefined) return []
+  return [
+    {
+      code: 'loop-stuck',
+      subject: swarmSubject,
+      key: name,
+      level: 'problem',
+      message: `the leader's loop "${name}" ${reason}`,
+    },
+  ]
+}
+
+/** The loop that keeps the set of problems. Start it while leading. */
+export function problemLoop(deps: ProblemLoopDeps): StoreLoop<ProblemLoopDeps> {
+  return new StoreLoop(deps, ProblemKeeper)
+}

@@ -1,0 +1,51 @@
+import type { Finding } from '#model/doctor-report.js'
+import { nodeName, type Node } from '#model/node.js'
+import { nodeSubject, type Fault } from '#model/problem.js'
+import { problemKindOf } from '#model/problem-codes.js'
+import type { ReadTx } from '../../store/store.js'
+import type { NodeAnswers } from './node-answers.js'
+
+const faultsPerNodeMax = 50
+const nameLengthMax = 255
+
+/** The faults that nodes have found on their own hosts. Each keeps the finding that it was made from. */
+export function reportedFaults(tx: ReadTx, answers: NodeAnswers): Fault[] {
+  const needed = neededPrograms(tx)
+  return [...answers].flatMap(([id, answer]) => {
+    const node = tx.get('node', id)
+    if (!node || typeof answer === 'string') return []
+    const ofLevel = (level: Fault['level']): Finding[] => answer.report.Findings.filter(({ Level }) => Level === level)
+    return [...ofLevel('problem'), ...ofLevel('warning')]
+      .slice(0, faultsPerNodeMax)
+      .map((one) => faultOf(node, one, needed))
+  })
+}
+
+function faultOf(node: Node, finding: Finding, needed: ReadonlySet<string>): Fault {
+  const { Code, Subject, Key = '', Check, Level, Message, Remedy } = finding
+  // A node speaks only for its own host.
+  const isOwnCode = Code !== undefined && /^[a-z\d-]{1,50}$/.test(Code) && problemKindOf(Code).section === 'host'
+  const isNeeded = Code === 'program-missing' && needed.has(`${node.id}/${Key}`)
+  const cut = <Text extends string>(text: Text): Text => text.slice(0, nameLengthMax) as Text
+  const other = Subject?.Kind === 'node' ? undefined : Subject
+  return {
+    code: isOwnCode ? Code : 'host-fault',
+    subject: other ? { kind: cut(other.Kind), id: cut(other.ID), name: cut(other.Name) } : nodeSubject(node),
+    key: [other ? node.id : '', cut(isOwnCode ? Key : Check)].filter((part) => part !== '').join('/'),
+    level: Level === 'problem' || isNeeded ? 'problem' : 'warning',
+    message: `${nodeName(node)}: ${Message}`,
+    ...(Remedy !== undefined && { remedy: Remedy }),
+    nodeId: node.id,
+    finding,
+  }
+}
+
+/** `NODE_ID/PROGRAM` for each program without which a node's next backup or standby copy will fail. */
+function neededPrograms(tx: ReadTx): Set<string> {
+  return new Set([
+    ...tx.list('volumeBackup').flatMap(({ nodeId, schedule }) => (schedule ? `${nodeId}/restic` : [])),
+    ...tx
+      .list('volumeStandby')
+      .flatMap(({ primaryId, targetId, everyMs }) => (everyMs > 0 ? [`${primaryId}/rsync`, `${targetId}/rsync`] : [])),
+  ])
+}

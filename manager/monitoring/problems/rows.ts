@@ -1,0 +1,98 @@
+import { deepEqual } from '#model/equality.js'
+import { endedProblemKeptMs, isOpenProblem, type Problem } from '#model/problem.js'
+import { problemKindOf, type ProblemCode } from '#model/problem-codes.js'
+import { withoutMeasurements, withoutPrivateText } from '#model/problem-text.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { JudgedFault } from './causes.js'
+import type { NodeAnswers } from './node-answers.js'
+
+/** A table with this many rows takes no new warning. Thousands of equal hosts may each lack several programs. */
+const rowsForWarningsMax = 2_000
+/** What a dead host has caused needs some time to recover after its return, and is no news meanwhile. */
+const causeLingersMs = 60_000
+/** Only a node that is ready shows whether these have ended. */
+const seenOnReadyNodes: readonly string[] = ['node-down', 'node-impaired', 'proxy-failed'] satisfies ProblemCode[]
+
+type Row = Omit<Problem, 'meta'>
+/** Without a row, the problem is removed. */
+export type RowChange = { id: string; row?: Row }
+
+/** The writes for faults that are new or have changed. `sinceMsOf` is undefined for a fault that may not be stored yet. */
+export function planFaults(
+  tx: ReadTx,
+  faults: readonly JudgedFault[],
+  sinceMsOf: (fault: JudgedFault) => number | undefined,
+  nowMs: number,
+): RowChange[] {
+  const changes: RowChange[] = []
+  for (const fault of faults) {
+    const stored = tx.get('problem', fault.id)
+    const old = stored && isOpenProblem(stored) ? stored : undefined
+    if (!stored && fault.level === 'warning' && tx.count('problem') + changes.length >= rowsForWarningsMax) continue
+    const sinceMs = old?.sinceMs ?? sinceMsOf(fault)
+    if (sinceMs === undefined) continue
+    const row = rowOf(fault, sinceMs)
+    const cause = old && row.causeId === '' ? tx.get('problem', old.causeId) : undefined
+    if (cause && nowMs - (cause.endedMs ?? nowMs) < causeLingersMs)
+      Object.assign(row, { causeId: cause.id, nodeId: cause.nodeId })
+    if (!old || !isSame(old, row)) changes.push({ id: row.id, row })
+  }
+  return changes
+}
+
+/** The writes that end the problems which are known to be over, and remove those that ended long ago. */
+export function planEnds(tx: ReadTx, faults: readonly JudgedFault[], answers: NodeAnswers, nowMs: number): RowChange[] {
+  const present = new Set(faults.map(({ id }) => id))
+  return tx.list('problem').flatMap((problem): RowChange[] => {
+    const { id, sinceMs, endedMs } = problem
+    if (present.has(id)) return []
+    if (endedMs !== undefined) return nowMs - endedMs >= endedProblemKeptMs ? [{ id }] : []
+    return isUnknown(tx, problem, answers) ? [] : [{ id, row: { ...problem, endedMs: Math.max(sinceMs, nowMs) } }]
+  })
+}
+
+export function writeRow(tx: WriteTx, { id, row }: RowChange): void {
+  const old = tx.get('problem', id)
+  if (row && old) tx.update('problem', { ...row, meta: old.meta })
+  else if (row) tx.create('problem', row)
+  else if (old) tx.remove('problem', id)
+}
+
+/** Whether the problem may still be there although no check has found it. */
+function isUnknown(tx: ReadTx, { code, nodeId }: Problem, answers: NodeAnswers): boolean {
+  if (code === 'clocks-differ' || code === 'mtus-differ')
+    return tx.list('node').some(({ id, status }) => status.state !== 'down' && !answers.has(id))
+  const node = tx.get('node', nodeId)
+  if (!node) return false
+  if (code === 'node-silent' || problemKindOf(code).section === 'host') return typeof answers.get(nodeId) !== 'object'
+  return seenOnReadyNodes.includes(code) && node.status.state !== 'ready'
+}
+
+function rowOf({ id, code, subject, level, message, remedy, nodeId = '', causeId }: JudgedFault, sinceMs: number): Row {
+  return {
+    id,
+    code,
+    subject,
+    level,
+    message: withoutPrivateText(message),
+    remedy: withoutPrivateText(remedy ?? problemKindOf(code).remedy),
+    sinceMs,
+    nodeId,
+    causeId,
+  }
+}
+
+function isSame(old: Row, row: Row): boolean {
+  const fieldsOf = ({ subject, level, nodeId, causeId }: Row): unknown => [subject, level, nodeId, causeId]
+  if (!deepEqual(fieldsOf(old), fieldsOf(row))) return false
+  // Which of the right clocks is named beside the wrong one changes with each measurement.
+  if (row.code === 'clocks-differ' || (old.message === row.message && old.remedy === row.remedy)) return true
+  // Counts of tasks, exit codes and numbers of runs are no measurements: they change only when something has happened.
+  const isExact =
+    ['service', 'stack'].includes(row.subject.kind) &&
+    problemKindOf(row.code).section !== 'host' &&
+    row.code !== 'update-waiting' &&
+    row.causeId === ''
+  const textOf = ({ message, remedy }: Row): string => withoutMeasurements(`${message} ${remedy}`)
+  return !isExact && textOf(old) === textOf(row)
+}

@@ -1,0 +1,212 @@
+import type { Node } from '#model/node.js'
+import type { Fault, Restart } from '#model/problem.js'
+import { isJobMode, RestartCondition, type Service } from '#model/service.js'
+import { waitsForStartOrder, type Task } from '#model/task.js'
+import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
+import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
+import { isCrashLoop } from './crash-loop.js'
+
+/** How long a task may take to start. An alert follows a minute later, and so within two minutes of an outage. */
+const startMaxMs = 45_000
+/** The limit while other tasks serve and nothing has failed, as in the rolling update of a program that starts slowly. */
+const slowWorkMaxMs = 10 * 60_000
+const exitedText = 'the command ended (exit code 0), but a service has to keep running'
+
+/** The problem of one slot. */
+interface Trouble {
+  /** In the order of how much they tell. */
+  kind: (typeof kinds)[number]
+  reason: string
+  remedy: string
+  /** Whether it is likely to pass by itself. */
+  isPassing: boolean
+}
+const kinds = ['ended', 'crashing', 'waiting', 'starting'] as const
+
+/** The tasks of a slot, or of a node for a global service, the newest first. */
+type Slot = [Task, ...Task[]]
+
+export interface ServiceFacts {
+  service: Service
+  nodes: { get(id: string): Node | undefined }
+  nowMs: number
+  /** The last ones that were counted. They outlast the history of tasks. */
+  restarts: readonly Restart[]
+  /** Whether the set has the service as down. A further attempt to start does not end that. */
+  wasDown: boolean
+  /** Whether its `pre_start` or the update of a dependency is under way. */
+  awaitsWork: boolean
+  findMissingNode(slot: readonly Task[]): string | undefined
+}
+
+export type ServiceFault = Omit<Fault, 'subject'>
+
+export const turnWaitMaxMs = ({ awaitsWork }: ServiceFacts): number => (awaitsWork ? slowWorkMaxMs : startMaxMs)
+
+/** At most one fault for a crash loop, and one for all other slots, with the trouble that tells the most. */
+export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): ServiceFault[] {
+  const { name, mode } = facts.service.spec
+  const slots = slotsOf(facts, tasks)
+  const running = slots.filter((slot) => slot.some((task) => runs(facts, task))).length
+  const [trouble] = slots
+    .flatMap((slot) => {
+      const found = troubleOf(facts, slot, running > 0)
+      return found ? { ...found, slot } : []
+    })
+    .sort((a, b) => Number(a.isPassing) - Number(b.isPassing) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
+  const code = isJob(facts.service) ? 'job-failed' : 'service-down'
+  const fault = (
+    state: string,
+    { reason, remedy, isPassing, slot }: Trouble & { slot: readonly Task[] },
+  ): ServiceFault => {
+    const nodeId = isPassing ? '' : (facts.findMissingNode(slot) ?? '')
+    return {
+      code,
+      level: isPassing ? 'warning' : 'problem',
+      message: `${name} ${state}: ${reason}`,
+      remedy,
+      isPassing,
+      nodeId,
+    }
+  }
+  const ofLoop = loopFaults(facts, slots)
+  if (isJob(facts.service)) {
+    if (trouble?.kind === 'ended') return [fault('has failed', trouble)]
+    if (ofLoop.length > 0) return ofLoop.map((one) => ({ ...one, code }))
+    return trouble && trouble.kind !== 'starting' ? [fault('has not completed', trouble)] : []
+  }
+  if (mode.kind === 'global' && slots.length === 0) {
+    const reason = 'no node that is ready and active meets its constraints'
+    const remedy = `compare "skep node ls" with "skep service inspect --pretty ${name}"`
+    return [fault('is down', { kind: 'waiting', reason, remedy, isPassing: false, slot: tasks.toSorted(byNewest) })]
+  }
+  if (!trouble || (trouble.isPassing && ofLoop.length > 0)) return ofLoop
+  const wanted = mode.kind === 'replicated' ? mode.replicas : slots.length
+  return [fault(running === 0 ? 'is down' : `runs ${running} of ${wanted} tasks`, trouble), ...ofLoop]
+}
+
+/** The message is the same whether a task runs at this moment or not. */
+function loopFaults(facts: ServiceFacts, slots: readonly Slot[]): ServiceFault[] {
+  const { name } = facts.service.spec
+  const crashes = slots.flatMap((slot) => crashesOfLoop(facts, slot)).sort(byTime)
+  const last = crashes.at(-1)
+  if (!last) return []
+  const isOnOneNode = crashes.every(({ nodeId }) => nodeId === last.nodeId)
+  const message = `${name} keeps failing${isOnOneNode ? placeOf(facts, last.nodeId) : ''}: ${last.error || exitedText}`
+  return [{ code: 'service-restarting', level: 'problem', message, remedy: logsRemedy(name) }]
+}
+
+/** Empty unless the slot is in a crash loop. The crashes of an earlier version do not count. */
+function crashesOfLoop(facts: ServiceFacts, slot: Slot): Restart[] {
+  const current = slot.find(isWanted)
+  if (!current || isDone(facts.service, current)) return []
+  const isOwn = ({ slot: number, nodeId, specVersion }: Restart): boolean =>
+    specVersion === current.specVersion && number === current.slot && (number > 0 || nodeId === current.nodeId)
+  // The history of tasks may be short, and the count has only the last restarts of all slots together.
+  const [counted, kept] = [facts.restarts.filter(isOwn), slot.filter(hasCrashed).map(restartOf).filter(isOwn)]
+  const crashes = (counted.length > kept.length ? counted : kept).sort(byTime)
+  const lastMs = crashes.at(-1)?.timeMs
+  if (lastMs === undefined) return []
+  // A task that a drain has brought much later does not revive the loop.
+  const followsCrash = current.meta.createdAtMs - lastMs < startMaxMs || (slot[1] !== undefined && hasCrashed(slot[1]))
+  const { state, timestampMs, appliedAtMs = timestampMs } = current.status
+  const upSinceMs = followsCrash ? (state === TaskState.running ? appliedAtMs : facts.nowMs) : lastMs
+  return isCrashLoop(
+    crashes.map(({ timeMs }) => timeMs),
+    facts.nowMs - upSinceMs,
+  )
+    ? crashes
+    : []
+}
+
+/** `isServing` is whether any task of the service runs. */
+function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble | undefined {
+  const { service, nowMs, wasDown } = facts
+  const { name } = service.spec
+  const current = slot.find(isWanted)
+  if (isDone(service, current ?? slot[0])) return undefined
+  if (!current) {
+    const reason = `${describe(facts, slot[0])} ended and is not restarted: ${endOf(slot[0])}`
+    const remedy = `${logsRemedy(name)}; "skep service update --force ${name}" starts it again`
+    return { kind: 'ended', reason, remedy, isPassing: false }
+  }
+  if (runs(facts, current)) return undefined
+  const { state, err, message } = current.status
+  const ageMs = nowMs - current.meta.createdAtMs
+  // The task that it is to replace may still serve.
+  const isSlotServing = slot.some((task) => runs(facts, task))
+  if (state < TaskState.running && err !== '') {
+    const forTurn = message === waitsForStartOrder
+    const remedy = forTurn
+      ? 'mend what it waits for: it then starts by itself'
+      : `it starts by itself once that has changed: see "skep node ls" and "skep service inspect --pretty ${name}"`
+    const isPassing = forTurn ? ageMs < turnWaitMaxMs(facts) : isSlotServing && ageMs < startMaxMs
+    const reason = `${describe(facts, current)} ${err.startsWith('waits ') ? '' : 'waits: '}${err}`
+    return { kind: 'waiting', reason, remedy, isPassing }
+  }
+  const last = slot.find((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)
+  if (last && slot.indexOf(last) <= slot.indexOf(current) + 1) {
+    const reason = `${describe(facts, last)} failed: ${endOf(last)}`
+    return { kind: 'crashing', reason, remedy: logsRemedy(name), isPassing: !wasDown && ageMs < startMaxMs }
+  }
+  if (isSlotServing) return undefined
+  const activity = isDown(facts, current.nodeId) ? 'on a node that is down' : `still ${taskStateName(state)}`
+  const remedy = `"skep service ps --no-trunc ${name}" shows how far it is`
+  const isPassing = isServing ? ageMs < slowWorkMaxMs : !wasDown && ageMs < startMaxMs
+  return { kind: 'starting', reason: `${describe(facts, current)} is ${activity}`, remedy, isPassing }
+}
+
+const logsRemedy = (name: string): string =>
+  `"skep service logs ${name}" and "skep service ps --no-trunc ${name}" show more`
+const byNewest = (a: Task, b: Task): number => b.meta.createdAtMs - a.meta.createdAtMs
+const byTime = (a: Restart, b: Restart): number => a.timeMs - b.timeMs
+
+function slotsOf(facts: ServiceFacts, tasks: readonly Task[]): Slot[] {
+  const { spec, jobStatus } = facts.service
+  const isGlobal = spec.mode.kind === 'global' || spec.mode.kind === 'globalJob'
+  const slots = new Map<string | number, Slot>()
+  for (const task of tasks.toSorted(byNewest)) {
+    if (task.desiredState === TaskState.remove || task.jobIteration !== jobStatus?.jobIteration) continue
+    const key = isGlobal ? task.nodeId : task.slot
+    const slot = slots.get(key)
+    if (slot) slot.push(task)
+    else slots.set(key, [task])
+  }
+  // A node that is down, drained or no longer meets the constraints has no part in a global service.
+  const takesPart = (slot: Slot): boolean =>
+    !isDown(facts, slot[0].nodeId) && (slot.some(isWanted) || hasEndedByItself(slot[0]))
+  return [...slots.values()].filter((slot) => !isGlobal || takesPart(slot))
+}
+
+const isJob = ({ spec: { mode }, runs }: Service): boolean => runs !== undefined || isJobMode(mode)
+export const isWanted = (task: Task): boolean => task.desiredState <= TaskState.complete
+const isDown = ({ nodes }: ServiceFacts, nodeId: string): boolean =>
+  nodeId !== '' && (nodes.get(nodeId)?.status.state ?? 'down') === 'down'
+
+function runs(facts: ServiceFacts, task: Task): boolean {
+  return isWanted(task) && task.status.state === TaskState.running && !isDown(facts, task.nodeId)
+}
+
+/** Whether the task ended by itself. */
+function hasEndedByItself({ status: { state } }: Task): boolean {
+  return isFailure(state) || state === TaskState.complete
+}
+
+/** A command that is not restarted after its end has done its work. */
+function isDone(service: Service, task: Task): boolean {
+  const { condition = RestartCondition.any } = task.spec.restart ?? {}
+  return task.status.state === TaskState.complete && (isJob(service) || condition !== RestartCondition.any)
+}
+
+/** `a task on h2`. */
+const describe = (facts: ServiceFacts, { nodeId }: Task): string => `a task${placeOf(facts, nodeId)}`
+
+function placeOf({ nodes }: ServiceFacts, nodeId: string): string {
+  return nodeId === '' ? '' : ` on ${nodes.get(nodeId)?.description?.hostname ?? nodeId}`
+}
+
+function endOf({ status }: Task): string {
+  if (status.err !== '') return status.err
+  if (status.state === TaskState.complete) return exitedText
+  return 'it was stopped, or lost with its node'
+}

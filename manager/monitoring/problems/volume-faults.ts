@@ -1,0 +1,83 @@
+import { backupRemedy, describeBackupFault } from '#model/data/backup-status.js'
+import { describeStandbyFault, standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
+import { byCreation } from '#model/data/volume-move.js'
+import {
+  describeMove,
+  encodeVolumeMove,
+  isUnfinishedMove,
+  latestMoves,
+  moveHasEnded,
+  type VolumeMoveJson,
+} from '#model/data/volume-move-json.js'
+import { swarmSubject, type Fault } from '#model/problem.js'
+import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
+import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
+import type { ReadTx } from '../../store/store.js'
+import { isDeadHost } from './node-faults.js'
+
+/** A task that waits for a move is a fault of its own. */
+export function moveFaults(tx: ReadTx): Fault[] {
+  const moves = latestMoves(tx.list('volumeMove').toSorted(byCreation).map(encodeVolumeMove))
+  return moves.filter(isUnfinishedMove).map((move) => ({
+    ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
+    code: 'volume-move',
+    level: 'warning',
+    message: describeMove(move),
+    remedy: moveRemedy(move),
+    isPassing: !moveHasEnded(move) && move.Error === '',
+  }))
+}
+
+export function backupFaults(tx: ReadTx, nowMs: number): Fault[] {
+  if (holdsSchedules(tx))
+    return [{ code: 'schedules-held', subject: swarmSubject, level: 'warning', message: scheduleHoldText }]
+  return listBackupStatuses(tx, nowMs).flatMap((one): Fault[] => {
+    const message = describeBackupFault(one)
+    if (message === undefined) return []
+    const place = placeOf(tx, [one.volume], one.node.id ?? '')
+    return [{ ...place, code: 'backup-late', level: 'problem', message, remedy: backupRemedy(one) }]
+  })
+}
+
+export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
+  const faults: Fault[] = []
+  for (const record of tx.list('volumeStandby').filter(({ everyMs }) => everyMs > 0)) {
+    const { volumes, primaryId, targetId, holderIds, notice } = record
+    const status = standbyStatusOf(record, (tx.get('node', primaryId)?.status.state ?? 'down') === 'down', nowMs)
+    const message = describeStandbyFault(status)
+    const place = placeOf(tx, volumes, primaryId, targetId === '' ? holderIds : [targetId])
+    if (message !== undefined)
+      faults.push({ ...place, code: 'standby-late', level: 'problem', message, remedy: standbyRemedy(status) })
+    if (notice !== '')
+      faults.push({ ...place, nodeId: '', code: 'standby-kept-aside', level: 'warning', message: notice })
+  }
+  return faults
+}
+
+/** Several nodes may have a volume of one name. If a host that takes part is dead, the fault is put down to that one. */
+function placeOf(
+  tx: ReadTx,
+  volumes: readonly string[],
+  homeId: string,
+  otherIds: readonly string[] = [],
+): Pick<Fault, 'subject' | 'key' | 'nodeId'> {
+  const [name = ''] = volumes
+  const nodeId = [homeId, ...otherIds].find((id) => isDeadHost(tx.get('node', id))) ?? homeId
+  return { subject: { kind: 'volume', id: name, name }, key: homeId, nodeId }
+}
+
+function moveRemedy({ Volumes: [volume = ''], Phase, SourceName, TargetName, Takeover }: VolumeMoveJson): string {
+  if (Phase === 'done')
+    return `bring ${SourceName} back if you need those writes, or give it up with "skep node rm ${SourceName}"`
+  if (Takeover)
+    return `"skep volume moves" shows the promotion, and "skep service ps --no-trunc" what its tasks wait for`
+  if (Phase === 'failed') return `"skep volume move ${volume} ${TargetName === '' ? 'NODE' : TargetName}" tries again`
+  return `"skep volume moves" shows how far it is, and "skep volume move --cancel ${volume}" ends it`
+}
+
+function standbyRemedy({ volumes: [volume], primary, status }: VolumeStandbyStatus): string {
+  if (primary.isDown)
+    return `bring ${primary.name} back${status.LastNode === undefined ? '' : `, or run "skep volume promote ${volume}"`}`
+  if (status.State === 'overdue') return 'a round may still run. If rounds take this long, raise --copy-every'
+  return 'remove the cause: the copy is tried again by itself'
+}

@@ -1,0 +1,30 @@
+import { hostShutDown } from '#model/host-shutdown.js'
+import { problemsSince, type Restart } from '#model/problem.js'
+import { stoppedOnDisconnect } from '#model/stop-on-disconnect.js'
+import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { usesRelease } from '../../store/releases.js'
+import type { WriteTx } from '../../store/store.js'
+
+const recentMax = 20
+const errorLengthMax = 300
+
+/** Whether the task has failed or exited, and neither the managers nor the fate of its host are the reason. */
+export function hasCrashed({ status: { state, err }, rejection }: Task): boolean {
+  const hasEnded = state === TaskState.failed || state === TaskState.rejected || state === TaskState.complete
+  return hasEnded && !rejection && err !== hostShutDown && err !== stoppedOnDisconnect
+}
+
+export function restartOf({ slot, nodeId, specVersion, status }: Task): Restart {
+  return { timeMs: status.appliedAtMs ?? status.timestampMs, slot, nodeId, specVersion, error: status.err }
+}
+
+/** Call it in the transaction that replaces the task, so that each restart counts once. */
+export function countRestart(tx: WriteTx, task: Task): void {
+  if (!hasCrashed(task) || !usesRelease(tx, problemsSince)) return
+  const restart = { ...restartOf(task), error: task.status.err.slice(0, errorLengthMax) }
+  const old = tx.get('serviceRestarts', task.serviceId)
+  if (old)
+    tx.update('serviceRestarts', { ...old, total: old.total + 1, recent: [...old.recent, restart].slice(-recentMax) })
+  else tx.create('serviceRestarts', { id: task.serviceId, total: 1, recent: [restart] })
+}

@@ -1,0 +1,80 @@
+import { groupBy } from '#base/group.js'
+import { listSome } from '#base/list-some.js'
+import type { JudgedFault } from '#manager/monitoring/problems/causes.js'
+import type { NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
+import type { ReadTx } from '#manager/store/store.js'
+import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
+import { nodeName } from '#model/node.js'
+import { isOpenProblem } from '#model/problem.js'
+import { problemKindOf } from '#model/problem-codes.js'
+import { findingOf } from '#model/problem-json.js'
+import { isAsleep } from '#model/sleep.js'
+import { ok } from './finding.js'
+
+const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
+
+/** Lays out the swarm's problems as doctor's report, with a line for each check that has found nothing. */
+export function swarmReport(
+  tx: ReadTx,
+  faults: readonly JudgedFault[],
+  answers: NodeAnswers,
+  ofNames: readonly Finding[],
+): DoctorReport {
+  const stored = new Map(
+    tx
+      .list('problem')
+      .filter(isOpenProblem)
+      .map((problem) => [problem.id, problem]),
+  )
+  const show = (fault: JudgedFault): Finding => findingOf(fault, stored.get(fault.id)?.sinceMs)
+  const sections = groupBy(faults, ({ code }) => problemKindOf(code).section)
+  const reported = new Map(sections.get('host')?.map((fault) => [fault.finding, show(fault)]))
+  const Hosts = [...answers.values()].flatMap((answer): HostReport[] => {
+    if (typeof answer === 'string') return []
+    // The report has a section for each host, so the message need not name it.
+    const Findings = answer.report.Findings.map((own) => ({
+      ...own,
+      ...reported.get(own),
+      Check: own.Check,
+      Message: own.Message,
+    }))
+    return [{ ...answer.report, Findings }]
+  })
+  // Only the leader sees its loops.
+  const ofLoops = [...stored.values()]
+    .filter(({ code }) => code === 'loop-stuck')
+    .map((one) => findingOf(one, one.sinceMs))
+  const between = [...(sections.get('between') ?? []).map(show), ...ofLoops]
+  const services = [...(sections.get('services') ?? []).map(show), ...ofNames]
+  return {
+    Hosts,
+    Between: [...passedBetween(tx, Hosts, between), ...between],
+    Services: [...passedOfServices(tx, services), ...services],
+  }
+}
+
+function passedBetween(tx: ReadTx, hosts: readonly HostReport[], found: readonly Finding[]): Finding[] {
+  const [subjects, codes] = [new Set(found.map(({ Subject }) => Subject?.ID)), new Set(found.map(({ Code }) => Code))]
+  const passed = tx
+    .list('node')
+    .flatMap((node) => (subjects.has(node.id) ? [] : ok('nodes', `${nodeName(node)} answers`)))
+  if (hosts.length > 1 && !codes.has('clocks-differ')) passed.push(ok('clocks', 'show the same time'))
+  const mtus = hosts.map(({ DataPathMtu }) => DataPathMtu).filter((mtu) => mtu > 0)
+  if (mtus.length > 1 && !codes.has('mtus-differ')) passed.push(ok('mtu', `${mtus[0]} on all hosts`))
+  return passed
+}
+
+function passedOfServices(tx: ReadTx, found: readonly Finding[]): Finding[] {
+  const passed: Finding[] = []
+  if (
+    tx.count('service') > 0 &&
+    found.every(({ Check, Subject }) => routeChecks.has(Check) || Subject?.Kind === 'swarm')
+  ) {
+    const asleep = tx.list('service').flatMap(({ spec }) => (isAsleep(spec) ? spec.name : []))
+    const note = asleep.length > 0 ? `, or is asleep: ${listSome(asleep.sort())}` : ''
+    passed.push(ok('tasks', `every service runs as it should${note}`))
+  }
+  if (tx.servicesWithRoute('any', '', 1).length > 0 && !found.some(({ Check }) => routeChecks.has(Check)))
+    passed.push(ok('routes', 'proxies, names and certificates work'))
+  return passed
+}

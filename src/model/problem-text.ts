@@ -1,0 +1,33 @@
+import type { Finding } from './doctor-report.js'
+
+const textLengthMax = 1_000
+
+/**
+ * A text as it may be stored and sent in an alert. It loses what a health check has printed, the template of a variable,
+ * and the password in a URL.
+ */
+export function withoutPrivateText(text: string): string {
+  return text
+    .replace(/(unhealthy container|invalid template)\b.*/s, '$1')
+    .replaceAll(/:\/\/[^\s/]*:[^\s/]*@/g, '://')
+    .slice(0, textLengthMax)
+}
+
+/** Replaces sizes, ages and times, such as `5.0`, `1m30s` and `2026-01-02T03:04:05Z`. A name such as `h2` stays. */
+export function withoutMeasurements(text: string): string {
+  return text.replaceAll(/\b\d[\w.:-]*/g, '#')
+}
+
+/**
+ * A number that changes when a host's faults do, and is 0 without any. Heartbeats carry it, so that the leader asks only
+ * the nodes that have news. Both sides compute it, so it must stay the same in all releases.
+ */
+export function digestOfFindings(findings: readonly Finding[]): number {
+  let digest = 0
+  for (const { Level, Message, Key = '' } of findings) {
+    if (Level === 'ok') continue
+    const text = `${Level} ${Key} ${withoutMeasurements(Message)}`
+    for (let at = 0; at < text.length; at++) digest = (digest * 31 + text.charCodeAt(at)) >>> 0
+  }
+  return digest
+}

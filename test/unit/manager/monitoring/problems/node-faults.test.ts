@@ -1,0 +1,75 @@
+import { strict as assert } from 'node:assert'
+import type { NodeAnswer } from '#manager/monitoring/problems/node-answers.js'
+import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
+import type { HostReport } from '#model/doctor-report.js'
+import type { Node } from '#model/node.js'
+import { findingOf } from '#model/problem-json.js'
+
+describe('the comparison of hosts', () => {
+  const node = (name: string, more: Partial<Node['status']> = {}, manager?: 'reachable' | 'unreachable'): Node =>
+    ({
+      id: name,
+      spec: { name },
+      status: { state: 'ready', message: '', address: '192.0.2.1', ...more },
+      ...(manager && { managerStatus: { reachability: manager, address: '192.0.2.1:2377' } }),
+    }) as Node
+  const answer = (name: string, aheadMs: number, mtu = 1500, errorMs = 5): [string, NodeAnswer] => {
+    const report: HostReport = { Hostname: name, NodeID: name, DataPathMtu: mtu, Findings: [] }
+    return [name, { report, aheadMs, errorMs }]
+  }
+  const found = (nodes: Node[], ...answers: [string, NodeAnswer | string][]): string[] =>
+    faultsBetweenHosts(nodes, new Map(answers))
+      .map((fault) => findingOf(fault))
+      .map(({ Check, Level, Message }) => `${Level} ${Check}: ${Message}`)
+
+  it('finds nothing wrong with equal hosts', () => {
+    const all = found([node('a'), node('b')], answer('a', 0), answer('b', 900))
+    assert.deepEqual(all, [])
+  })
+
+  it('names clocks that are apart by more than the time that the question took', () => {
+    const nodes = [node('a'), node('b'), node('c')]
+    const [clocks = ''] = found(nodes, answer('a', 0), answer('b', 5000), answer('c', -2000)).filter((one) =>
+      one.includes('clocks'),
+    )
+    assert.match(clocks, /^problem clocks: the clock of b is 7\.0 s ahead of that of c: /)
+    assert.deepEqual(found(nodes, answer('a', 0), answer('b', 5000, 1500, 4500)), [])
+  })
+
+  it('names hosts that send larger packets than others take', () => {
+    const all = found([node('a'), node('b')], answer('a', 0, 9000), answer('b', 0))
+    assert.ok(all.some((one) => one.startsWith('problem mtu: a sends packets of up to 9000 bytes, and b takes 1500')))
+  })
+
+  it("names no address for a node from a swarm's backup", () => {
+    const all = found([node('a'), node('b', { state: 'down', address: '' })], answer('a', 0))
+    assert.ok(all.includes('problem nodes: b is down'))
+  })
+
+  it('says when the loss of one more manager ends the quorum, except of a single one', () => {
+    const isAtRisk = (count: number, lost: number): boolean =>
+      found(Array.from({ length: count }, (_, at) => node(`m${at}`, {}, at < lost ? 'unreachable' : 'reachable'))).some(
+        (one) => one.includes('ends the quorum'),
+      )
+    assert.deepEqual([isAtRisk(3, 1), isAtRisk(4, 1), isAtRisk(5, 2)], [true, true, true])
+    assert.deepEqual([isAtRisk(1, 0), isAtRisk(3, 0), isAtRisk(5, 1)], [false, false, false])
+  })
+
+  it('names nodes that are down, silent or cut off', () => {
+    const nodes = [
+      node('a', {}, 'reachable'),
+      node('b', { state: 'down' }),
+      node('c', { message: 'its data path is blocked' }),
+      node('d', {}, 'unreachable'),
+      node('e'),
+    ]
+    const all = found(nodes, answer('a', 0), answer('c', 0), answer('d', 0), ['e', 'too old'])
+    assert.deepEqual(all, [
+      'problem nodes: b (192.0.2.1) is down',
+      'problem ports: c: its data path is blocked',
+      'problem managers: the other managers do not reach d at 192.0.2.1:2377',
+      'warning nodes: e did not answer: too old',
+      'warning managers: there are two managers: if one fails, nothing can be changed',
+    ])
+  })
+})

@@ -1,0 +1,341 @@
+import { strict as assert } from 'node:assert'
+import { unlessAborted } from '#base/abort.js'
+import { must } from '#base/assert.js'
+import { isCrashLoop } from '#manager/monitoring/problems/crash-loop.js'
+import { listProblems } from '#manager/monitoring/problems/list.js'
+import { StoreLoop } from '#manager/store/store-loop.js'
+import type { Finding } from '#model/doctor-report.js'
+import type { Reachability } from '#model/node.js'
+import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stack.js'
+import { TaskState } from '#model/task-state.js'
+import { TestManager, testNode } from '#test/support/manager-loops.js'
+import { cluster, taskSpec } from '#test/support/objects.js'
+import { WatchedSwarm } from './fixture.js'
+
+const replicas = (count: number): Partial<ServiceSpec> => ({ mode: { kind: 'replicated', replicas: count } })
+const forced = (spec: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 },
+})
+const disk = (free: string, Level: Finding['Level'] = 'warning'): Finding[] => [
+  { Check: 'disk', Code: 'disk-filling', Level, Message: `/data has ${free} GB free` },
+]
+
+describe('the set of problems', function () {
+  this.timeout(60_000)
+  let swarm: WatchedSwarm
+  let manager: TestManager
+  const setManager = (id: string, reachability: Reachability): Promise<void> =>
+    manager.setNode(id, (node) => ({
+      ...node,
+      managerStatus: { raftId: 1, address: 'h:2377', leader: false, reachability },
+    }))
+
+  beforeEach(async () => {
+    swarm = await WatchedSwarm.start()
+    ;({ manager } = swarm)
+  })
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  it('has the start and the end of what a node reports, and forgets it later', async () => {
+    swarm.findings.set('n2', disk('5.0'))
+    await swarm.pass(7)
+    const { message, remedy, sinceMs } = swarm.row('disk-filling/n2')
+    assert.equal(message, 'n2: /data has 5.0 GB free')
+    assert.match(remedy, /skep system df/)
+    swarm.findings.set('n2', disk('0.1', 'problem'))
+    await swarm.pass(7)
+    assert.deepEqual(
+      swarm.rows().map((row) => [row.level, row.sinceMs]),
+      [['problem', sinceMs]],
+    )
+    swarm.findings.clear()
+    await swarm.pass(7)
+    assert.deepEqual([swarm.open(), swarm.rows().length], [[], 1])
+    await swarm.pass(16 * 60)
+    assert.deepEqual(swarm.rows(), [])
+  })
+
+  it('is not written at rest, by a new leader, or for a measurement that changes', async () => {
+    await manager.create('web', replicas(3))
+    swarm.findings.set('n2', disk('5.0'))
+    swarm.aheadMs.set('n3', 9_000)
+    await swarm.pass(60)
+    assert.deepEqual(swarm.open(), ['clocks-differ', 'disk-filling/n2'])
+    const { index } = manager.store.view()
+    swarm.findings.set('n2', disk('4.9'))
+    swarm.aheadMs.set('n3', 9_500).set('n2', -3)
+    await swarm.beginTerm()
+    await swarm.pass(120)
+    assert.equal(manager.store.view().index, index)
+  })
+
+  it('keeps the problem of a node that cannot be asked, until the node is removed', async () => {
+    swarm.findings.set('n2', disk('5.0'))
+    await swarm.pass(7)
+    await swarm.setState('n2', 'down')
+    await swarm.pass(20)
+    assert.deepEqual(swarm.open(), ['disk-filling/n2', 'node-down/n2'])
+    await manager.store.update((tx) => tx.remove('node', 'n2'))
+    await swarm.pass(7)
+    assert.deepEqual(swarm.open(), [])
+  })
+
+  it('warns of a stopped daemon, and has it as a problem once that is no mere restart', async () => {
+    await swarm.setState('n2', 'disconnected')
+    await swarm.pass(30)
+    assert.equal(swarm.row('node-away/n2').level, 'warning')
+    await swarm.pass(25)
+    assert.equal(swarm.row('node-away/n2').level, 'problem')
+  })
+
+  it('names the drained node for which a service waits', async () => {
+    const placement = { constraints: ['node.id==n2'], preferences: [], platforms: [], maxReplicas: 0 }
+    await manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, availability: 'drain' } }))
+    await manager.create('db', { task: taskSpec({ placement }) })
+    await swarm.pass(10)
+    assert.equal(swarm.row('service-down/db').nodeId, 'n2')
+  })
+
+  it('costs a few questions a round in a large swarm, and still has the news of any node', async () => {
+    await using large = await WatchedSwarm.start(500)
+    large.findings.set('n499', disk('1.0'))
+    await large.pass(7)
+    assert.deepEqual(large.open(), ['disk-filling/n499'])
+    assert.equal(large.examinations, 21)
+  })
+
+  it("limits a node's findings, and gives those without a code of hosts a general one", async () => {
+    const old: Finding = { Check: 'disk', Level: 'problem', Message: 'x'.repeat(2_000) }
+    swarm.findings.set('n1', [{ ...old, Code: 'node-down' }, ...Array<Finding>(99).fill(old)])
+    await swarm.pass(7)
+    assert.deepEqual(
+      swarm.rows().map(({ code, message }) => `${code} ${message.length}`),
+      Array(50).fill('host-fault 1000'),
+    )
+  })
+
+  it('raises a missing program to a problem on a node that will need it', async () => {
+    const missing: Finding = {
+      Check: 'programs',
+      Code: 'program-missing',
+      Key: 'restic',
+      Level: 'warning',
+      Message: 'no restic',
+    }
+    swarm.findings.set('n1', [missing]).set('n2', [missing])
+    manager.leaveOut('backup loop')
+    const nowMs = manager.clock.nowMs()
+    const settings = { schedule: '@daily', repository: '/backups', keep: 0, credentialsFrom: '' }
+    const schedule = {
+      settings,
+      secretId: '',
+      endedMs: nowMs,
+      goodMs: nowMs,
+      tookMs: 0,
+      tries: 0,
+      error: '',
+      isOverdue: false,
+    }
+    const nodeId = must(manager.store.view().get('node', 'n2'), 'n2 is a node').id
+    await manager.store.update((tx) =>
+      tx.create('volumeBackup', { id: 'b', volume: 'data', nodeId, nodeName: 'n2', schedule, problem: '' }),
+    )
+    await swarm.pass(7)
+    assert.deepEqual(
+      swarm.rows().map(({ level }) => level),
+      ['warning', 'problem'],
+    )
+    await swarm.setState('n2', 'down')
+    manager.clock.jump(3 * 24 * 3600_000)
+    await swarm.pass(7)
+    assert.equal(swarm.row('backup-late/data/n2').causeId, 'node-down/n2')
+  })
+
+  it('has one problem for a service that crashes every 75 s, counts its restarts, and ends it with an update', async () => {
+    await manager.create('web', replicas(1))
+    const seen = new Set<string>()
+    for (let crashes = 1; crashes <= 7; crashes++) {
+      await swarm.crash('web')
+      await swarm.pass(75)
+      assert.deepEqual(swarm.open(), crashes > 1 ? ['service-restarting/web'] : [])
+      for (const { id, sinceMs } of swarm.rows()) seen.add(`${id} ${sinceMs}`)
+    }
+    assert.equal(seen.size, 1)
+    await manager.updateSpec('web', forced)
+    await swarm.pass(10)
+    assert.deepEqual(swarm.open(), [])
+    assert.equal(listProblems(manager.store.view(), true).Restarts[0]?.Total, 7)
+    await manager.store.update((tx) => tx.remove('service', 'web'))
+    await swarm.pass(7)
+    assert.equal(manager.store.view().count('serviceRestarts'), 0)
+  })
+
+  it('keeps a service that never becomes healthy down over its attempts, without the output of its check', async () => {
+    manager.agent.behave = () => 'hang'
+    await manager.create('web', replicas(1))
+    await swarm.pass(55)
+    const { sinceMs } = swarm.row('service-down/web')
+    await swarm.crash('web', 'unhealthy container: password hunter2 refused')
+    await swarm.pass(20)
+    const row = swarm.row('service-down/web')
+    assert.deepEqual([row.level, row.sinceMs, row.endedMs], ['problem', sinceMs, undefined])
+    assert.match(row.message, /failed: unhealthy container$/)
+  })
+
+  it('puts down to a dead host its services, those that wait for them, and the quorum', async () => {
+    for (const id of ['n1', 'n2', 'n3']) await setManager(id, 'reachable')
+    const on = (id: string): Partial<ServiceSpec> => ({
+      task: taskSpec({
+        placement: { constraints: [`node.id==${id}`], preferences: [], platforms: [], maxReplicas: 0 },
+      }),
+    })
+    await manager.create('db', on('n2'))
+    await manager.create('agent', { ...on('n2'), mode: { kind: 'global' } })
+    await manager.create('misplaced', on('n9'))
+    await swarm.pass(1)
+    await swarm.setState('n2', 'down')
+    await setManager('n2', 'unreachable')
+    await manager.create('late', on('n2'))
+    const dependsOn = [{ service: 'db', condition: 'service_started', restart: false, optional: false } as const]
+    await manager.create('api', { before: { dependsOn, preStart: [] } })
+    await swarm.pass(60)
+    assert.deepEqual(swarm.open(), [
+      'node-down/n2',
+      'quorum-at-risk < node-down/n2',
+      ...['agent', 'api', 'db', 'late'].map((name) => `service-down/${name} < node-down/n2`),
+      'service-down/misplaced',
+    ])
+    manager.agent.behave = () => 'hang'
+    await swarm.setState('n2', 'ready')
+    await swarm.pass(20)
+    assert.ok(swarm.open().includes('service-down/db < node-down/n2'))
+    await swarm.pass(60)
+    assert.ok(swarm.open().includes('service-down/db'))
+  })
+
+  it('stays empty during a slow update, scaling, a drain and an election', async () => {
+    await manager.create('web', replicas(3))
+    await manager.create('agent', { mode: { kind: 'global' } })
+    await swarm.pass(10)
+    const slowly = async (change: () => Promise<void>): Promise<void> => {
+      manager.agent.behave = ({ desiredState }) => (desiredState === TaskState.running ? 'hang' : 'run')
+      await change()
+      await swarm.pass(150)
+      manager.agent.behave = () => 'run'
+      await manager.agent.poke()
+      await swarm.pass(30)
+    }
+    await slowly(() => manager.updateSpec('web', forced))
+    await slowly(() => manager.updateSpec('web', (spec) => ({ ...spec, ...replicas(6) })))
+    await slowly(() => manager.setNode('n1', (node) => ({ ...node, spec: { ...node.spec, availability: 'drain' } })))
+    await swarm.setState('n2', 'unknown')
+    await manager.updateSpec('web', (spec) => ({ ...spec, ...replicas(0) }))
+    await swarm.pass(20)
+    assert.deepEqual([swarm.rows(), manager.store.view().list('serviceRestarts')], [[], []])
+  })
+
+  it('has an automatic rollback and its deployment for an hour', async () => {
+    const update = {
+      parallelism: 1,
+      delayNs: 0,
+      failureAction: 'rollback',
+      monitorNs: 5e9,
+      maxFailureRatio: 0,
+      order: 'stop-first',
+    } as const
+    await manager.create('web', { ...replicas(1), update, labels: { [stackLabel]: 'shop' } })
+    await swarm.pass(10)
+    manager.agent.behave = ({ spec }) => (spec.forceUpdate > 0 ? 'fail' : 'run')
+    await manager.updateSpec('web', forced)
+    const timeMs = manager.clock.nowMs()
+    const revision = {
+      number: 2,
+      timeMs,
+      endedAtMs: timeMs,
+      actor: { kind: 'unknown' },
+      cause: 'deploy',
+      outcome: 'rolled_back',
+      message: '',
+    } as const
+    await manager.store.update((tx) => tx.create('stack', { id: 'shop', revisions: [revision], openUntilMs: 0 }))
+    await swarm.pass(120)
+    assert.deepEqual(swarm.open(), ['deployment-failed/shop < update-failed/web', 'update-failed/web'])
+    manager.clock.jump(3600_000)
+    await swarm.pass(7)
+    assert.deepEqual(swarm.open(), [])
+  })
+
+  it("names a leader's loop that hangs or keeps failing, until it works again", async () => {
+    const mended = new AbortController()
+    const startLoop = (name: string, run: () => Promise<void>): StoreLoop => {
+      const loop = new StoreLoop(
+        manager.deps,
+        class {
+          name = name
+          run = run
+          reset(): void {}
+          observe(): void {}
+        },
+      )
+      loop.start()
+      return loop
+    }
+    await using hanging = startLoop('a', () =>
+      unlessAborted(new Promise<void>(() => undefined), mended.signal).catch(() => undefined),
+    )
+    await using failing = startLoop('b', async () => assert.ok(mended.signal.aborted, 'broken'))
+    swarm.loops = [hanging, failing]
+    await swarm.pass(60)
+    mended.abort()
+    assert.deepEqual(
+      swarm.rows().map(({ message }) => message),
+      [`the leader's loop "a" hangs`, `the leader's loop "b" keeps failing: broken`],
+    )
+    await swarm.pass(15)
+    assert.deepEqual(swarm.open(), [])
+  })
+
+  it('is not stored until the last older manager is upgraded', async () => {
+    await swarm[Symbol.asyncDispose]()
+    manager = new TestManager()
+    swarm = new WatchedSwarm(manager)
+    await manager.store.update((tx) => {
+      tx.create('cluster', cluster())
+      for (const id of ['n1', 'n2']) tx.create('node', testNode(id))
+    })
+    const setRelease = (engineVersion: string): Promise<void> =>
+      manager.setNode('n1', (node) => ({
+        ...node,
+        description: { ...must(node.description, 'it has one'), engineVersion },
+      }))
+    await setManager('n1', 'reachable')
+    await setRelease('0.2.0')
+    await swarm.setState('n2', 'down')
+    await swarm.beginTerm()
+    await swarm.pass(20)
+    assert.deepEqual(swarm.rows(), [])
+    assert.match(listProblems(manager.store.view(), true).WhyStale ?? '', /first upgrade n1 \(0\.2\.0\)/)
+    await setRelease('0.3.0')
+    await swarm.pass(7)
+    assert.deepEqual(swarm.open(), ['node-down/n2'])
+  })
+})
+
+describe('a crash loop', () => {
+  const isLoop = (minutes: number[], upForMinutes: number): boolean =>
+    isCrashLoop(
+      minutes.map((one) => one * 60_000),
+      upForMinutes * 60_000,
+    )
+
+  it('begins with the third crash however slowly they come, and lasts until the next one is long overdue', () => {
+    assert.deepEqual([isLoop([0, 60], 0), isLoop([0, 60, 120], 149), isLoop([0, 60, 120], 151)], [false, true, false])
+    assert.equal(isLoop([0, 1440, 2880], 1440), true)
+  })
+
+  it('is over within a minute after a stumble at the start, which does not count for a later crash', () => {
+    assert.deepEqual([isLoop([0, 0.1], 0.1), isLoop([0, 0.1], 0.6), isLoop([0, 0.1, 600], 0)], [true, false, false])
+  })
+})
