@@ -9,6 +9,7 @@ import type { NetworkController } from '#engine/network/controller.js'
 import { macOfIpv4 } from '#engine/network/endpoint.js'
 import { isEncrypted } from '#model/encrypted-option.js'
 import { proxyUid } from '../http/proxy-user.js'
+import { ClosedPorts } from './http/closed-ports.js'
 import { HttpDevice } from './http/http-device.js'
 import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
@@ -47,6 +48,7 @@ export class ClusterNetworking implements Disposable {
   private readonly balancer: VipBalancer
   private readonly ingress: IngressRouter
   private readonly httpDevice: HttpDevice
+  private readonly closedPorts: ClosedPorts
   private readonly awaited = new Map<string, Set<() => void>>()
   private readonly repairs: Repairs
   /** Runs updates and repairs one after another. */
@@ -66,6 +68,8 @@ export class ClusterNetworking implements Disposable {
       exclusively: (act) => this.work.run(act),
     })
     this.repairs.watch(() => [this.tunnelsPart, this.httpPart, this.meshPart, this.refusedPortsPart])
+    this.closedPorts = new ClosedPorts(deps)
+    tables.closedPorts = () => this.closedPorts.confirmed
     tables.troubles = () => this.listTroubles()
     tables.refusedPorts = () => this.ingress.refusedPorts
     controller.watch(this.balancer)
@@ -188,6 +192,7 @@ export class ClusterNetworking implements Disposable {
   /** Closes sockets. The kernel's state stays. */
   [Symbol.dispose](): void {
     this.repairs[Symbol.dispose]()
+    this.closedPorts[Symbol.dispose]()
     this.balancer[Symbol.dispose]()
     this.ingress[Symbol.dispose]()
   }

@@ -221,6 +221,12 @@ export const problemCodes = {
     meaning: 'A node cannot open a published port, usually because another program has it.',
     remedy: 'stop the program that has the port, or publish another one',
   },
+  'route-port-closed': {
+    section: 'host',
+    check: 'routes',
+    meaning: 'A task runs, but does not listen on the port of its HTTP route.',
+    remedy: 'replace it with "skep service update --force SERVICE"; a health check does that by itself',
+  },
   'network-damaged': {
     section: 'host',
     check: 'networks',

@@ -5,16 +5,20 @@ import { createServer, Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { proxyUid } from '#agent/http/proxy-user.js'
+import { ClosedPorts } from '#agent/network/http/closed-ports.js'
 import type { TableRow } from '#agent/network/tables/cluster-tables.js'
+import { nullLogger } from '#base/log.js'
 import { LinkBatch, Links } from '#engine/kernel/link.js'
 import { deleteNetns, inNetns, listNetns } from '#engine/kernel/netns.js'
 import { Nft } from '#engine/kernel/nft.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { writeSysctl } from '#engine/kernel/sysctl.js'
+import { listListeningPorts } from '#engine/kernel/tcp-sockets.js'
 import { interfaceName } from '#engine/network/drivers/wireguard/tunnel.js'
 import { Underlay } from '../lab/underlay.js'
 import { EncryptedNode, type EncryptedNodeSettings } from '../support/encrypted-node.js'
 import { eventually } from '../support/eventually.js'
+import { ManualClock } from '../support/manual-clock.js'
 import { endpointRow, httpNetworkRow, serviceRow } from '../support/network-rows.js'
 import { PacketCapture } from '../support/packet-capture.js'
 
@@ -49,7 +53,7 @@ describe('the network of the HTTP proxies in the kernel', function () {
           place(node.id, `10.254.0.${n + 1}`, node, { serviceId: '' }),
         ]
       }),
-      ...Object.entries(tasks).map(([name, [address, n]]) => place(name, address, nodes[n])),
+      ...Object.entries(tasks).map(([name, [address, n]]) => place(name, address, nodes[n], { taskName: name })),
     ].map((row) => ({ action: 'update', ...row }))
   }
   /** The managers, which pass each node's keys on. */
@@ -240,7 +244,12 @@ describe('the network of the HTTP proxies in the kernel', function () {
     await startTasks()
     const [one, two] = nodes
     assert.equal(await askAsProxy(0, 'c'), `10.254.0.1 ${word}`)
-    runIn(one.hostNetns, 'sh', '-ec', 'ip rule del priority 88; ip rule del priority 89')
+    runIn(
+      one.hostNetns,
+      'sh',
+      '-ec',
+      'ip rule del priority 88; ip rule del priority 89; ip route flush table all dev sk-http',
+    )
     runIn(two.hostNetns, 'ip', 'link', 'del', 'sk-http')
     runIn(join(one.tunnelDir, 'netns'), 'ip', 'link', 'set', interfaceName(one.tunnelDir, 'a'), 'down')
     runIn(join(two.tunnelDir, 'netns'), 'ip', 'link', 'del', interfaceName(two.tunnelDir, 'a'))
@@ -252,6 +261,27 @@ describe('the network of the HTTP proxies in the kernel', function () {
       await eventually(`${node.id} reaches ${name}`, async () => (await ask()).endsWith(word), { timeoutMs: 40_000 })
       assert.deepEqual(node.tables.troubles(), [])
     }
+  })
+
+  it('finds the task that does not listen on the port of its route, until it does', async () => {
+    await begin()
+    const [one] = nodes
+    const service = serviceRow(network.id, 'web', '', { http: { label: 'a.test=80', createdAtMs: 0 } })
+    await one.apply('incremental', [{ action: 'update', service }])
+    await serve(await one.container('a', network, tasks.a[0]))
+    await one.container('b', network, tasks.b[0])
+    assert.ok(listListeningPorts(netnsOf('a')).has(80))
+    const clock = new ManualClock()
+    using ports = new ClosedPorts({
+      controller: one.controller ?? assert.fail(),
+      tables: one.tables,
+      clock,
+      log: nullLogger,
+    })
+    await eventually('it is found', () => clock.advance(30_000).then(() => ports.confirmed.length > 0))
+    assert.deepEqual(ports.confirmed, [{ serviceId: service.serviceId, serviceName: 'web', port: 80 }])
+    await serve(netnsOf('b'))
+    await eventually('it is forgotten', () => clock.advance(30_000).then(() => ports.confirmed.length === 0))
   })
 
   it('leaves nothing on a host after the last route, also if its daemon was away, or after it left the swarm', async () => {

@@ -19,6 +19,8 @@ const onHosts = [
   'ip rule del priority 89',
   'ip route flush table 16777216',
   'ip route flush dev sk-gwbridge',
+  'ip route flush table local dev sk-gwbridge',
+  'ip -4 route flush table all dev sk-ingress; ip -6 route flush table all dev sk-ingress',
   'ip link set sk-ingress down',
   'ip link set sk-ingress address 02:00:00:00:00:01',
   'ip address flush sk-ingress',

@@ -39,7 +39,7 @@ const minimumSendBuffer = 212_992
 const batchBegin = 0x10
 const batchEnd = 0x11
 
-export const NetlinkProtocol = { route: 0, netfilter: 12, generic: 16 } as const
+export const NetlinkProtocol = { route: 0, socketDiagnostics: 4, netfilter: 12, generic: 16 } as const
 export type NetlinkProtocol = (typeof NetlinkProtocol)[keyof typeof NetlinkProtocol]
 
 /** One request of a batch. */

@@ -5,6 +5,7 @@ import { errnoOf } from '#base/errors.js'
 import { familyOf } from '#base/ip-family.js'
 import { formatAddress } from './address-bytes.js'
 import { nativeU32 } from './netlink-message.js'
+import { NetlinkProtocol, NetlinkSocket } from './netlink-socket.js'
 import { inNetns } from './netns.js'
 import { openSocket } from './socket.js'
 
@@ -35,6 +36,34 @@ export async function readTcpSockets(pid: number, states: readonly number[]): Pr
         sockets.push({ address: decodeAddress(local), port: parseInt(port, 16), remoteAddress: decodeAddress(remote) })
   }
   return sockets
+}
+
+/** TCPDIAG_GETSOCK of linux/inet_diag.h, which lists the sockets of both families. */
+const getTcpSockets = 18
+
+/**
+ * The TCP ports on which programs in a network namespace listen (sock_diag(7)). Unlike /proc, this does not walk the
+ * connections of the whole host. Empty if the kernel cannot list them. Throws if there is no namespace.
+ */
+export function listListeningPorts(netns: string): Set<number> {
+  using socket = inNetns(netns, () => NetlinkSocket.open(NetlinkProtocol.socketDiagnostics))
+  try {
+    const messages = socket.dump({
+      what: 'list listening sockets',
+      type: getTcpSockets,
+      flags: 0,
+      // struct inet_diag_req: 13 words that could select sockets, the states, and an unused word.
+      body: (writer) => {
+        for (let word = 0; word < 13; word++) writer.u32(0)
+        writer.u32(1 << TcpState.listen).u32(0)
+      },
+    })
+    // struct inet_diag_msg has the local port at byte 4, in network order.
+    return new Set(messages.map(({ payload }) => Buffer.from(payload).readUInt16BE(4)))
+  } catch (thrown) {
+    if (['ENOENT', 'EOPNOTSUPP', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) return new Set()
+    throw thrown
+  }
 }
 
 /** Connects to a port from inside a network namespace, and closes the connection. Throws if there is no namespace. */

@@ -4,7 +4,7 @@ import type { HeldPort, HoldPort } from './ports/port-allocator.js'
 import { PortSocket } from '../kernel/socket.js'
 import { deleteFlows } from '../kernel/conntrack.js'
 import { LinkBatch, LinkRemover, Links } from '../kernel/link.js'
-import type { Rule } from '../kernel/netlink-route.js'
+import type { Address, Rule } from '../kernel/netlink-route.js'
 import { inNetns, Netns } from '../kernel/netns.js'
 import { Nft } from '../kernel/nft.js'
 import { readSysctl } from '../kernel/sysctl.js'
@@ -52,6 +52,17 @@ export class HostKernel implements Disposable {
     const batch = new LinkBatch()
     // The kernel would add a second rule beside one that differs only in its origin.
     for (const rule of rules) if (!present.hasRule(rule)) batch.addRule({ ...rule, origin: kernelOrigin })
+    this.links.apply(batch)
+  }
+
+  /** Adds these addresses of a device again if their routes are gone, which the kernel then adds too. */
+  restoreAddressRoutes(device: string, addresses: readonly Omit<Address, 'index'>[]): void {
+    const link = this.links.find(device)
+    if (!link?.up) return
+    const present = this.state.read()
+    const batch = new LinkBatch()
+    for (const address of addresses.map((one) => ({ ...one, index: link.index })))
+      if (present.findAddressRouteDrift(link, [address]) !== undefined) batch.deleteAddress(address).addAddress(address)
     this.links.apply(batch)
   }
 

@@ -1,3 +1,5 @@
+import { familyOf } from '#base/ip-family.js'
+import { parseSubnet, prefixText } from '#model/subnet.js'
 import { canonicalAddress } from '../kernel/address-bytes.js'
 import type { Links } from '../kernel/link.js'
 import type { Address, Link, Route, Rule } from '../kernel/netlink-route.js'
@@ -13,8 +15,9 @@ export interface ExpectedDevice {
   routes?: readonly Omit<Route, 'index'>[]
 }
 
-/** RT_TABLE_MAIN. */
+/** RT_TABLE_MAIN and RT_TABLE_LOCAL. */
 const mainTable = 254
+const localTable = 255
 
 /** What a namespace really has. Each list is read from the kernel once, when it is first needed. */
 export class NamespaceSnapshot {
@@ -40,7 +43,23 @@ export class NamespaceSnapshot {
     const { index } = link
     const address = addresses.find((one) => !this.hasAddress({ ...one, index }))
     if (address) return `device ${name} lacks the address ${address.address}`
-    return this.findRouteDrift(routes.map((route) => ({ ...route, index })))
+    return (
+      this.findAddressRouteDrift(link, addresses) ?? this.findRouteDrift(routes.map((route) => ({ ...route, index })))
+    )
+  }
+
+  /** Compares the routes that the kernel adds with an address: to its subnet, and for IPv4 to the address itself. */
+  findAddressRouteDrift({ index, master }: Link, addresses: readonly Omit<Address, 'index'>[]): string | undefined {
+    // A device in a VRF has them in another table.
+    if (master !== 0) return undefined
+    const routes: Route[] = []
+    for (const { address, prefixLength } of addresses) {
+      const family = familyOf(address)
+      if (family === 4) routes.push({ family, index, destination: `${address}/32`, table: localTable })
+      if (prefixLength < (family === 4 ? 32 : 128))
+        routes.push({ family, index, destination: prefixText(parseSubnet(`${address}/${prefixLength}`)) })
+    }
+    return this.findRouteDrift(routes)
   }
 
   findRouteDrift(routes: readonly Route[]): string | undefined {
@@ -53,7 +72,7 @@ export class NamespaceSnapshot {
     return missing && `the IPv${missing.family} routing rule with priority ${missing.priority} is missing`
   }
 
-  hasRoute(route: Route): boolean {
+  private hasRoute(route: Route): boolean {
     return (this.routes ??= new Set(this.links.routes().map(routeKey))).has(routeKey(route))
   }
 

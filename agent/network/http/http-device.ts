@@ -87,6 +87,7 @@ export class HttpDevice {
       { ...userRule, uid },
       { ...sourceRule, source: address },
     ]
+    kernel.restoreAddressRoutes(httpDevice, [own])
     kernel.links.apply(batch.addAddress(own).setLink(index, { up: true }).setRoute(route))
     kernel.ensureRules(routingRules)
     this.expected = { device: { name: httpDevice, mac, addresses: [own], routes: [route] }, rules: routingRules }

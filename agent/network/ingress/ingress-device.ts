@@ -76,6 +76,7 @@ export class IngressDevice {
     for (const old of this.addresses()) if (old.address !== ipv4 && old.address !== linkLocal) batch.deleteAddress(old)
     const addresses: Address[] = ipv4 === undefined ? [] : [{ index, address: ipv4, prefixLength: 32 }]
     if (ipv6) addresses.push({ index, address: linkLocal, prefixLength: 64 })
+    kernel.restoreAddressRoutes(ingressDevice, addresses)
     for (const own of addresses) batch.addAddress(own)
     batch.setLink(index, { up: true })
     const routes: Route[] = ipv6 ? [loopbackAnswers(index)] : []

@@ -53,6 +53,13 @@ export interface RefusedPort {
   reason: string
 }
 
+/** The port of a route, on which a serving task of this node does not listen. */
+export interface ClosedPort {
+  serviceId: string
+  serviceName: string
+  port: number
+}
+
 /** The tables that the managers sent to this node, in memory. */
 export class ClusterTables {
   readonly networks = new Map<string, ClusterNetwork>()
@@ -62,7 +69,8 @@ export class ClusterTables {
   nodeCount = 0
   /** The parts of the tables that this node could not apply. Set by the code that updates the kernel. */
   troubles: () => readonly Trouble[] = () => []
-  /** Set like `troubles`. */
+  /** These two are set like `troubles`. */
+  closedPorts: () => readonly ClosedPort[] = () => []
   refusedPorts: () => readonly RefusedPort[] = () => []
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false

@@ -11,6 +11,7 @@ const namedMax = 10
 export function networkFindings(tables: ClusterTables, withoutHandshake: readonly string[]): Finding[] {
   return [
     ...portFindings(tables),
+    ...closedPortFindings(tables),
     ...damageFindings(tables),
     ...tunnelFindings(tables, withoutHandshake),
     ...httpNetworkFindings(tables),
@@ -31,6 +32,16 @@ function portFindings(tables: ClusterTables): Finding[] {
       Remedy: `stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" names there, or publish another port`,
       Key: port,
     }))
+}
+
+function closedPortFindings(tables: ClusterTables): Finding[] {
+  const distinct = new Map(tables.closedPorts().map((closed) => [`${closed.serviceId} ${closed.port}`, closed]))
+  return [...distinct.values()].slice(0, namedMax).map(({ serviceId, serviceName, port }) => ({
+    ...findingWithCode('route-port-closed', `a task of ${serviceName} runs, but does not listen on port ${port}`),
+    Remedy: problemCodes['route-port-closed'].remedy.replace('SERVICE', serviceName),
+    Subject: { Kind: 'service', ID: serviceId, Name: serviceName },
+    Key: String(port),
+  }))
 }
 
 /** The proxy reports the failures of its own network, so that each is one problem. */

@@ -155,7 +155,7 @@ export class BridgeDriver implements NetworkDriver {
   private findBridgeDrift(network: StoredNetwork, options: BridgeOptions): string | undefined {
     const name = options.device
     const addresses = gatewaysOf(network, options)
-    const routes = [...addresses.map(({ route }) => route), ...(network.enableIpv6 ? [loopbackAnswers(0)] : [])]
+    const routes = network.enableIpv6 ? [loopbackAnswers(0)] : []
     return (
       this.kernel.state.read().findDeviceDrift({ name, addresses, routes }) ??
       this.kernel.findSysctlDrift(network.enableIpv4 ? { [`net/ipv4/conf/${name}/route_localnet`]: '1' } : {})
@@ -165,14 +165,7 @@ export class BridgeDriver implements NetworkDriver {
   private repairBridge(network: StoredNetwork, options: BridgeOptions): void {
     if (this.findBridgeDrift(network, options) === undefined) return
     this.makeDevice(network, options)
-    const present = this.kernel.state.read()
-    const index = present.devices.get(options.device)?.index ?? 0
-    const batch = new LinkBatch()
-    // The kernel adds the route to a subnet with the address, and replaces no route of another device.
-    for (const { route, ...address } of gatewaysOf(network, options))
-      if (!present.hasRoute({ ...route, index }))
-        batch.deleteAddress({ ...address, index }).addAddress({ ...address, index })
-    this.kernel.links.apply(batch)
+    this.kernel.restoreAddressRoutes(options.device, gatewaysOf(network, options))
   }
 
   private makePair(endpoint: Endpoint, bridge: number, options: BridgeOptions, sandbox: OpenSandbox): void {
@@ -262,15 +255,11 @@ function isAddressed({ isolated, inhibitIpv4 }: BridgeOptions, family: Family): 
   return !isolated.includes(family) && !(family === 4 && inhibitIpv4)
 }
 
-/** The bridge's own addresses, each with the route to its subnet. */
-function gatewaysOf(network: StoredNetwork, options: BridgeOptions): (Omit<Address, 'index'> & { route: Route })[] {
+/** The bridge's own addresses. */
+function gatewaysOf(network: StoredNetwork, options: BridgeOptions): Omit<Address, 'index'>[] {
   return network.ipam.config
     .filter(({ subnet }) => isAddressed(options, familyOf(subnet)))
-    .map(({ gateway, subnet }) => ({
-      address: gateway,
-      prefixLength: prefixLengthOf(subnet),
-      route: { family: familyOf(subnet), destination: subnet },
-    }))
+    .map(({ gateway, subnet }) => ({ address: gateway, prefixLength: prefixLengthOf(subnet) }))
 }
 
 /**
