@@ -1,6 +1,8 @@
 import { groupBy } from '#base/group.js'
-import { categoryOf, historyAgeMaxMs, type StoredEvent } from '#model/history.js'
+import type { ClusterEvent } from '#model/control.js'
+import { categoryOf, historyAgeMaxMs, type EventCategory } from '#model/history.js'
 import { batch } from '../store/batch.js'
+import { runSteps, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
@@ -12,25 +14,49 @@ const subjectShareBytes = historyBytesMax / 64
 /** Readers skip expired events, so those of a whole day are removed together. */
 const expiryDelayMs = 24 * 3_600_000
 
-/** At least the size of the row in a snapshot. */
-function bytesOf({ event: { id, name, attributes } }: StoredEvent): number {
+/** At least the size of the event's row in a snapshot. */
+function bytesOf({ id, name, attributes }: ClusterEvent): number {
   let bytes = 128 + Buffer.byteLength(id) + Buffer.byteLength(name)
   for (const [key, text] of Object.entries(attributes)) bytes += 8 + key.length + Buffer.byteLength(text)
   return bytes
 }
 
-const sumBytes = (rows: readonly StoredEvent[]): number => rows.reduce((sum, row) => sum + bytesOf(row), 0)
+/** What the choice of events to remove depends on. */
+interface Entry {
+  id: string
+  bytes: number
+  category: EventCategory
+  /** The object, within the category. */
+  subject: string
+}
+
+const sumBytes = (entries: readonly Entry[]): number => entries.reduce((sum, { bytes }) => sum + bytes, 0)
+
+/** The ids of the events before `oldestMs`, and of the others that have no room. */
+function* findRemovals(tx: ReadTx, oldestMs: number): Steps<{ expired: string[]; excess: string[] }> {
+  const expired: string[] = []
+  const entries: Entry[] = []
+  for (const part of tx.listInParts('event')) {
+    for (const { id, event } of part) {
+      const category = categoryOf(event)
+      if (event.timeMs < oldestMs) expired.push(id)
+      else entries.push({ id, bytes: bytesOf(event), category, subject: `${category} ${event.table} ${event.name}` })
+    }
+    yield
+  }
+  return { expired, excess: [...findExcess(entries)].map(({ id }) => id) }
+}
 
 /**
  * The events to remove for lack of room. Noisy objects lose their oldest ones first, and then the largest category does.
  * So a job that runs every minute does not push out its own deployments, nor do a thousand nodes push out the problems.
  */
-function findExcess(rows: readonly StoredEvent[]): Set<StoredEvent> {
-  const excess = new Set<StoredEvent>()
-  let totalBytes = sumBytes(rows)
+function findExcess(entries: readonly Entry[]): Set<Entry> {
+  const excess = new Set<Entry>()
+  let totalBytes = sumBytes(entries)
   if (totalBytes <= historyBytesMax) return excess
-  const trimLargest = (keyOf: (row: StoredEvent) => string, shareBytes: number): void => {
-    const newestFirst = rows.filter((row) => !excess.has(row)).reverse()
+  const trimLargest = (keyOf: (entry: Entry) => string, shareBytes: number): void => {
+    const newestFirst = entries.filter((entry) => !excess.has(entry)).reverse()
     const groups = [...groupBy(newestFirst, keyOf).values()]
       .map((members) => ({ members, bytes: sumBytes(members) }))
       .filter(({ bytes }) => bytes > shareBytes)
@@ -39,13 +65,12 @@ function findExcess(rows: readonly StoredEvent[]): Set<StoredEvent> {
       const oldest = largest.bytes > shareBytes ? largest.members.pop() : undefined
       if (!oldest) return
       excess.add(oldest)
-      const bytes = bytesOf(oldest)
-      largest.bytes -= bytes
-      totalBytes -= bytes
+      largest.bytes -= oldest.bytes
+      totalBytes -= oldest.bytes
     }
   }
-  trimLargest(({ event }) => `${categoryOf(event)} ${event.table} ${event.name}`, subjectShareBytes)
-  trimLargest(({ event }) => categoryOf(event), 0)
+  trimLargest(({ subject }) => subject, subjectShareBytes)
+  trimLargest(({ category }) => category, 0)
   return excess
 }
 
@@ -57,12 +82,19 @@ class EventReaper implements LoopHandler {
 
   constructor(private readonly deps: LoopDeps) {}
 
-  reset(tx: ReadTx): void {
-    this.bytes = sumBytes(tx.list('event'))
+  reset(): void {
+    this.bytes = 0
+  }
+
+  *read(tx: ReadTx): Steps {
+    for (const part of tx.listInParts('event')) {
+      for (const { event } of part) this.bytes += bytesOf(event)
+      yield
+    }
   }
 
   observe({ table, action, object }: StoreChange): void {
-    if (table === 'event') this.bytes += action === 'remove' ? -bytesOf(object) : bytesOf(object)
+    if (table === 'event') this.bytes += action === 'remove' ? -bytesOf(object.event) : bytesOf(object.event)
   }
 
   async run(): Promise<void> {
@@ -71,11 +103,9 @@ class EventReaper implements LoopHandler {
     const oldestMs = clock.nowMs() - historyAgeMaxMs
     const [first] = view.byIdPrefix('event', '', 1)
     if (!first || (this.bytes <= historyBytesMax && first.event.timeMs >= oldestMs - expiryDelayMs)) return
-    const rows = view.list('event')
-    const excess = findExcess(rows.filter(({ event }) => event.timeMs >= oldestMs))
-    const removed = rows.filter((row) => row.event.timeMs < oldestMs || excess.has(row))
-    await batch(store, removed, (tx, { id }) => tx.get('event', id) && tx.remove('event', id))
-    if (excess.size > 0) log.info('removed events early, because the history is full', { count: excess.size })
+    const { expired, excess } = await runSteps(findRemovals(view, oldestMs), clock, () => store.nextTurn())
+    await batch(store, [...expired, ...excess], (tx, id) => tx.get('event', id) && tx.remove('event', id))
+    if (excess.length > 0) log.info('removed events early, because the history is full', { count: excess.length })
   }
 }
 

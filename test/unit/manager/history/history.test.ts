@@ -35,10 +35,13 @@ const problemOf = (name: string, message = 'it is down'): Omit<Problem, 'meta'> 
 describe("the swarm's history", () => {
   let swarm: ReturnType<typeof controlFixture>
   let reaper: StoreLoop
-  beforeEach(async () => {
-    swarm = controlFixture(await createHistoryStore())
+  const startReaper = (): void => {
     reaper = eventReaperLoop({ ...swarm, rng: seededRng(1), log: nullLogger })
     reaper.start()
+  }
+  beforeEach(async () => {
+    swarm = controlFixture(await createHistoryStore())
+    startReaper()
   })
   afterEach(() => reaper[Symbol.asyncDispose]())
 
@@ -164,10 +167,12 @@ describe("the swarm's history", () => {
     assert.match(events().at(-1)?.attributes['reason'] ?? '', /^499 /)
   })
 
-  it('keeps other categories when thousands of objects have one event each', async () => {
+  it('keeps other categories when a thousand objects have two events each, also under a new leader', async () => {
     const { control, store } = swarm
     await control.createService(serviceSpec('web'))
     await batch(store, numbers(1_200), (tx, at) => tx.create('problem', problemOf(`n${at}`, 'x'.repeat(2_000))))
+    await reaper[Symbol.asyncDispose]()
+    startReaper()
     await batch(store, numbers(1_200), (tx, at) => tx.remove('problem', `n${at}`))
     await assertFull()
     assert.deepEqual(events().slice(0, 2).map(categoryOf), ['deployment', 'problem'])
