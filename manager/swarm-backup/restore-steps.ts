@@ -18,7 +18,13 @@ export interface RestoreContext {
 type RestoreStep = (tx: WriteTx, context: RestoreContext) => string[]
 
 /** They share one transaction, which has no limit of size. Nothing is on disk yet, so a step may refuse by throwing. */
-export const restoreSteps: readonly RestoreStep[] = [retireNodes, prepareRestoredSwarm, orphanTasks, noteRotation]
+export const restoreSteps: readonly RestoreStep[] = [
+  retireNodes,
+  prepareRestoredSwarm,
+  orphanTasks,
+  noteRotation,
+  noteAlerts,
+]
 
 /** The old nodes stay, so that they can return with their ids and volumes. */
 function retireNodes(tx: WriteTx, { nodeId }: RestoreContext): string[] {
@@ -79,6 +85,16 @@ function orphanTasks(tx: WriteTx, { nodeId, nowMs }: RestoreContext): string[] {
 
 function shutDown({ desiredState }: Task): TaskState {
   return desiredState > TaskState.shutdown ? desiredState : TaskState.shutdown
+}
+
+/** The heartbeat of a copy would hide the death of the original. */
+function noteAlerts(tx: WriteTx): string[] {
+  const names = tx.list('alertChannel').map(({ name }) => name)
+  if (names.length === 0) return []
+  return [
+    `This swarm sends alerts and heartbeats to the channels of the old one: ${names.join(', ')}. ` +
+      'If it is only a copy for a test, remove them with "skep alert rm".',
+  ]
 }
 
 function noteRotation(tx: WriteTx): string[] {

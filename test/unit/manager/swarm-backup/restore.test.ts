@@ -122,6 +122,14 @@ describe('the state of a restored swarm', function () {
     )
   })
 
+  it('says which alert channels it goes on calling, without their URLs', async () => {
+    const channel = { id: 'a', name: 'alive', url: 'https://ping.example/token', isHeartbeat: true }
+    await store.update((tx) => tx.create('alertChannel', channel))
+    const notes = (await restore()).notes.join('\n')
+    assert.match(notes, /channels of the old one: alive\./)
+    assert.doesNotMatch(notes, /ping\.example/)
+  })
+
   it('has no address of an old node, and the new one as it was asked for', async () => {
     const { view, identity } = await restore()
     const old = must(view.get('node', founded.node.id), 'it stays')
