@@ -30,7 +30,7 @@ export function createLogger(
     },
     format === 'json' ? destination : { write: (line: string) => destination.write(textLine(line)) },
   )
-  // Pino's own children repeat a key that their parent has ("Duplicate keys" in its docs/child-loggers.md).
+  // Pino's own children repeat a key that their parent has ("Duplicate keys caveat" in its manual).
   const wrap = (bound: LogFields): Logger => ({
     debug: (message, fields) => {
       if (passes('debug')) root.debug({ ...bound, ...fields }, message)

@@ -73,7 +73,7 @@ secrets: {key: {file: ./key}}
   })
 
   it('has events and a doctor under a new leader, which stores nothing that rules out its downgrade', async () => {
-    // A leader that stops hands over to the other manager.
+    // Either manager may win the election after a restart.
     while ((await leaderOf(lab, second)) !== second) {
       await first.restart()
       await allWell(second, 60_000)
