@@ -1,5 +1,7 @@
 import { join } from 'node:path'
+import { logBounds } from '#agent/logs/retention.js'
 import { must } from '#base/assert.js'
+import { historyBytesMax } from '#manager/history/retention.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { cgroupsBelow, cgroupsOf, mountsOf, processesOf } from '../../lab/lab-paths.js'
 import { eventually } from '../../support/eventually.js'
@@ -13,16 +15,22 @@ export const probedNode = ['env', 'HEAP_PROBE=heap', process.execPath, '--requir
 
 /** A segment of the Raft log has 64 MB, and is removed when a snapshot covers all of it. */
 const raftLogMbMax = 2 * 64 + 1
+/** A snapshot has the kept events, which grow for longer than a run. The other tables are counted by their rows. */
+const snapshotsKbMax = historyBytesMax / 1024
+/** Of the services whose tasks are replaced, only the job writes a log. */
+const keptLogsMax = logBounds.serviceCount + 10
 
 export async function measureHost(host: LabHost): Promise<Reading[]> {
   if (!host.running) throw new Error(`the daemon of ${host.name} has ended`)
   const proxies = proxyPids(host)
   const [hierarchy] = cgroupsOf(host.cgroupParent)
+  const images = JSON.parse((await host.api('GET', '/images/json?all=1')).body) as unknown[]
   const readings = [
     ...(await measureNodeProcess('skepd', must(host.daemon, 'the daemon runs').pid, join(host.folder, 'heap'))),
     ...measureProcesses('HAProxy', proxies),
     { name: 'HAProxy processes', value: proxies.length, tolerance: 1 },
     { name: 'processes', value: processesOf(host.folder).length, tolerance: 10 },
+    { name: 'images', value: images.length, tolerance: 4 },
     { name: 'mounts', value: mountsOf(host.folder).length, tolerance: 10 },
     { name: 'cgroups', value: cgroupsBelow(must(hierarchy, 'the host has a cgroup')).length, tolerance: 4 },
     // A tool's output may be incomplete if a table changes while it is listed.
@@ -47,13 +55,17 @@ async function measureDisk(host: LabHost): Promise<Reading[]> {
   const databases = take(/\/postgres$/)
   const raftLog = take(/\/raft\/wal\//)
   const snapshots = take(/\/raft\/snap/)
+  const keptLogs = take(/\/task-logs\/[^/]+$/)
+  const keptLogFiles = take(/\/task-logs\//)
   const logs = take(/\.log(\.\d+)?$/)
   const data = take(/^\/data/)
   const run = take(/^\/exec/)
   return [
     { name: 'copies of the database', value: databases.count, tolerance: 1 },
     { name: 'Raft log MB', value: raftLog.kb / 1024, tolerance: 0, max: raftLogMbMax },
-    { name: 'Raft snapshots kB', value: snapshots.kb, tolerance: 32 },
+    { name: 'Raft snapshots kB', value: snapshots.kb, tolerance: 0, max: snapshotsKbMax },
+    { name: 'logs of removed tasks', value: keptLogs.count, tolerance: 0, max: keptLogsMax },
+    { name: 'logs of removed tasks kB', value: keptLogFiles.kb, tolerance: 0, max: keptLogsMax * 16 },
     { name: 'container logs kB', value: logs.kb, tolerance: 128 },
     { name: 'data directory kB', value: data.kb, tolerance: 1024 },
     { name: 'data directory files', value: data.count, tolerance: 100 },

@@ -1,6 +1,6 @@
 /**
- * Three hosts under steady load and an update every 20 s. No request and no acknowledged row may be lost, and nothing
- * may keep growing. See `docs/internals/testing.md`.
+ * Three hosts under steady load, with a new image every 20 s and restarts of skepd. No request and no acknowledged row
+ * may be lost, no alert may be sent, and nothing may keep growing. See `docs/internals/testing.md`.
  *     npm run chaos -- --soak [--minutes 30]
  */
 import { join } from 'node:path'
@@ -9,11 +9,14 @@ import { parseArgs } from 'node:util'
 import { messageOf } from '#base/errors.js'
 import { printLogs } from '../../e2e/support.js'
 import { programsFolder } from '../../lab/lab-paths.js'
+import { ReceiverServers } from '../../support/alert-receivers.js'
 import { DatabaseLab } from '../../support/database-lab.js'
 import { waitForCopy } from '../../support/promotions.js'
+import { addAlertChannel } from './alert-channel.js'
 import { DashboardPage } from './dashboard-page.js'
 import { measureHost, probedNode } from './host-measures.js'
 import { Requests } from './requests.js'
+import { restartIfDue } from './restarts.js'
 import { Samples } from './samples.js'
 import { measureStore } from './store-measures.js'
 import { Workload } from './workload.js'
@@ -46,12 +49,16 @@ function unlessInterrupted<T>(work: Promise<T>): Promise<T> {
 
 async function soak(database: DatabaseLab): Promise<void> {
   const { lab, manager, load } = database
+  await using receivers = new ReceiverServers(lab.outside)
+  const listAlerts = await unlessInterrupted(addAlertChannel(lab, receivers))
   const workload = await unlessInterrupted(Workload.create(lab))
   await using page = await DashboardPage.open(lab.host(3), report)
   await using requests = new Requests(lab, report)
   const [startMs, startDateMs] = [performance.now(), Date.now()]
+  let restarts = 0
   for (let round = 1; round <= rounds; round++) {
     await workload.update()
+    if (await restartIfDue(lab, round)) restarts++
     page.refresh()
     await wait(Math.max(0, startMs + round * roundMs - performance.now()), undefined, { signal: interrupt.signal })
     await workload.recordActivity()
@@ -65,8 +72,12 @@ async function soak(database: DatabaseLab): Promise<void> {
   await unlessInterrupted(database.assertIntactOn(lab.host(2)))
   await unlessInterrupted(waitForCopy(database, lab.host(3)))
   for (const [what, times] of workload.activity) if (times === 0) report(`no service ${what}`)
+  const alerts = await unlessInterrupted(listAlerts())
+  for (const alert of alerts) report(`an alert was sent: ${alert}`)
   console.log(`
 updates            ${workload.updates}
+restarts of skepd  ${restarts}
+alerts             ${alerts.length}
 services           ${workload.activity.map(([what, times]) => `${what} ${times} times`).join(', ')}
 requests answered  ${requests.answered}, the slowest in ${Math.round(requests.slowestMs)} ms
 rows acknowledged  ${load.acknowledged.length}, at most ${load.longestGapMs(startDateMs)} ms apart
@@ -80,7 +91,7 @@ async function main(): Promise<void> {
   await using database = await DatabaseLab.start({
     managers: 3,
     daemon: [...probedNode, join(programsFolder, 'skepd')],
-    daemonFlags: ['--log-level', 'info'],
+    daemonFlags: ['--log-level', 'info', '--cleanup-interval', '20s'],
     mountOptions: ['volume-label=skep.copies=2', 'volume-label=skep.copy-every=15s'],
   })
   await soak(database).catch((thrown: unknown) => report(messageOf(thrown)))
@@ -99,4 +110,4 @@ if (interrupt.signal.aborted) {
 } else if (problems.length > 0) {
   console.log(`\nFAILED:\n${problems.join('\n')}`)
   process.exitCode = 1
-} else console.log('\nNothing was lost, and everything levels off.')
+} else console.log('\nNothing was lost, no alert was sent, and everything levels off.')

@@ -1,3 +1,7 @@
+import { strict as assert } from 'node:assert'
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { converged, tasks } from '../../e2e/support.js'
 import type { Lab } from '../../lab/lab.js'
@@ -9,10 +13,14 @@ export const publishedPort = 8080
 /** The load of the service `elastic` rises and falls once in this time. */
 export const cycleMs = 120_000
 const slowMs = 120_000
+/** What each image adds. A node stores it twice, so eight images that stay exceed the tolerance of its disk. */
+const imageBytes = 64 * 1024
 
 /** The services beside the database, and the evidence that they scale, sleep and run. */
 export class Workload {
   updates = 0
+  /** The id of the newest build of each service. */
+  private readonly images = new Map<string, string>()
   private readonly seen = {
     'scaled up': new Set<string>(),
     'scaled down': new Set<string>(),
@@ -21,7 +29,10 @@ export class Workload {
     'ran on schedule': new Set<string>(),
   }
 
-  private constructor(private readonly manager: LabHost) {}
+  private constructor(
+    private readonly manager: LabHost,
+    private readonly builder: LabHost,
+  ) {}
 
   static async create(lab: Lab): Promise<Workload> {
     const manager = lab.host(1)
@@ -46,21 +57,25 @@ export class Workload {
     for (const name of ['app', 'elastic', 'sleeper']) await waitUntilServed(lab, `${name}.internal`)
     for (const { name, ipv4 } of lab.hosts)
       await eventually(`${name} publishes the port`, () => lab.outside.http(`http://${ipv4}:${publishedPort}/`))
-    return new Workload(manager)
+    return new Workload(manager, lab.host(3))
   }
 
-  /** Starts a rolling update. The two services take turns, and so do the two orders. */
+  /** Starts a rolling update to a new image. The two services take turns, and so do the two orders. */
   async update(): Promise<void> {
     const n = this.updates++
-    const flags = ['--env-add', `VERSION=${n}`, '--update-order', n % 4 < 2 ? 'start-first' : 'stop-first']
-    await this.manager.skep('service', 'update', '-d', ...flags, n % 2 === 0 ? 'app' : 'published')
+    const name = n % 2 === 0 ? 'app' : 'published'
+    await this.buildImage(name)
+    const flags = ['--no-resolve-image', '--image', name, '--update-order', n % 4 < 2 ? 'start-first' : 'stop-first']
+    await this.builder.skep('service', 'update', '-d', ...flags, name)
   }
 
-  /** Throws unless the last updates complete. */
+  /** Throws unless the last updates complete, with the newest builds. */
   async waitForUpdates(): Promise<void> {
     for (const name of ['app', 'published']) {
       const isComplete = async (): Promise<boolean> => (await this.inspect(name)).UpdateStatus?.State === 'completed'
       await eventually(`the update of ${name} completes`, isComplete, { timeoutMs: slowMs, everyMs: 500 })
+      const pinned = (await this.inspect(name)).Spec?.TaskTemplate?.ContainerSpec?.Skep?.FixedImage
+      assert.equal(pinned?.Builds?.[0]?.ID, this.images.get(name), `${name} does not run its newest build`)
     }
   }
 
@@ -80,6 +95,15 @@ export class Workload {
 
   get activity(): [what: string, times: number][] {
     return Object.entries(this.seen).map(([what, times]) => [what, times.size])
+  }
+
+  /** Builds with the flag that `stack deploy --build` passes. The other nodes get the image from the builder. */
+  private async buildImage(name: string): Promise<void> {
+    const folder = join(this.builder.folder, 'sources')
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(join(folder, 'Dockerfile'), 'FROM busybox\nCOPY version /\n')
+    writeFileSync(join(folder, 'version'), randomBytes(imageBytes))
+    this.images.set(name, await this.builder.skep('build', '-q', '--for-services', '-t', name, folder))
   }
 
   private async inspect(name: string): Promise<SwarmService> {
