@@ -143,6 +143,12 @@ export const problemCodes = {
     meaning: 'Data that was in the way of a standby copy is kept aside.',
     remedy: 'if its data is not needed, remove it with "skep volume rm" on that node',
   },
+  'cleanup-off': {
+    section: 'services',
+    check: 'cleanup',
+    meaning: 'Nobody has chosen whether nodes remove unused images of services and rotate the logs of tasks.',
+    remedy: 'run "skep swarm update --cleanup auto". With "off", this warning ends too',
+  },
   'schedules-held': {
     section: 'services',
     check: 'schedules',

@@ -92,7 +92,7 @@ export function config(id: string, over: Partial<New<Config>> = {}): New<Config>
 export function cluster(id = 'cluster', over: Partial<New<Cluster>> = {}): New<Cluster> {
   return {
     id: id as ClusterId,
-    spec: defaultClusterSpec(),
+    spec: { ...defaultClusterSpec(), cleanup: 'off' },
     rootCa: {
       certPem: '',
       keyPem: '',

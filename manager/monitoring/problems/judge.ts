@@ -9,6 +9,7 @@ import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import type { NodeAnswers } from './node-answers.js'
 import { faultsBetweenHosts } from './node-faults.js'
 import { reportedFaults } from './reported-faults.js'
+import { cleanupFaults } from './cleanup-faults.js'
 import { routeFaults } from './route-faults.js'
 import { deploymentFaults, serviceFaults } from './service-faults.js'
 import type { ServiceFacts } from './task-faults.js'
@@ -23,6 +24,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   backupFaults,
   standbyFaults,
   routeFaults,
+  cleanupFaults,
 ]
 
 export interface Evidence {

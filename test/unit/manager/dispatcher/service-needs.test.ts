@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { Cluster } from '#model/cluster.js'
 import { containerSpec as containerFields } from '#model/container-spec.js'
+import { defaultClusterSpec } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
 import { dispatcherFixture } from './fixture.js'
@@ -51,7 +52,7 @@ describe('what the automatic cleanup has to leave', () => {
     })
     await store.update((tx) => {
       for (const one of tx.list('cluster'))
-        tx.update('cluster', { ...one, ...over, spec: { ...one.spec, ...(cleanup && { cleanup }) } })
+        tx.update('cluster', { ...one, ...over, spec: { ...defaultClusterSpec(), ...(cleanup && { cleanup }) } })
       tx.create('service', db)
       if (state === 'paused') tx.create('task', task('t1', { serviceId: db.id, spec: specOf('db:1').task }))
     })

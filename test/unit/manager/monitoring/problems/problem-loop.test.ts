@@ -4,6 +4,7 @@ import { must } from '#base/assert.js'
 import { isCrashLoop } from '#manager/monitoring/problems/crash-loop.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
 import { StoreLoop } from '#manager/store/store-loop.js'
+import { defaultClusterSpec } from '#model/defaults.js'
 import type { Finding } from '#model/doctor-report.js'
 import type { Reachability } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -37,6 +38,17 @@ describe('the set of problems', function () {
     ;({ manager } = swarm)
   })
   afterEach(() => swarm[Symbol.asyncDispose]())
+
+  it('offers the cleanup with a warning, until somebody has chosen', async () => {
+    for (const cleanup of [undefined, 'auto', 'off'] as const) {
+      const spec = { ...defaultClusterSpec(), ...(cleanup && { cleanup }) }
+      await manager.store.update((tx) => tx.list('cluster').forEach((one) => tx.update('cluster', { ...one, spec })))
+      await swarm.pass(30)
+      assert.deepEqual(swarm.open(), cleanup ? [] : ['cleanup-off'])
+    }
+    assert.equal(swarm.row('cleanup-off').level, 'warning')
+    assert.match(swarm.row('cleanup-off').remedy, /skep swarm update --cleanup auto/)
+  })
 
   it('has the start and the end of what a node reports, and forgets it later', async () => {
     swarm.findings.set('n2', disk('5.0'))

@@ -1,0 +1,12 @@
+import { cleanupSince } from '#model/cleanup.js'
+import { swarmSubject, type Fault } from '#model/problem.js'
+import { managersBefore } from '../../store/releases.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** Offers the automatic cleanup to a swarm in which nobody has chosen, once its managers would accept the command. */
+export function cleanupFaults(tx: ReadTx): Fault[] {
+  const [cluster] = tx.list('cluster')
+  if (!cluster || cluster.spec.cleanup !== undefined || managersBefore(tx, cleanupSince).length > 0) return []
+  const message = "the automatic cleanup is off, so old images and the logs of tasks can fill the nodes' disks"
+  return [{ code: 'cleanup-off', subject: swarmSubject, level: 'warning', message }]
+}
