@@ -43,8 +43,6 @@ export interface AlertContent
 /** A problem that has lasted long enough to be sent. It stays in the store until each channel has received its end. */
 export interface Alert extends AlertContent {
   meta: Meta
-  /** The problems that this one explains. They get no alerts of their own while it fires. */
-  effectIds: string[]
   isSilenced: boolean
   /** When it fired, was resolved, or became due for a reminder. */
   announcedAtMs: number

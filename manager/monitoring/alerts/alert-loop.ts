@@ -5,7 +5,7 @@ import { deepEqual } from '#model/equality.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { WriteTx } from '../../store/store.js'
-import { StoreLoop, type LoopHandler } from '../../store/store-loop.js'
+import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
 import { afterEnd, isPending, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
@@ -32,6 +32,8 @@ class AlertLoop implements LoopHandler {
   readonly ignoresTasks = true
   private readonly deliveries: Deliveries
   private readonly graceEndMs: number
+  /** When warnings became problems, by id. Their time as warnings does not count towards an alert. */
+  private readonly raisedAtMs = new Map<string, number>()
 
   constructor(
     private readonly deps: AlertLoopDeps,
@@ -46,9 +48,15 @@ class AlertLoop implements LoopHandler {
     })
   }
 
-  /** Each round reads all that it needs from the store. */
-  reset(): void {}
-  observe(): void {}
+  reset(): void {
+    this.raisedAtMs.clear()
+  }
+
+  observe({ table, action, object, old }: StoreChange): void {
+    if (table !== 'problem') return
+    if (action === 'remove') this.raisedAtMs.delete(object.id)
+    else if (old?.level === 'warning') this.raisedAtMs.set(object.id, object.meta.updatedAtMs)
+  }
 
   async run(): Promise<void> {
     const { store, clock } = this.deps
@@ -63,6 +71,7 @@ class AlertLoop implements LoopHandler {
     const { store, clock } = this.deps
     const [view, nowMs] = [store.view(), clock.nowMs()]
     const conditions = readConditions(view, nowMs)
+    for (const [id, condition] of conditions) condition.sinceMs = Math.max(condition.sinceMs, this.raisedAtMs.get(id) ?? 0)
     const ids = new Set([...conditions.keys(), ...view.list('alert').map(({ id }) => id)])
     await batch(store, [...ids], (tx, id) => updateAlert(tx, id, conditions.get(id), nowMs))
   }

@@ -6,7 +6,6 @@ import type { Condition } from './lifecycle.js'
 import { isSilenced } from './silences.js'
 import { describeSubject } from './text.js'
 
-const effectsMax = 2_000
 const namedEffectsMax = 10
 
 /**
@@ -18,24 +17,26 @@ export function readConditions(tx: ReadTx, nowMs: number): Map<string, Condition
   const problems = tx.list('problem').filter((problem) => isOpenProblem(problem) && problem.level === 'problem')
   const byId = new Map(problems.map((problem) => [problem.id, problem]))
   const byRoot = groupBy(problems, (problem) => findRootCause(problem, byId))
-  const recovering = new Set(tx.list('alert').flatMap(({ id, effectIds }) => (byId.has(id) ? [] : effectIds)))
+  const isFiring = (id: string): boolean => tx.get('alert', id)?.status === 'firing'
   const conditions = new Map<string, Condition>()
   for (const problem of problems) {
-    const { id, code, subject, message, remedy, sinceMs } = problem
-    const isExplained = !byRoot.has(problem) || recovering.has(id)
-    if (isExplained && tx.get('alert', id)?.status !== 'firing') continue
+    const { id, code, subject, message, remedy, sinceMs, causeId } = problem
+    const isExplained = !byRoot.has(problem) || (!byId.has(causeId) && isFiring(causeId))
+    if (isExplained && !isFiring(id)) continue
     const effects = byRoot.get(problem)?.filter((other) => other !== problem) ?? []
-    const names = new Set(effects.map((effect) => describeSubject(effect.subject)))
+    // An effect on the whole swarm, such as a quorum at risk, is told in full, because its subject says nothing.
+    const ofSwarm = effects.filter((effect) => effect.subject.kind === 'swarm')
+    const others = effects.filter((effect) => effect.subject.kind !== 'swarm')
+    const names = new Set(others.map((effect) => describeSubject(effect.subject)))
     names.delete(describeSubject(subject))
     conditions.set(id, {
       id,
       code,
       subject,
-      message,
+      message: [message, ...ofSwarm.map((effect) => effect.message)].join('; '),
       remedy,
       sinceMs,
       affected: listSome([...names].sort(), namedEffectsMax),
-      effectIds: effects.slice(0, effectsMax).map((effect) => effect.id),
       isSilenced: isSilenced(tx, problem, nowMs),
     })
   }

@@ -1,7 +1,7 @@
 import type { Alert, AlertChannel } from '#model/alert.js'
 
 /** A problem must last this long to fire, and stay away this long to be resolved. */
-export const holdMs = 60_000
+const holdMs = 60_000
 const reminderMs = 24 * 3_600_000
 
 export type AlertState = Omit<Alert, 'meta'>
@@ -26,7 +26,7 @@ export function whileOpen(old: AlertState | undefined, condition: Condition, now
 export function afterEnd(old: AlertState, endedMs: number, nowMs: number): AlertState {
   if (old.status === 'resolved') return old
   if (nowMs - endedMs < holdMs) return { ...old, endedMs }
-  return { ...old, endedMs, status: 'resolved', announcedAtMs: nowMs, effectIds: [] }
+  return { ...old, endedMs, status: 'resolved', announcedAtMs: nowMs }
 }
 
 /** Whether the channel has yet to receive the alert as it is now. Whoever has heard of a problem also hears its end. */

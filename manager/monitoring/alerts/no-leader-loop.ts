@@ -71,7 +71,6 @@ class NoLeaderLoop implements LoopHandler {
       remedy: problemCodes['no-leader'].remedy,
       sinceMs,
       affected: '',
-      effectIds: [],
       isSilenced: isSilenced(view, { ...problem, nodeId }, clock.nowMs()),
     }
   }

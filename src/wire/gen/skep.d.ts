@@ -5338,9 +5338,6 @@ export namespace skep {
             /** Alert affected. */
             affected: string;
 
-            /** Alert effectIds. */
-            effectIds: string[];
-
             /** Alert isSilenced. */
             isSilenced: boolean;
 
@@ -5411,9 +5408,6 @@ export namespace skep {
 
                 /** Alert affected */
                 affected?: (string|null);
-
-                /** Alert effectIds */
-                effectIds?: (string[]|null);
 
                 /** Alert isSilenced */
                 isSilenced?: (boolean|null);

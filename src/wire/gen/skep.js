@@ -8096,7 +8096,6 @@ export const skep = $root.skep = (() => {
         v1.Alert = (function() {
 
             const Alert = function (properties) {
-                this.effectIds = [];
                 this.delivered = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -8114,7 +8113,6 @@ export const skep = $root.skep = (() => {
             Alert.prototype.endedMs = null;
             Alert.prototype.status = "";
             Alert.prototype.affected = "";
-            Alert.prototype.effectIds = $util.emptyArray;
             Alert.prototype.isSilenced = false;
             Alert.prototype.announcedAtMs = 0;
             Alert.prototype.delivered = $util.emptyObject;
@@ -8158,16 +8156,13 @@ export const skep = $root.skep = (() => {
                     writer.uint32(74).string(message.status);
                 if (message.affected != null && message.affected !== "")
                     writer.uint32(82).string(message.affected);
-                if (message.effectIds != null && message.effectIds.length)
-                    for (let i = 0; i < message.effectIds.length; ++i)
-                        writer.uint32(90).string(message.effectIds[i]);
                 if (message.isSilenced != null && message.isSilenced !== false)
-                    writer.uint32(96).bool(message.isSilenced);
+                    writer.uint32(88).bool(message.isSilenced);
                 if (message.announcedAtMs != null && !$Object.is(message.announcedAtMs, 0))
-                    writer.uint32(105).double(message.announcedAtMs);
+                    writer.uint32(97).double(message.announcedAtMs);
                 if (message.delivered != null)
                     for (let keys = $Object.keys(message.delivered), i = 0; i < keys.length; ++i)
-                        writer.uint32(114).fork().uint32(10).string(keys[i]).uint32(17).double(message.delivered[keys[i]]).ldelim();
+                        writer.uint32(106).fork().uint32(10).string(keys[i]).uint32(17).double(message.delivered[keys[i]]).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8284,14 +8279,6 @@ export const skep = $root.skep = (() => {
                             continue;
                         }
                     case 11: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.effectIds && message.effectIds.length))
-                                message.effectIds = [];
-                            message.effectIds.push(reader.stringVerify());
-                            continue;
-                        }
-                    case 12: {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
@@ -8300,7 +8287,7 @@ export const skep = $root.skep = (() => {
                                 delete message.isSilenced;
                             continue;
                         }
-                    case 13: {
+                    case 12: {
                             if (wireType !== 1)
                                 break;
                             if (!$Object.is(value = reader.double(), 0))
@@ -8309,7 +8296,7 @@ export const skep = $root.skep = (() => {
                                 delete message.announcedAtMs;
                             continue;
                         }
-                    case 14: {
+                    case 13: {
                             if (wireType !== 2)
                                 break;
                             if (message.delivered === $util.emptyObject)

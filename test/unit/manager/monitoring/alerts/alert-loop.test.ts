@@ -18,12 +18,6 @@ describe('alerts', () => {
     await swarm.open('stack/shop', { causeId: 'service/web' })
   }
 
-  /** Its services are still down afterwards. */
-  async function reviveHost(): Promise<void> {
-    await swarm.end('node/h2')
-    await swarm.change('service/web', { causeId: '', nodeId: '' })
-  }
-
   beforeEach(async () => {
     swarm = await AlertSwarm.start()
   })
@@ -53,6 +47,21 @@ describe('alerts', () => {
     assert.equal(swarm.store.view().index, index)
   })
 
+  it('waits the whole minute when an old warning becomes a problem', async () => {
+    await swarm.open('node/h2', { level: 'warning' })
+    await hears(120)
+    await swarm.change('node/h2', { level: 'problem' })
+    await hears(55)
+    await hears(10, 'ops: firing node/h2')
+  })
+
+  it('says in the alert of a dead manager that the quorum is at risk', async () => {
+    await swarm.open('node/h2')
+    await swarm.open('swarm/quorum', { causeId: 'node/h2', message: 'one more ends the quorum' })
+    await hears(65, 'ops: firing node/h2')
+    assert.equal(swarm.store.view().get('alert', 'node/h2')?.message, 'down; one more ends the quorum')
+  })
+
   it('takes a problem that comes and goes for one, and resolves it when it becomes a warning', async () => {
     await swarm.open('service/web')
     await hears(65, 'ops: firing service/web')
@@ -69,7 +78,7 @@ describe('alerts', () => {
   it('sends one message for a dead host, and its service only if that does not recover', async () => {
     await killHost()
     await hears(120, 'ops: firing node/h2 (service web, stack shop)')
-    await reviveHost()
+    await swarm.end('node/h2')
     await hears(55)
     await hears(20, 'ops: firing service/web (stack shop)', 'ops: resolved node/h2 (service web, stack shop)')
   })
@@ -167,7 +176,7 @@ describe('alerts', () => {
     await killHost()
     await swarm.open('service/other')
     await hears(120, 'ops: firing service/other')
-    await reviveHost()
+    await swarm.end('node/h2')
     await swarm.control.silenceAlerts('node/h2', 0)
     await hears(30)
     for (const id of ['service/web', 'stack/shop']) await swarm.end(id)
