@@ -91,11 +91,16 @@ export function leaderLoops({
   const askNode: AskNode = (...question) => dispatcher.ask(...question)
   const asking = { ...orchestration, askNode }
   const allowImage = (nodeId: string, id: string): Disposable => dispatcher.images.allow(nodeId, id)
+  const problems = problemLoop({
+    ...asking,
+    findingsDigestOf: (id) => dispatcher.findingsDigestOf(id),
+    listLoops: () => loops,
+  })
   const alerts = {
     ...deps,
     log: deps.log.child({ part: 'alerts' }),
     confirmLead: () => raft.confirmRead(),
-    areProblemsCurrent: () => true,
+    areProblemsCurrent: () => problems.whyStuck() === undefined,
   }
   const loops: LeaderLoop[] = [
     signingLoop(
@@ -135,7 +140,7 @@ export function leaderLoops({
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
     stackOutcomeLoop(orchestration),
-    problemLoop({ ...asking, findingsDigestOf: (id) => dispatcher.findingsDigestOf(id), listLoops: () => loops }),
+    problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender })] : []),
   ]
   return loops

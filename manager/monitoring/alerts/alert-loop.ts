@@ -8,7 +8,7 @@ import type { WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
-import { afterEnd, isPending, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
+import { afterEnd, holdMs, isPending, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
 import { recordOutcome } from './notification.js'
 
 /** The problems that a new leader finds in the store may have ended long ago. It gets this long to check them. */
@@ -32,7 +32,7 @@ class AlertLoop implements LoopHandler {
   readonly ignoresTasks = true
   private readonly deliveries: Deliveries
   private readonly graceEndMs: number
-  /** When warnings became problems, by id. Their time as warnings does not count towards an alert. */
+  /** When old warnings became problems, by id. They wait from then on, or the first short spike would fire. */
   private readonly raisedAtMs = new Map<string, number>()
 
   constructor(
@@ -55,7 +55,8 @@ class AlertLoop implements LoopHandler {
   observe({ table, action, object, old }: StoreChange): void {
     if (table !== 'problem') return
     if (action === 'remove') this.raisedAtMs.delete(object.id)
-    else if (old?.level === 'warning') this.raisedAtMs.set(object.id, object.meta.updatedAtMs)
+    else if (old?.level === 'warning' && object.meta.updatedAtMs - object.sinceMs >= holdMs)
+      this.raisedAtMs.set(object.id, object.meta.updatedAtMs)
   }
 
   async run(): Promise<void> {
@@ -71,7 +72,8 @@ class AlertLoop implements LoopHandler {
     const { store, clock } = this.deps
     const [view, nowMs] = [store.view(), clock.nowMs()]
     const conditions = readConditions(view, nowMs)
-    for (const [id, condition] of conditions) condition.sinceMs = Math.max(condition.sinceMs, this.raisedAtMs.get(id) ?? 0)
+    for (const [id, condition] of conditions)
+      condition.sinceMs = Math.max(condition.sinceMs, this.raisedAtMs.get(id) ?? 0)
     const ids = new Set([...conditions.keys(), ...view.list('alert').map(({ id }) => id)])
     await batch(store, [...ids], (tx, id) => updateAlert(tx, id, conditions.get(id), nowMs))
   }

@@ -1,7 +1,7 @@
 import type { Alert, AlertChannel } from '#model/alert.js'
 
 /** A problem must last this long to fire, and stay away this long to be resolved. */
-const holdMs = 60_000
+export const holdMs = 60_000
 const reminderMs = 24 * 3_600_000
 
 export type AlertState = Omit<Alert, 'meta'>

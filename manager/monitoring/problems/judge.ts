@@ -6,6 +6,7 @@ import { waitsForPreStart } from '#model/task.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
+import { channelFaults } from './channel-faults.js'
 import type { NodeAnswers } from './node-answers.js'
 import { faultsBetweenHosts } from './node-faults.js'
 import { reportedFaults } from './reported-faults.js'
@@ -19,6 +20,7 @@ const restartMaxMs = 45_000
 
 /** The checks that need only the store. They run every few seconds, so none may read all tasks. */
 const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
+  channelFaults,
   deploymentFaults,
   moveFaults,
   backupFaults,

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { resolvedAlertsMax } from '#manager/monitoring/alerts/alert-loop.js'
-import { channelFaults } from '#manager/monitoring/alerts/channel-faults.js'
+import { channelFaults } from '#manager/monitoring/problems/channel-faults.js'
 import { RefusalError } from '#manager/monitoring/alerts/notification.js'
 import { AlertSwarm } from './alert-swarm.js'
 
@@ -53,6 +53,13 @@ describe('alerts', () => {
     await swarm.change('node/h2', { level: 'problem' })
     await hears(55)
     await hears(10, 'ops: firing node/h2')
+  })
+
+  it('counts the first seconds of a problem that begins as a warning', async () => {
+    await swarm.open('node/h2', { level: 'warning' })
+    await hears(45)
+    await swarm.change('node/h2', { level: 'problem' })
+    await hears(20, 'ops: firing node/h2')
   })
 
   it('says in the alert of a dead manager that the quorum is at risk', async () => {
