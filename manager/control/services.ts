@@ -103,7 +103,8 @@ function hasSeenSpec(service: Service, version: number): boolean {
   const { specVersion, previousSpecVersion = 0, rollbackVersion = 0, updateStatus } = service
   // The rollback of a rollback puts the two spec versions in order again. Only the status tells of it.
   const isRolledBack = previousSpecVersion > specVersion || updateStatus?.state.startsWith('rollback') === true
-  return isRolledBack ? rollbackVersion > 0 && version > rollbackVersion : version > specVersion
+  // A rollback's status outlasts a scaling, so the spec may be newer than the rollback.
+  return version > specVersion && (!isRolledBack || (rollbackVersion > 0 && version > rollbackVersion))
 }
 
 /** The counts that `service ls` prints. Tasks on nodes that are down do not count as running. */

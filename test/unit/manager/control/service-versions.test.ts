@@ -193,4 +193,21 @@ describe('the versions of a service', () => {
     }
     await control.updateService('web', web.meta.version, web.spec, false)
   })
+
+  it('refuses an update from before a scaling during which a rollback went on', async () => {
+    const { control, store } = controlFixture()
+    let web = await control.createService(serviceSpec('web'))
+    web = await control.updateService('web', web.meta.version, { ...web.spec, labels: { release: '2' } }, false)
+    const { meta, spec, updateStatus } = await control.updateService('web', web.meta.version, web.spec, true)
+    assert.ok(updateStatus)
+    web = await control.updateService(
+      'web',
+      meta.version,
+      { ...spec, mode: { kind: 'replicated', replicas: 5 } },
+      false,
+    )
+    // The orchestrator puts the status back, because the rollback has tasks left to replace.
+    await store.update((tx) => tx.update('service', { ...web, updateStatus }))
+    await refused('outOfSequence', 'update out of sequence', control.updateService('web', meta.version, spec, false))
+  })
 })
