@@ -1,5 +1,6 @@
 import { withoutBackupLabels } from './data/backup-labels.js'
 import { withoutCopyLabels } from './data/copy-labels.js'
+import { withLatestTag } from './image-reference.js'
 import { withoutTagTime } from './pinned-image.js'
 import type { TaskSpec } from './service.js'
 import type { Task, TaskStatus } from './task.js'
@@ -39,7 +40,7 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
   const toComparable = (spec: TaskSpec) => ({
-    ...withoutVolumeSchedules(withoutTagTime(withoutCredentials(spec))),
+    ...withoutVolumeSchedules(withoutTagTime(withoutCredentials(withImageTag(spec)))),
     placement: undefined,
   })
   if (a === b) return true
@@ -50,6 +51,12 @@ export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
 
 /** The thousands of tasks of a service share their spec, and are compared one after the other. */
 let lastCompared: { a: TaskSpec; b: TaskSpec; areEqual: boolean } | undefined
+
+/** Docker's client adds `:latest` in every update, also in one that only scales. */
+function withImageTag(spec: TaskSpec): TaskSpec {
+  const { container } = spec
+  return container ? { ...spec, container: { ...container, image: withLatestTag(container.image) } } : spec
+}
 
 /** Backups and standby copies follow the service's spec, so their labels are no reason to replace a task. */
 function withoutVolumeSchedules(spec: TaskSpec): TaskSpec {

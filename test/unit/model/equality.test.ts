@@ -28,6 +28,12 @@ describe('equality of model values', () => {
     assert.ok(!taskSpecsEqual(taskSpec(), taskSpec({ container: containerSpec({ image: 'other' }) })))
   })
 
+  it('takes an image without a tag for the one with the tag latest', () => {
+    const withImage = (image: string) => taskSpec({ container: containerSpec({ image }) })
+    assert.ok(taskSpecsEqual(withImage('localhost:5000/db'), withImage('localhost:5000/db:latest')))
+    assert.ok(!taskSpecsEqual(withImage('db'), withImage('db:15')))
+  })
+
   it('ignores the status and version of tasks', () => {
     const one: Task = { ...task('t'), meta: { version: 1, createdAtMs: 0, updatedAtMs: 0 } }
     assert.ok(
