@@ -1,7 +1,8 @@
 import { kindOf } from '#base/errors.js'
-import type { StoreEvent } from '#manager/store/store.js'
+import type { ReadTx, StoreEvent } from '#manager/store/store.js'
 import type { Control } from '#model/control.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { stackName } from './features.js'
 import { isUsersService, withLabels } from './specs.js'
 
 const requestLabel = 'request'
@@ -28,8 +29,11 @@ export class TakesEffectOnce {
     }
   }
 
-  observe(event: StoreEvent): void {
+  observe(event: StoreEvent, view: ReadTx): void {
     if (event.table !== 'service' || event.action !== 'create' || !isUsersService(event.object.spec)) return
+    // The rollback of a stack brings a removed service back with its labels.
+    const stack = view.get('stack', stackName)
+    if (stack?.meta.version === event.object.meta.version && stack.revisions.at(-1)?.cause === 'rollback') return
     const { labels, name } = event.object.spec
     const number = labels[requestLabel]
     if (number !== undefined) this.record(`request ${number} to create ${name}`, 'made')
