@@ -2,7 +2,7 @@ import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { ProxyReport } from '#model/request-figures.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { reportedTasksMax, usagePeriodMinMs, type TaskUsage } from '#model/usage.js'
+import { idleReportPeriods, reportedTasksMax, usagePeriodMinMs, type HostUsage, type TaskUsage } from '#model/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageReport, UsageReportResponse } from '#wire/services/usage-service.js'
 import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
@@ -16,6 +16,7 @@ interface UsageReporterDeps {
   readCounters: (containerId: string) => UsageCounters | undefined
   /** Undefined while the swarm has no HTTP routes. */
   requests?: () => { measure(): Promise<ProxyReport>; acknowledge(): void } | undefined
+  measureHost: () => Promise<HostUsage>
   send: (report: UsageReport, signal: AbortSignal) => Promise<UsageReportResponse>
   clock: Clock
   log: Logger
@@ -29,20 +30,18 @@ interface Sample extends UsageCounters {
 const sliceMs = 2
 
 /**
- * Measures this node's tasks and reports their usage. It sends rates, not counters, so the managers need neither this
- * node's clock nor an earlier report. Without tasks and routes it has no timer.
+ * Measures this host and its tasks and reports their usage. It sends rates, not counters, so the managers need neither this
+ * node's clock nor an earlier report. Without tasks and routes it reports more rarely.
  */
 export class UsageReporter implements Disposable {
   private readonly stop = new AbortController()
   private samples = new Map<string, Sample>()
   private periodMs = usagePeriodMinMs
-  private isRunning = false
 
   constructor(private readonly deps: UsageReporterDeps) {}
 
-  /** Call it whenever the node may have got a task, or the swarm a route. */
-  wake(): void {
-    if (!this.isRunning) void this.run()
+  start(): void {
+    void this.run()
   }
 
   [Symbol.dispose](): void {
@@ -52,24 +51,27 @@ export class UsageReporter implements Disposable {
   private async run(): Promise<void> {
     const { clock, log, send } = this.deps
     const { signal } = this.stop
-    this.isRunning = true
-    while (!signal.aborted && (this.activeTasks().length > 0 || this.deps.requests?.())) {
+    for (let period = 1; !signal.aborted; period++) {
       try {
         await delay(clock, this.periodMs, signal)
         const requests = this.deps.requests?.()
+        const isIdle = !requests && this.activeTasks().length === 0
+        if (isIdle && period % idleReportPeriods !== 0) continue
+        const host = await this.deps.measureHost().catch((err: unknown) => {
+          log.debug('cannot measure the usage of the host', { err })
+          return undefined
+        })
         const proxy = await requests?.measure().catch((err: unknown) => {
           log.debug('cannot measure the requests of the HTTP proxy', { err })
           return undefined
         })
-        const { periodMs } = await send({ tasks: await this.measure(), ...(proxy && { proxy }) }, signal)
+        const { periodMs } = await send({ tasks: await this.measure(), host, isIdle, ...(proxy && { proxy }) }, signal)
         if (proxy) requests?.acknowledge()
         this.periodMs = Math.max(usagePeriodMinMs, periodMs)
       } catch (thrown) {
         if (!signal.aborted) log.debug('cannot report the usage of tasks', { err: thrown })
       }
     }
-    this.samples.clear()
-    this.isRunning = false
   }
 
   private activeTasks(): MeasurableTask[] {

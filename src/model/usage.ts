@@ -22,6 +22,25 @@ export interface TaskUsage extends Usage {
   taskId: string
 }
 
+/** What is measured of a whole host, including the processes that are no tasks, with its name in the API. */
+export const hostFigures = {
+  /** How busy all CPUs were since the previous sample, from 0 to 1. */
+  cpuShare: 'CPUShare',
+  /** The load average of one minute. */
+  load: 'Load',
+  /** The memory that is not available to new programs. */
+  memoryBytes: 'MemoryBytes',
+  memoryTotalBytes: 'MemoryTotalBytes',
+  /** The disk is the file system of the data directory. */
+  diskFreeBytes: 'DiskFreeBytes',
+  diskTotalBytes: 'DiskTotalBytes',
+} as const
+export type HostUsage = Record<keyof typeof hostFigures, number>
+export type HostUsageJson = Record<(typeof hostFigures)[keyof HostUsage], number>
+
+/** A node without tasks and routes reports once in this many periods. */
+export const idleReportPeriods = 5
+
 /** The most tasks in the report of a node. */
 export const reportedTasksMax = 5_000
 
@@ -70,6 +89,8 @@ export interface UsageItemJson {
   Limit: AmountsJson
   /** Only services with HTTP routes and their tasks have it. Null while no proxy has reported. */
   Requests?: RequestsJson | null
+  /** Only nodes have it, and only while their figures are fresh. */
+  Host?: HostUsageJson
   History?: UsageHistoryJson | null
 }
 

@@ -19,6 +19,7 @@ import { Reporter } from '#agent/reporter.js'
 import { TaskDb } from '#agent/task-db.js'
 import { drainTask } from '#agent/task-drain.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
+import { createHostMeter } from '#agent/usage/host-meter.js'
 import { UsageReporter } from '#agent/usage/usage-reporter.js'
 import { Worker } from '#agent/worker.js'
 import type { Clock } from '#base/clock.js'
@@ -82,7 +83,6 @@ export class LocalAgent implements AgentSide, Disposable {
     onAssignments: async (assignments) => {
       if (!this.worker) throw new Error('this node is not ready')
       await this.worker.onAssignments(assignments)
-      this.usage?.wake()
     },
   }
   readonly networks: AgentSide['networks']
@@ -204,7 +204,6 @@ export class LocalAgent implements AgentSide, Disposable {
           deps.parts.networkTables.nodeCount = nodeCount
           await this.cluster.apply(kind, changes, dataPathPort)
           await this.proxy.update()
-          if (this.proxy.requests) this.usage?.wake()
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return
           deps.parts.attached.reachable()
@@ -232,10 +231,12 @@ export class LocalAgent implements AgentSide, Disposable {
       tasks: () => this.worker?.tasks() ?? [],
       readCounters: (containerId) => readUsageCounters(this.deps.parts.engine.context, containerId),
       requests: () => this.proxy.requests,
+      measureHost: createHostMeter(this.deps.config['data-root']),
       send: (report, signal) => swarm.reportUsage(report, signal),
       clock: this.deps.clock,
       log: this.deps.log.child({ part: 'usage' }),
     })
+    this.usage.start()
     this.deps.parts.attached.follow(swarm.attachments)
   }
 

@@ -57,6 +57,13 @@ describe('the usage of services and nodes', () => {
     assert.match((await worker.trySkep('node', 'stats', '--no-stream')).stderr, /not a swarm manager/)
   })
 
+  it('has the load and disk of each whole host, also of one without tasks', async () => {
+    await eventually('all three hosts are measured', async () => {
+      const items = await readUsage(leader, 'nodes')
+      return items.filter(({ Host }) => Host && Host.CPUShare > 0 && Host.DiskFreeBytes > 0).length === 3
+    }, { timeoutMs: 60_000 })
+  })
+
   it('keeps the history when the leader is demoted', async () => {
     await eventually('the follower has history', async () => {
       const [hot] = await readUsage(follower, 'services?service=hot&history=1')

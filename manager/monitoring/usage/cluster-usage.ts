@@ -10,6 +10,7 @@ import { clientOf, type Transport } from '#wire/transport.js'
 import { CurrentUsage } from './current-usage.js'
 import { describeUsage } from './describe-usage.js'
 import { historyMs } from './history.js'
+import { HostFigures } from './host-figures.js'
 import { RequestFigures } from './request-figures.js'
 import { UsageHistory } from './usage-history.js'
 import type { Store } from '../../store/store.js'
@@ -35,13 +36,14 @@ const recordPeriodMaxMs = 300_000
 
 /**
  * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
- * and keeps its own history, so a change of the leader loses nothing. While no node reports, nothing runs.
+ * and keeps its own history, so a change of the leader loses nothing. While all nodes are idle, none is recorded.
  */
 export class ClusterUsage implements Disposable {
   /** The fresh figures, also for the leader's loops. */
   readonly current: CurrentUsage
   /** The requests at the HTTP proxies, also for the leader's loops. */
   readonly requests: RequestFigures
+  private readonly hosts: HostFigures
   private readonly history: UsageHistory
   private readonly stop = new AbortController()
   private readonly unshared: NodeUsage[] = []
@@ -54,26 +56,27 @@ export class ClusterUsage implements Disposable {
   constructor(private readonly deps: ClusterUsageDeps) {
     this.current = new CurrentUsage(deps)
     this.requests = new RequestFigures({ ...deps, oldestFreshMs: () => this.current.oldestFreshMs() })
+    this.hosts = new HostFigures({ ...deps, current: this.current })
     this.history = new UsageHistory({ ...deps, current: this.current })
   }
 
   readonly handlers: Handlers<UsageMethods> = {
-    report: async ({ tasks, proxy }, { caller }) => {
+    report: async ({ tasks, proxy, host, isIdle }, { caller }) => {
       const nodeId = caller?.nodeId ?? ''
       if (
         tasks.length > reportedTasksMax ||
         Math.max(proxy?.counts.length ?? 0, proxy?.loads.length ?? 0) > reportedRequestsMax
       )
         throw invalid(`the report of node ${nodeId} is over the limit of entries`)
-      const accepted = this.accept({ nodeId, tasks: this.current.withoutStrays(nodeId, tasks), proxy })
+      const accepted = this.accept({ nodeId, tasks: this.current.withoutStrays(nodeId, tasks), proxy, host, isIdle })
       if (!accepted) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
       this.queueShare(accepted)
-      void this.recordWhileReported()
+      if (!isIdle) void this.recordWhileReported()
       return { periodMs: this.current.periodMs }
     },
     share: async ({ nodes }) => {
       for (const report of nodes) this.accept(report)
-      void this.recordWhileReported()
+      if (nodes.some(({ isIdle }) => !isIdle)) void this.recordWhileReported()
       return {}
     },
     readHistory: () => this.history.exportChunks(),
@@ -81,7 +84,8 @@ export class ClusterUsage implements Disposable {
 
   /** See `describeUsage`. */
   describe(query: UsageQuery): Promise<UsageJson> {
-    return describeUsage({ ...this.deps, current: this.current, requests: this.requests, history: this.history }, query)
+    const { current, requests, hosts, history } = this
+    return describeUsage({ ...this.deps, current, requests, hosts, history }, query)
   }
 
   [Symbol.dispose](): void {
@@ -92,10 +96,11 @@ export class ClusterUsage implements Disposable {
 
   /** Undefined for an unknown node. */
   private accept(report: NodeUsage): NodeUsage | undefined {
-    const accepted = this.current.accept(report)
-    if (!accepted || !report.proxy) return accepted
-    this.requests.accept(report.nodeId, report.proxy)
-    return { ...accepted, proxy: report.proxy }
+    const { nodeId, proxy, host, isIdle } = report
+    if (!this.deps.store.view().get('node', nodeId)) return undefined
+    if (host) this.hosts.accept(nodeId, host)
+    if (proxy) this.requests.accept(nodeId, proxy)
+    return { ...report, tasks: isIdle ? [] : this.current.accept(report) }
   }
 
   private async recordWhileReported(): Promise<void> {

@@ -45,14 +45,13 @@ export class CurrentUsage {
   }
 
   /** Stores a report without impossible numbers. Returns what it has stored. */
-  accept({ nodeId, tasks }: NodeUsage): NodeUsage | undefined {
-    if (!this.deps.store.view().get('node', nodeId)) return undefined
+  accept({ nodeId, tasks }: NodeUsage): TaskUsage[] {
     const valid = tasks.filter(isPossible)
     this.reports.set(nodeId, {
       receivedMs: this.deps.clock.monotonicMs(),
       tasks: new Map(valid.map((usage) => [usage.taskId, usage])),
     })
-    return { nodeId, tasks: valid }
+    return valid
   }
 
   /** Removes the reports that are no longer fresh. Returns whether any are left. */
@@ -88,8 +87,8 @@ export class CurrentUsage {
   }
 
   /** The monotonic time before which reports no longer count. One may be lost, and the next may take 3 s through another manager. */
-  oldestFreshMs(): number {
-    return this.deps.clock.monotonicMs() - 2 * this.periodMs - 3_000
+  oldestFreshMs(periodsPerReport = 1): number {
+    return this.deps.clock.monotonicMs() - 2 * periodsPerReport * this.periodMs - 3_000
   }
 }
 
@@ -118,7 +117,7 @@ export function finishSum(sum: UsageSum): UsageSum {
   return sum
 }
 
-/** As `finishSum`. A node without tasks does not report, so it uses 0 only as long as it is ready. */
+/** As `finishSum`. A node without tasks reports none, so it uses 0 only as long as it is ready. */
 export function finishNodeSum(sum: UsageSum, node: Node): UsageSum {
   return sum.started === 0 && absenceOf(node) !== undefined ? { ...sum, usage: {} } : finishSum(sum)
 }

@@ -14,6 +14,7 @@ import {
 } from '#model/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import type { CurrentUsage, UsageSum } from './current-usage.js'
+import type { HostFigures } from './host-figures.js'
 import type { RequestFigures, Requests, RequestsView } from './request-figures.js'
 import { roundFigure, slotKey, type UsageHistory } from './usage-history.js'
 import { resolve } from '../../store/resolve.js'
@@ -24,6 +25,7 @@ interface DescribeDeps {
   clock: Clock
   current: CurrentUsage
   requests: RequestFigures
+  hosts: HostFigures
   history: UsageHistory
 }
 
@@ -46,7 +48,7 @@ export async function describeUsage(deps: DescribeDeps, query: UsageQuery): Prom
   const missingIds = new Set<string>()
   let requests: RequestsView | undefined
   const listRows = { services: serviceRows, tasks: taskRows, nodes: nodeRows }[query.scope]
-  for (const { item, historyKey, missing } of listRows(view, current, query)) {
+  for (const { item, historyKey, missing } of listRows(view, deps, query)) {
     if (query.history && items.length >= historiesMax)
       throw invalid(`an answer has the history of at most ${historiesMax} ${query.scope}: name services or nodes`)
     if (query.history) item.History = history.read(query.scope, historyKey) ?? null
@@ -76,7 +78,7 @@ export async function describeUsage(deps: DescribeDeps, query: UsageQuery): Prom
   }
 }
 
-function* serviceRows(view: ReadTx, current: CurrentUsage, query: UsageQuery): Generator<Row> {
+function* serviceRows(view: ReadTx, { current }: DescribeDeps, query: UsageQuery): Generator<Row> {
   for (const { id, spec } of select(view, 'service', query.services)) {
     const sum = current.sum(view.tasksByService(id))
     const unmeasured = sum.measured < sum.started ? sum.placed.filter((task) => lacksFigures(current.sum([task]))) : []
@@ -84,7 +86,7 @@ function* serviceRows(view: ReadTx, current: CurrentUsage, query: UsageQuery): G
   }
 }
 
-function* taskRows(view: ReadTx, current: CurrentUsage, query: UsageQuery): Generator<Row> {
+function* taskRows(view: ReadTx, { current }: DescribeDeps, query: UsageQuery): Generator<Row> {
   const nodeIds = new Set<string>(query.nodes.map((ref) => resolve(view, 'node', ref).id))
   for (const { id, spec } of select(view, 'service', query.services)) {
     for (const task of view.tasksByService(id)) {
@@ -99,12 +101,14 @@ function* taskRows(view: ReadTx, current: CurrentUsage, query: UsageQuery): Gene
   }
 }
 
-function* nodeRows(view: ReadTx, current: CurrentUsage, query: UsageQuery): Generator<Row> {
+function* nodeRows(view: ReadTx, { current, hosts }: DescribeDeps, query: UsageQuery): Generator<Row> {
   for (const node of select(view, 'node', query.nodes)) {
     const sum = current.sumOfNode(node)
     const { nanoCpus = 0, memoryBytes = 0 } = node.description?.resources ?? {}
     const item = createItem(node.id, nodeName(node), sum)
     item.Limit = { CPUs: nanoCpus / 1e9, MemoryBytes: memoryBytes }
+    const host = hosts.describe(node)
+    if (host) item.Host = host
     yield { item, historyKey: node.id, missing: lacksFigures(sum) ? [node.id] : [] }
   }
 }

@@ -1,6 +1,7 @@
 import { readFileSync, readlinkSync, statfsSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { ContainerBlkioStats, ContainerNetworkStats, ContainerStatsResponse } from '#model/engine-api/stats.js'
+import { readCpuTicks } from '#sys/cpu-ticks.js'
 import type { Container } from '#engine/containers/container.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { unpackDevice } from '#engine/kernel/mknod.js'
@@ -174,15 +175,8 @@ const nsPerTick = 10_000_000
 /** The host, which cAdvisor shows as the container `/`. Returns the disk of the data directory. */
 function addHost(writer: MetricsWriter, dataRoot: string): { device: string; diskBytes: number } {
   const labels = { id: '/' }
-  // The numbers of the first line are user, nice, system, idle, iowait, irq and softirq: proc(5).
-  const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0] = (
-    readFileSync('/proc/stat', 'utf8').split('\n', 1)[0] ?? ''
-  )
-    .split(/\s+/)
-    .slice(1)
-    .map((ticks) => Number(ticks) * nsPerTick)
-  const inKernel = system + irq + softirq
-  addCpu(writer, labels, { total: user + nice + inKernel, user: user + nice, system: inKernel })
+  const { user, system } = readCpuTicks()
+  addCpu(writer, labels, { total: (user + system) * nsPerTick, user: user * nsPerTick, system: system * nsPerTick })
   const memory = new Map(
     [...readFileSync('/proc/meminfo', 'utf8').matchAll(/^(.+?):\s+(\d+) kB$/gm)].map(([, key = '', kib]) => [
       key,

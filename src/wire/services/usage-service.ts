@@ -1,5 +1,5 @@
 import { reportedRequestsMax, type ProxyReport } from '#model/request-figures.js'
-import { reportedTasksMax, type TaskUsage } from '#model/usage.js'
+import { reportedTasksMax, type HostUsage, type TaskUsage } from '#model/usage.js'
 import { skep } from '#wire/gen/skep.js'
 import { codec } from '../encoding/codec.js'
 import { emptyCodec, serverStream, service, unary } from '../service-table.js'
@@ -8,6 +8,8 @@ import { emptyCodec, serverStream, service, unary } from '../service-table.js'
 export interface UsageReport {
   tasks: TaskUsage[]
   proxy?: ProxyReport | undefined
+  host?: HostUsage | undefined
+  isIdle?: boolean | undefined
 }
 
 export interface UsageReportResponse {

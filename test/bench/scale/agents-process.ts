@@ -50,7 +50,7 @@ const calls = {
       const { signal } = new AbortController()
       const identity = identities[node.role](node.id)
       const reporter = new Reporter()
-      const tasks = new SimulatedTasks(reporter, startMs, () => usage.wake())
+      const tasks = new SimulatedTasks(reporter, startMs)
       const connections = new ConnectionPool(fixedIdentity(identity), systemClock, agentLimits)
       const managerList = new ManagerList(
         systemRng,
@@ -62,10 +62,12 @@ const calls = {
           const ms = systemClock.monotonicMs()
           return { startedMs: 0, cpuSeconds: ms / 1e4, memoryBytes: 1e8 + ms, receivedBytes: ms, sentBytes: ms }
         },
+        measureHost: async () => ({ cpuShare: 0.5, load: 20, memoryBytes: 1e9, memoryTotalBytes: 8e9, diskFreeBytes: 3e9, diskTotalBytes: 9e9 }),
         send: (report, wanted) => sendUsage({ session, managers: managerList, connections }, report, wanted),
         clock: systemClock,
         log: nullLogger,
       })
+      usage.start()
       usageReporters.push(usage)
       const session = new Session({
         identity: {
@@ -128,7 +130,6 @@ class SimulatedTasks implements AssignmentConsumer {
   constructor(
     private readonly reporter: Reporter,
     private readonly startMs: number,
-    private readonly onStarted: () => void,
   ) {}
 
   listRunning(): MeasurableTask[] {
@@ -165,7 +166,6 @@ class SimulatedTasks implements AssignmentConsumer {
       if (desired === undefined || desired >= TaskState.shutdown) continue
       this.report(id, desired < TaskState.running ? TaskState.ready : TaskState.running)
     }
-    this.onStarted()
   }
 
   private report(id: string, state: TaskState): void {

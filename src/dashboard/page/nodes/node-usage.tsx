@@ -7,6 +7,7 @@ import { Meter } from '../components/status.js'
 import { UsageCharts, usageEveryMs } from '../components/usage-charts.js'
 import { formatBytes } from '../format.js'
 import { useCall } from '../live/hooks.js'
+import { HostMeters } from './host-meters.js'
 
 type Resource = keyof AmountsJson
 
@@ -16,7 +17,7 @@ const formats: Record<Resource, (amount: number) => string> = {
 }
 
 /** The tasks' use as a bar, and their reservations as a mark on it. */
-export function ResourceMeter({ resource, item }: { resource: Resource; item: UsageItemJson | undefined }): VNode {
+function ResourceMeter({ resource, item }: { resource: Resource; item: UsageItemJson | undefined }): VNode {
   const [format, used, limit] = [formats[resource], item?.Usage[resource] ?? null, item?.Limit[resource] ?? 0]
   if (!item || limit === 0) return <span class="muted">–</span>
   const reserved = item.Reserved[resource]
@@ -43,6 +44,10 @@ export function NodeUsage({ nodeId }: { nodeId: string }): VNode {
   const valuesOf = (figure: 'ReceivedBytesPerSecond' | 'SentBytesPerSecond'): (number | null)[] =>
     history?.[figure].slice(-times.length) ?? []
   return (
+<>
+<Section title="Host" aside={item && !item.Host ? 'The node has sent no recent figures of its host' : 'All processes, and the disk of the data directory'}>
+<div class="card padded host-resources"><HostMeters host={item?.Host} /></div>
+</Section>
     <Section title="Usage" aside={note ?? 'All tasks together, up to an hour'}>
       <div class="card padded node-resources">
         {(['CPUs', 'MemoryBytes'] as const).map((resource) => (
@@ -71,6 +76,6 @@ export function NodeUsage({ nodeId }: { nodeId: string }): VNode {
           />
         </div>
       )}
-    </Section>
+</Section></>
   )
 }

@@ -13,7 +13,7 @@ import { findings, nodes, tasksByNode } from '../live/state.js'
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
 import { listSwarmFindings } from './node-findings.js'
-import { ResourceMeter } from './node-usage.js'
+import { HostMeterCell, hostResources } from './host-meters.js'
 
 export const nodesPage: Page = { path: paths.nodes, navigation: 'Nodes', needsSwarm: true, component: Nodes }
 
@@ -35,12 +35,11 @@ function Nodes(): VNode {
       isNumber: true,
       render: ({ ID = '' }) => tasksByNode.value.get(ID)?.filter(isCurrent).length ?? 0,
     },
-    { title: 'CPU', isOptional: true, render: ({ ID = '' }) => <ResourceMeter resource="CPUs" item={usage.get(ID)} /> },
-    {
-      title: 'Memory',
+    ...hostResources.map((resource) => ({
+      title: resource,
       isOptional: true,
-      render: ({ ID = '' }) => <ResourceMeter resource="MemoryBytes" item={usage.get(ID)} />,
-    },
+      render: ({ ID = '' }: Node) => <HostMeterCell resource={resource} host={usage.get(ID)?.Host} />,
+    })),
   ]
   return (
     <>

@@ -5,11 +5,12 @@ import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { UsageItemJson } from '#model/usage.js'
 import { Section } from '../components/layout.js'
-import { Badge, Meter, Tile } from '../components/status.js'
-import { compareNames, formatBytes, formatCount, formatPercent } from '../format.js'
+import { Badge, Tile } from '../components/status.js'
+import { compareNames, formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { nodeHealth, nodeName, nodeRole } from '../live/objects.js'
 import { nodes, services, tasksByNode } from '../live/state.js'
+import { HostMeters } from '../nodes/host-meters.js'
 import { paths } from '../paths.js'
 import { listTiles, restartingTaskIds, type TaskTile } from './task-tiles.js'
 
@@ -67,9 +68,6 @@ export function NodeColumns(): VNode {
 }
 
 function NodeHeader({ node, usage }: { node: Node; usage: UsageItemJson | undefined }): VNode {
-  const { CPUs: cpus = null, MemoryBytes: bytes = null } = usage?.Usage ?? {}
-  const { NanoCPUs: nanoCpus = 0, MemoryBytes: bytesMax = 0 } = node.Description?.Resources ?? {}
-  const cpuShare = cpus === null || nanoCpus === 0 ? undefined : (cpus * 1e9) / nanoCpus
   return (
     <>
       <div>
@@ -82,12 +80,7 @@ function NodeHeader({ node, usage }: { node: Node; usage: UsageItemJson | undefi
         <p class="node-facts truncate">{[nodeRole(node), node.Status?.Addr].filter(Boolean).join(' · ')}</p>
       </div>
       <div class="node-meters">
-        <Meter label="CPU" share={cpuShare} text={cpuShare === undefined ? '–' : formatPercent(cpuShare)} />
-        <Meter
-          label="Memory"
-          share={bytes && bytesMax ? bytes / bytesMax : 0}
-          text={bytes === null ? '–' : formatBytes(bytes)}
-        />
+        <HostMeters host={usage?.Host} />
       </div>
     </>
   )

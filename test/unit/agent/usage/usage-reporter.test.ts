@@ -3,14 +3,17 @@ import { StatusError, unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { TaskState } from '#model/task-state.js'
 import type { TaskUsage } from '#model/usage.js'
+import { createHostMeter } from '#agent/usage/host-meter.js'
 import { UsageReporter, type MeasurableTask } from '#agent/usage/usage-reporter.js'
 import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
 import { readUsage } from '#engine/runtime/cgroup/usage.js'
 import { sendUsage } from '#node/send-usage.js'
-import { usageService } from '#wire/services/usage-service.js'
+import { usageService, type UsageReport } from '#wire/services/usage-service.js'
 import type { Transport } from '#wire/transport.js'
 import { ManualClock } from '../../../support/manual-clock.js'
 import { task } from '../../../support/objects.js'
+
+const host = { cpuShare: 0.5, load: 20, memoryBytes: 1e9, memoryTotalBytes: 8e9, diskFreeBytes: 3e9, diskTotalBytes: 9e9 }
 
 describe('the usage reports of a node', () => {
   function start() {
@@ -22,25 +25,27 @@ describe('the usage reports of a node', () => {
       counters: undefined as UsageCounters | undefined,
       periodMs: 2_000,
       isConnected: true,
+      hasDisk: true,
     }
-    const reports: TaskUsage[][] = []
+    const reports: UsageReport[] = []
     const reporter = new UsageReporter({
       tasks: () => state.tasks,
       readCounters: () => state.counters,
-      send: async ({ tasks }) => {
+      measureHost: () => (state.hasDisk ? Promise.resolve(host) : Promise.reject(new Error('EIO'))),
+      send: async (report) => {
         if (!state.isConnected) throw unavailable('no session')
-        reports.push(tasks)
+        reports.push(report)
         return { periodMs: state.periodMs }
       },
       clock,
       log: nullLogger,
     })
-    reporter.wake()
+    reporter.start()
     /** Lets one period pass, and returns the figures of the task. */
     const sample = async (counters: Partial<UsageCounters>, afterMs = 2_000): Promise<TaskUsage | undefined> => {
       state.counters = { startedMs: 1, cpuSeconds: 0, memoryBytes: 7, ...counters }
       await clock.advance(afterMs)
-      return reports.at(-1)?.[0]
+      return reports.at(-1)?.tasks[0]
     }
     return { clock, state, reports, reporter, sample }
   }
@@ -83,17 +88,22 @@ describe('the usage reports of a node', () => {
     assert.equal((await sample({ cpuSeconds: 5 }, 1))?.cpus, 1)
   })
 
-  it('need no timer without tasks, and start again with the next task', async () => {
-    const { clock, state, reporter, sample } = start()
+  it('have the tasks even if the host cannot be measured', async () => {
+    const { state, sample } = start()
+    state.hasDisk = false
+    await sample({})
+    assert.equal((await sample({}))?.memoryBytes, 7)
+  })
+
+  it('are rare and have only the host without tasks, until the next task comes', async () => {
+    const { clock, state, reports, reporter, sample } = start()
     const { tasks } = state
     state.tasks = []
-    await sample({})
-    reporter.wake()
-    assert.equal(clock.pendingTimers, 0)
+    for (let period = 0; period < 7; period++) await sample({})
+    assert.deepEqual(reports, [{ tasks: [], host, isIdle: true }])
     state.tasks = tasks
-    reporter.wake()
-    reporter.wake()
-    assert.equal(clock.pendingTimers, 1)
+    await sample({})
+    assert.deepEqual(reports[1], { tasks: [], host, isIdle: false })
     reporter[Symbol.dispose]()
     assert.equal(clock.pendingTimers, 0)
   })
@@ -112,6 +122,19 @@ describe('the usage reports of a node', () => {
     }
     assert.deepEqual(await send(new StatusError('unsupported', 'unknown method')), { periodMs: 9 })
     await assert.rejects(send(unavailable('it is busy')), /it is busy/)
+  })
+})
+
+describe('the usage of a host', () => {
+  it('has the busy share of the CPUs since the previous sample, the memory and the disk', async () => {
+    let ticks = { user: 900, system: 100, idle: 50 }
+    const measure = createHostMeter(import.meta.dirname, () => ticks)
+    ticks = { user: 920, system: 105, idle: 125 }
+    const usage = await measure()
+    assert.equal(usage.cpuShare, 0.25)
+    assert.ok(usage.memoryBytes > 0 && usage.memoryBytes < usage.memoryTotalBytes)
+    assert.ok(usage.diskFreeBytes > 0 && usage.diskFreeBytes < usage.diskTotalBytes)
+    assert.equal((await measure()).cpuShare, 0)
   })
 })
 

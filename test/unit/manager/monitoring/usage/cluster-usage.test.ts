@@ -7,7 +7,7 @@ import type { Node, NodeDescription } from '#model/node.js'
 import type { ProxyReport } from '#model/request-figures.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { reportedTasksMax, type TaskUsage, type UsageQuery, type UsageScope } from '#model/usage.js'
+import { reportedTasksMax, type HostUsage, type TaskUsage, type UsageQuery, type UsageScope } from '#model/usage.js'
 import type { CallContext } from '#wire/service-table.js'
 import { usageService } from '#wire/services/usage-service.js'
 import { clientOf, servedMethods, type Transport } from '#wire/transport.js'
@@ -84,6 +84,7 @@ async function startSwarm() {
       clientOf(usageService, connect(nodeId, to)).report({ tasks }),
     reportProxy: (nodeId: string, proxy: ProxyReport, to = 'm1') =>
       clientOf(usageService, connect(nodeId, to)).report({ tasks: [], proxy }),
+    reportIdle: (nodeId: string, host: HostUsage) => clientOf(usageService, connect(nodeId, 'm1')).report({ tasks: [], host, isIdle: true }),
     setRoutes: (label: string) =>
       store.update((tx) => {
         const web = must(tx.get('service', 'web'), 'the service exists')
@@ -95,6 +96,31 @@ async function startSwarm() {
       store.update((tx) => tx.update('node', { ...must(tx.get('node', id), 'the node exists'), ...over })),
   }
 }
+
+describe('the usage of whole hosts', () => {
+  const host = { cpuShare: 0.5, load: 20, memoryBytes: 1e9, memoryTotalBytes: 8e9, diskFreeBytes: 3e9, diskTotalBytes: 9e9 }
+
+  it("reaches every manager without a write, and lasts until an idle node's next report is late", async () => {
+    const { clock, cluster, reportIdle, read } = await startSwarm()
+    const entries = cluster.log.length
+    const readHost = async () => (await read('nodes', { nodes: ['w1'] }, 'm2')).Items[0]?.Host
+    const timers = clock.pendingTimers
+    await reportIdle('w1', host)
+    await clock.advance(20_000)
+    assert.deepEqual(await readHost(), { CPUShare: 0.5, Load: 20, MemoryBytes: 1e9, MemoryTotalBytes: 8e9, DiskFreeBytes: 3e9, DiskTotalBytes: 9e9 })
+    assert.deepEqual([cluster.log.length, clock.pendingTimers], [entries, timers])
+    await clock.advance(10_000)
+    assert.equal(await readHost(), undefined)
+  })
+
+  it('is missing for impossible numbers, and for a node that is down', async () => {
+    const { reportIdle, read, changeNode } = await startSwarm()
+    await reportIdle('w1', { ...host, load: Number.NaN })
+    await reportIdle('w2', host)
+    await changeNode('w2', { status: { ...node('w2').status, state: 'down' } })
+    assert.deepEqual((await read('nodes')).Items.filter(({ Host }) => Host), [])
+  })
+})
 
 describe('the usage of a swarm', () => {
   it('is added up beside the reservations on every manager, without a write to the log', async () => {
