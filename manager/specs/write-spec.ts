@@ -2,6 +2,7 @@ import { must, unreachable } from '#base/assert.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { describeActor, type Actor } from '#model/actor.js'
 import { withScaledReplicas } from '#model/autoscale.js'
+import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { workedOf } from '#model/worked.js'
@@ -100,7 +101,9 @@ function changed(
   { spec, losses }: Admitted,
   nowMs: number,
 ): Service {
-  const service = withWorked(tx, change.service, nowMs)
+  const isOwnStep = change.cause === 'scale' || change.cause === 'restart'
+  const isChange = !isOwnStep && !deepEqual(spec, change.service.spec)
+  const service = { ...withWorked(tx, change.service, nowMs), ...(isChange && { specChangedAtMs: nowMs }) }
   switch (change.cause) {
     case 'update':
       return updated(tx, service, spec, nowMs)

@@ -325,6 +325,8 @@ export interface Service {
   worked?: Worked
   /** The version that the last rollback replaced, or 0 if a write was under way. */
   rollbackVersion?: number
+  /** When an update or a rollback last changed `spec`. Absent before the first one, or if an older manager dropped it. */
+  specChangedAtMs?: number
   endpoint?: Endpoint
   updateStatus?: UpdateStatus
   /** Jobs only: the version of the current run. */

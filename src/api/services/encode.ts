@@ -36,6 +36,15 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
   }
 }
 
+/** A service as `GET /skep/v1/watch` has it. */
+export function encodeWatchedService(service: Service): SwarmService {
+  const { meta, previousSpec, specVersion, previousSpecVersion = 0, specChangedAtMs, updateStatus } = service
+  const encoded = encodeService(service)
+  const changedAtMs = specChangedAtMs ?? updateStatus?.startedAtMs ?? meta.createdAtMs
+  const PreviousIsNewer = previousSpec !== undefined && previousSpecVersion > specVersion
+  return { ...encoded, Skep: { ...encoded.Skep, ChangedAt: rfc3339(changedAtMs), PreviousIsNewer } }
+}
+
 function encodeExtensions({ decisions, runs }: Service): ServiceExtensions {
   return {
     ...(decisions && {

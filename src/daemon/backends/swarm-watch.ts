@@ -1,5 +1,5 @@
 import { encodeNode } from '#api/nodes/encode.js'
-import { encodeService } from '#api/services/encode.js'
+import { encodeWatchedService } from '#api/services/encode.js'
 import { encodeTaskSummary } from '#api/tasks/encode.js'
 import { delay, type Clock } from '#base/clock.js'
 import { judgeService } from '#manager/monitoring/problems/judge.js'
@@ -120,7 +120,7 @@ async function* encodeObjects(store: SwarmWatchDeps['store'], changed: ChangedId
   })
   yield* encodeTable('Services', changed.services, (view, id) => {
     const service = view.get('service', id)
-    return service && encodeService(service)
+    return service && encodeWatchedService(service)
   })
   yield* encodeTable('Tasks', changed.tasks, (view, id) => {
     const task = view.get('task', id)

@@ -3,6 +3,9 @@ import { nodePage } from './nodes/node.js'
 import { nodesPage } from './nodes/nodes.js'
 import { overviewPage } from './overview/overview.js'
 import type { Page } from './page.js'
+import { configsPage, secretsPage } from './resources/files.js'
+import { imagesPage } from './resources/images.js'
+import { networksPage } from './resources/networks.js'
 import { routesPage } from './routes/routes.js'
 import { servicePage } from './services/service.js'
 import { servicesPage } from './services/services.js'
@@ -22,6 +25,10 @@ export const pages: readonly Page[] = [
   nodePage,
   routesPage,
   volumesPage,
+  networksPage,
+  imagesPage,
+  secretsPage,
+  configsPage,
   timelinePage,
   logsPage,
   taskPage,

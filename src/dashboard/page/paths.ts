@@ -13,6 +13,8 @@ export const paths = {
   nodes: '/nodes',
   node: (id: string): string => `/nodes/${encode(id)}`,
   routes: '/routes',
+  resources: (kind: 'network' | 'image' | 'secret' | 'config', search?: string): string =>
+    `/resources${kind === 'network' ? '' : `/${kind}s`}${search === undefined ? '' : `?search=${encode(search)}`}`,
   volumes: '/volumes',
   timeline: '/timeline',
   logs: (query: Partial<Record<'stack' | 'service' | 'task' | 'container' | 'search' | 'at', string>> = {}): string =>

@@ -1,6 +1,7 @@
 import { containerOperations } from './operations/container.js'
 import { logOperations } from './operations/logs.js'
 import { nodeOperations } from './operations/nodes.js'
+import { resourceOperations } from './operations/resources.js'
 import { routeOperations } from './operations/routes.js'
 import { serviceActionOperations } from './operations/service-actions.js'
 import { serviceOperations } from './operations/services.js'
@@ -20,6 +21,7 @@ export const operations = {
   ...containerOperations,
   ...terminalOperations,
   ...nodeOperations,
+  ...resourceOperations,
   ...routeOperations,
   ...volumeOperations,
   ...timelineOperations,

@@ -2,6 +2,7 @@ import { binarySize } from '#base/byte-size.js'
 import { shortDuration } from '#base/human-duration.js'
 import { joinWords } from '#base/words.js'
 import { autoscaleOfSpec } from '#client/service-updates.js'
+import { currentNameOf } from '#model/file-version.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { encodeRedacted } from './redact.js'
 
@@ -19,21 +20,54 @@ const unnamedLevels = new Set(['TaskTemplate', 'ContainerSpec', 'Mode', 'Replica
 const recordFields = new Set(['Labels', 'Options', 'Sysctls'])
 const durationField = /^(Delay|Monitor|Window|Timeout)$|Interval$|Period$/
 
+/** The names of networks by their ids. */
+type NetworkNames = ReadonlyMap<string, string>
+
+/** `value` is compared, and `shown` stands for it. `shownIfAlike` tells two values apart that are shown alike. */
+interface Field {
+  value: string
+  shown: string
+  shownIfAlike?: string
+}
+
 /** The fields that differ. Secrets and the values of variables are compared, but shown as `(hidden)`. */
-export function compareSpecs(before: ServiceSpec, after: ServiceSpec): SpecChange[] {
-  const [old, next] = [listFields(before), listFields(after)]
+export function compareSpecs(before: ServiceSpec, after: ServiceSpec, networks: NetworkNames = new Map()): SpecChange[] {
+  const [old, next] = [listFields(before, networks), listFields(after, networks)]
   // The leader sets the replicas of such a service, without an update.
   const ignored = autoscaleOfSpec(after) ? 'Replicas' : undefined
   return [...new Set([...next.keys(), ...old.keys()])].flatMap((field) => {
     const [a, b] = [old.get(field), next.get(field)]
     if (a?.value === b?.value || field === ignored) return []
-    return { field, ...(a && { before: a.shown }), ...(b && { after: b.shown }) }
+    return { field, ...(a && { before: a.shown }), ...(b && { after: (a?.shown === b.shown && b.shownIfAlike) || b.shown }) }
   })
 }
 
-function listFields(spec: ServiceSpec): Map<string, { value: string; shown: string }> {
-  const shown = new Map(flatten(JSON.parse(encodeRedacted(spec)), []))
-  return new Map([...flatten(spec, [])].map(([field, value]) => [field, { value, shown: shown.get(field) || hidden }]))
+function listFields(spec: ServiceSpec, networks: NetworkNames): Map<string, Field> {
+  const { Networks = [], ContainerSpec: { Secrets = [], Configs = [], ...container } = {}, ...task } = spec.TaskTemplate ?? {}
+  const fields = new Map<string, Field>()
+  const addLeaves = (object: object, keys: readonly string[]): void => {
+    const shown = new Map(flatten(JSON.parse(encodeRedacted(object)), keys))
+    for (const [field, value] of flatten(object, keys)) fields.set(field, { value, shown: shown.get(field) || hidden })
+  }
+  addLeaves({ ...spec, TaskTemplate: { ContainerSpec: container, ...task } }, [])
+  // A spec refers to other objects by ids, in lists whose order means nothing. A reader knows their names.
+  const files = [
+    ...Secrets.map(({ SecretID: id, SecretName: name, File }) => ({ kind: 'Secret', id, name, File })),
+    ...Configs.map(({ ConfigID: id, ConfigName: name, File }) => ({ kind: 'Config', id, name, File })),
+  ]
+  for (const { kind, id = '', name = '', File } of files) {
+    const shown = currentNameOf(name)
+    const { Name: path = shown, UID = '0', GID = '0', Mode = 0o444 } = File ?? {}
+    fields.set(`${kind} ${path}`, { value: id, shown, shownIfAlike: `${shown}, with other content` })
+    const access = `${UID}:${GID} ${Mode.toString(8)}`
+    if (access !== '0:0 444') fields.set(`${kind} ${path} › Owner and mode`, { value: access, shown: access })
+  }
+  for (const { Target: id = '', ...settings } of Networks) {
+    const field = `Network ${networks.get(id) ?? id}`
+    fields.set(field, { value: id, shown: 'attached' })
+    addLeaves(settings, [field])
+  }
+  return fields
 }
 
 /** The leaves as names and texts. `keys` lead to `value`. */
@@ -61,7 +95,7 @@ function* flatten(value: unknown, keys: readonly string[]): Generator<[string, s
 function nameField(keys: readonly string[]): string {
   return keys
     .flatMap((key, index) => {
-      if (recordFields.has(keys[index - 1] ?? '')) return key
+      if (recordFields.has(keys[index - 1] ?? '') || key.startsWith('Network ')) return key
       if (key === 'Labels' && keys[index - 1] === 'ContainerSpec') return 'Container labels'
       if (key === 'NanoCPUs') return 'CPUs'
       if (key === 'MemoryBytes') return 'Memory'

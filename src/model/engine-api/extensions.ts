@@ -24,6 +24,10 @@ export interface ServiceExtensions {
   }
   /** Only for a service that runs on a schedule. `Runs` has the latest runs, oldest first. */
   Schedule?: { Schedule: string; NextRun?: string; Runs: ServiceRun[] }
+  /** When the service was created, updated or rolled back. Only the watch has this field and the next. */
+  ChangedAt?: string
+  /** Whether `PreviousSpec` is newer than `Spec`, so that a rollback undoes the last one. */
+  PreviousIsNewer?: boolean
 }
 
 /** One run of a service that has a schedule. Its tasks have `Number` as their `JobIteration`. */

@@ -121,6 +121,24 @@ describe("the changes of a service's last update", () => {
     ])
   })
 
+  it('names configs, secrets and networks instead of showing their ids', () => {
+    const createSpec = (ConfigID: string, ConfigName: string, SecretName: string, networks: string[]): ServiceSpec => ({
+      TaskTemplate: {
+        Networks: networks.map((Target) => ({ Target })),
+        ContainerSpec: {
+          Configs: [{ ConfigID, ConfigName, File: { Name: '/site.conf' } }],
+          Secrets: [{ SecretID: `id-${SecretName}`, SecretName, File: { Name: 'key' } }],
+        },
+      },
+    })
+    const [before, after] = [createSpec('c1', 'site@c1', 'old', ['n1']), createSpec('c2', 'site', 'new', ['n2', 'n1'])]
+    assert.deepEqual(compareSpecs(before, after, new Map([['n2', 'backEnd']])), [
+      { field: 'Secret key', before: 'old', after: 'new' },
+      { field: 'Config /site.conf', before: 'site', after: 'site, with other content' },
+      { field: 'Network backEnd', after: 'attached' },
+    ])
+  })
+
   it('says that a secret has changed, without showing it', () => {
     const createSpec = (secret: string): ServiceSpec => ({
       Labels: { repository: `https://me:${secret}@backups.test` },

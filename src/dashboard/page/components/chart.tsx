@@ -6,6 +6,7 @@ import uPlot from 'uplot'
 import { isDark } from '../shell/theme.js'
 
 const heightPx = 140
+const spanMinSeconds = 60
 
 export interface ChartSeries {
   label: string
@@ -77,7 +78,10 @@ function createOptions(
     width: parent.clientWidth,
     height: heightPx,
     cursor: { y: false, drag: { x: false, y: false } },
-    scales: { y: { range: (_plot, _min, max) => [0, chooseTop(max, format)] } },
+    scales: {
+// Around a single point, uPlot would choose a range of years.
+x: { range: (_plot, min, max) => (max == null ? [null, null] : [Math.min(min, max - spanMinSeconds), max]) },
+ y: { range: (_plot, _min, max) => [0, chooseTop(max, format)] } },
     axes: [
       {
         ...axis,

@@ -18,7 +18,8 @@ export type ActionKind = ServiceAction['kind']
 
 function labelOf(kind: ActionKind, service: SwarmService): string {
   const restart = isJob(service) ? 'Run again' : 'Restart'
-  return { scale: 'Scale', restart, image: 'Update image', rollback: 'Roll back', promote: 'Promote', run: 'Run now' }[
+  const rollback = service.Skep?.PreviousIsNewer ? 'Undo the rollback' : 'Roll back'
+  return { scale: 'Scale', restart, image: 'Update image', rollback, promote: 'Promote', run: 'Run now' }[
     kind
   ]
 }

@@ -3,23 +3,30 @@ import { useState } from 'preact/hooks'
 import { joinWords } from '#base/words.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { ErrorNote, Facts, Section } from '../components/layout.js'
+import { LinkList } from '../components/link-list.js'
 import { Time } from '../components/time.js'
 import { formatBytes } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { paths } from '../paths.js'
-import { imageOf, listPorts } from './service-facts.js'
+import { imageOf, listFileNames, listNetworkIds, listPorts } from './service-facts.js'
 
 export function Configuration({ service }: { service: SwarmService }): VNode {
   const { Labels: labels = {}, TaskTemplate: task = {} } = service.Spec ?? {}
-  const { Command = [], Args = [], Mounts, Secrets, Configs } = task.ContainerSpec ?? {}
+  const { Command = [], Args = [], Mounts } = task.ContainerSpec ?? {}
   const routes = labels['skep.http']
   const mounts = Mounts?.map(({ Source, Type, Target = '' }) => `${Source || Type || ''} → ${Target}`).join(', ')
+  const networkIds = listNetworkIds(service)
+  const networks = useCall('networks.list', undefined, { version: networkIds.join(), skip: networkIds.length === 0 })
+  const networkNames = networkIds.map((id) => networks.value?.find((one) => one.id === id)?.name ?? id)
+  const linkAll = (kind: 'network' | 'secret' | 'config', names: readonly string[]): VNode | false =>
+    names.length > 0 && <LinkList names={names} hrefOf={(name) => paths.resources(kind, name)} />
   const facts = {
     Routes: routes && <a href={paths.routes}>{routes}</a>,
     Ports: listPorts(service).join(', '),
     Mounts: mounts,
-    Secrets: Secrets?.map(({ SecretName }) => SecretName).join(', '),
-    Configs: Configs?.map(({ ConfigName }) => ConfigName).join(', '),
+    Networks: linkAll('network', networkNames),
+    Secrets: linkAll('secret', listFileNames(service, 'secret')),
+    Configs: linkAll('config', listFileNames(service, 'config')),
     'Reserved for each task': describeAmounts(task.Resources?.Reservations),
     'Limit of each task': describeAmounts(task.Resources?.Limits),
     Constraints: task.Placement?.Constraints?.join(', '),

@@ -1,4 +1,5 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { currentNameOf } from '#model/file-version.js'
 import { isJob } from '../live/objects.js'
 
 export function imageOf({ Spec }: SwarmService): string {
@@ -22,4 +23,16 @@ export function listPorts({ Endpoint, Spec }: SwarmService): string[] {
   return (Endpoint?.Ports ?? Spec?.EndpointSpec?.Ports ?? []).map(
     ({ PublishedPort = 'any', TargetPort = 0, Protocol = 'tcp' }) => `${PublishedPort} → ${TargetPort}/${Protocol}`,
   )
+}
+
+/** The networks of its spec, and those that it is on for its published ports. */
+export function listNetworkIds({ Spec, Endpoint }: SwarmService): string[] {
+  const own = (Spec?.TaskTemplate?.Networks ?? []).map(({ Target = '' }) => Target)
+  return [...new Set([...own, ...(Endpoint?.VirtualIPs ?? []).map(({ NetworkID = '' }) => NetworkID)])]
+}
+
+export function listFileNames({ Spec }: SwarmService, kind: 'secret' | 'config'): string[] {
+  const { Secrets = [], Configs = [] } = Spec?.TaskTemplate?.ContainerSpec ?? {}
+  const names = kind === 'secret' ? Secrets.map((one) => one.SecretName) : Configs.map((one) => one.ConfigName)
+  return names.map((name = '') => currentNameOf(name))
 }

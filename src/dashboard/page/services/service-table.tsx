@@ -52,7 +52,7 @@ const columns: readonly Column<Row>[] = [
     isOptional: true,
     render: ({ service }) => (
       <span class="muted">
-        <Time at={service.UpdatedAt} />
+        <Time at={service.Skep?.ChangedAt ?? service.UpdatedAt} />
       </span>
     ),
   },

@@ -10,9 +10,10 @@ import { Empty, ErrorNote, PageHeader } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'
-import { formatCount } from '../format.js'
+import { formatBytes, formatCount } from '../format.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
+import { listMissingHosts, nameHost, selectHosts } from '../live/hosts.js'
 import { nodeHealth, nodeName } from '../live/objects.js'
 import { hasLeader, host, nodes } from '../live/state.js'
 import { listFindingsAbout } from '../overview/problem-list.js'
@@ -23,27 +24,17 @@ const statusEveryMs = 2_000
 /** Each node is asked for its list, so a larger swarm is asked more rarely. */
 const listEveryMinMs = 4_000
 const listEveryMsPerNode = 300
+/** Measuring visits every file of every volume. */
+const measureEveryMs = 600_000
 
 export const volumesPage: Page = { path: paths.volumes, navigation: 'Volumes', component: Volumes, listSearchEntries }
 
 /** Kept, so that the volumes of a node that stops answering stay on the page. */
 const byHost = new Map<string, readonly VolumeFacts[]>()
 
-function selectHosts(): { ownId: string; otherIds: string[] } {
-  const ownId = host.value?.nodeId ?? ''
-  const others = [...nodes.value].filter(([id, { Status }]) => id !== ownId && Status?.State !== 'down')
-  return { ownId, otherIds: others.map(([id]) => id).sort() }
-}
-
 function keepAnswers(answers: readonly HostVolumes[]): void {
   for (const answer of answers) if ('volumes' in answer) byHost.set(answer.nodeId, answer.volumes)
   for (const id of byHost.keys()) if (id !== host.value?.nodeId && !nodes.value.has(id)) byHost.delete(id)
-}
-
-function nameHost(nodeId: string | undefined): string {
-  if (nodeId === undefined) return 'cluster'
-  const node = nodes.value.get(nodeId)
-  return node ? nodeName(node) : nodeId === host.value?.nodeId ? host.value.name : `${shortId(nodeId)} (removed)`
 }
 
 async function listSearchEntries(): Promise<SearchEntry[]> {
@@ -73,17 +64,15 @@ function Volumes({ query }: PageProps): VNode {
     query,
     ({ name, nodeId, services }) => `${name} ${nameHost(nodeId)} ${services.join(' ')}`,
   )
-  const missing = [
-    ...[...nodes.value.values()]
-      .filter(({ Status }) => Status?.State === 'down')
-      .map((node) => `${nodeName(node)} (down)`),
-    ...(list.value ?? []).flatMap((answer) =>
-      'error' in answer ? `${nameHost(answer.nodeId)} (${answer.error})` : [],
-    ),
-  ]
+  const missing = listMissingHosts(list.value)
+  const measured = useCall('volumes.sizes', hosts, { everyMs: measureEveryMs })
+  const sizes = new Map<string, string>()
+  for (const answer of measured.value ?? [])
+    if ('sizes' in answer) for (const { name, bytes } of answer.sizes) sizes.set(`${answer.nodeId}/${name}`, formatBytes(bytes))
   const columns: Column<VolumeRow>[] = [
     { title: 'Volume', render: (row) => <VolumeName {...row} /> },
     ...(isManager ? [{ title: 'Node', render: (row: VolumeRow) => <Place {...row} /> }] : []),
+    { title: 'Size', render: ({ name, nodeId }) => sizes.get(`${nodeId}/${name}`) ?? <span class="muted">–</span> },
     { title: 'Used by', render: (row) => <Users {...row} /> },
     ...(isManager ? [{ title: 'Standby copy', render: (row: VolumeRow) => <Standby {...row} /> }] : []),
     { title: 'Last backup', render: (row) => <Backup {...row} /> },

@@ -16,7 +16,10 @@ export interface LastLines {
 export const serviceOperations = {
   'service.changes': defineCall('read', async ({ api }, id: string) => {
     const { PreviousSpec: before, Spec: after } = await api.services.inspect(id)
-    return before && after ? compareSpecs(before, after) : []
+    if (!before || !after) return []
+    const hasNetworks = [before, after].some(({ TaskTemplate }) => TaskTemplate?.Networks?.length)
+    const networks = hasNetworks ? await api.networks.list() : []
+    return compareSpecs(before, after, new Map(networks.map(({ Id = '', Name = '' }) => [Id, Name])))
   }),
   /** The only operation that returns the values of a service's variables. */
   'service.variables': defineCall('read', async ({ api }, id: string) => {

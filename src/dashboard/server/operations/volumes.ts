@@ -1,18 +1,14 @@
-import { withTimeout } from '#base/clock.js'
-import { messageOf, unavailable } from '#base/errors.js'
-import { Semaphore } from '#base/semaphore.js'
 import type { EngineApi } from '#client/engine.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
 import { latestMoves } from '#model/data/volume-move-json.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Volume } from '#model/engine-api/volume.js'
+import { askHosts, type HostAnswer, type Hosts } from '../ask-hosts.js'
 import { defineCall } from '../operation.js'
 
-/** By default, sshd drops logins when more than 10 are under way. */
-const askedAtOnce = 8
-/** A manager without a leader waits 10 s for one before it lists its own volumes. */
-const answerMaxMs = 15_000
+/** A host visits every file of its volumes to measure them. */
+const measureMaxMs = 60_000
 
 /** A volume without its options and labels, which may hold passwords. */
 export interface VolumeFacts {
@@ -27,25 +23,11 @@ export interface VolumeFacts {
   containers: { id: string; name: string }[]
 }
 
-export type HostVolumes = { nodeId: string } & ({ volumes: VolumeFacts[] } | { error: string })
+export type HostVolumes = HostAnswer<{ volumes: VolumeFacts[] }>
 
 export const volumeOperations = {
-  /** The volumes of the daemon's own host, whose id is `ownId`, and of the nodes `otherIds`. */
-  'volumes.list': defineCall('read', ({ api, clock, signal }, input: { ownId: string; otherIds: string[] }) => {
-    const turns = new Semaphore(askedAtOnce)
-    const askHost = async (nodeId: string): Promise<HostVolumes> => {
-      const listing = listVolumes(nodeId === input.ownId ? api : api.onNode(nodeId))
-      try {
-        return { nodeId, volumes: await withTimeout(clock, answerMaxMs, listing, () => unavailable('no answer')) }
-      } catch (thrown) {
-        return { nodeId, error: messageOf(thrown) }
-      }
-    }
-    // Each waiting request listens to a signal of its own, because Node.js warns of more than 10 listeners.
-    return Promise.all(
-      [input.ownId, ...input.otherIds].map((id) => turns.run(() => askHost(id), AbortSignal.any([signal]))),
-    )
-  }),
+  'volumes.list': defineCall('read', (context, hosts: Hosts) => askHosts(context, hosts, async (api) => ({ volumes: await listVolumes(api) }))),
+  'volumes.sizes': defineCall('read', (context, hosts: Hosts) => askHosts(context, hosts, measureVolumes, measureMaxMs)),
   'volumes.statuses': defineCall('read', ({ api }) => api.volumes.listStatuses()),
   'volumes.moves': defineCall('read', async ({ api }) => latestMoves(await api.volumes.moves.list())),
 }
@@ -56,6 +38,13 @@ async function listVolumes(api: EngineApi): Promise<VolumeFacts[]> {
   for (const container of volumes.length > 0 ? await api.containers.list({ all: true }) : [])
     for (const name of new Set(container.Mounts?.map(({ Name = '' }) => Name))) users.get(name)?.push(container)
   return volumes.map((volume) => describeVolume(volume, users.get(volume.Name ?? '') ?? []))
+}
+
+/** Leaves out volumes whose driver tells no size. */
+async function measureVolumes(api: EngineApi): Promise<{ sizes: { name: string; bytes: number }[] }> {
+  const { Volumes: volumes = [] } = await api.system.diskUsage(['volume'])
+  const sizes = volumes.map(({ Name: name = '', UsageData: usage }) => ({ name, bytes: usage?.Size ?? -1 }))
+  return { sizes: sizes.filter(({ bytes }) => bytes >= 0) }
 }
 
 function describeVolume(volume: Volume, users: readonly ContainerSummary[]): VolumeFacts {
