@@ -2,6 +2,7 @@ import { apiRoutes } from '#api/routes.js'
 import { helps as backupHelps } from '#daemon/metrics/backup-metrics.js'
 import { helps as certificateHelps } from '#daemon/metrics/certificate-metrics.js'
 import { DaemonMetrics, type MetricsDeps } from '#daemon/metrics/daemon-metrics.js'
+import { helps as healthHelps } from '#daemon/metrics/health-metrics.js'
 import { helps as loopHelps } from '#daemon/metrics/loop-metrics.js'
 import { help as containerHelps } from '#daemon/metrics/metrics-writer.js'
 import { helps as requestHelps } from '#daemon/metrics/request-metrics.js'
@@ -87,6 +88,7 @@ function metricsTable(previous: string): string {
   const parts = { engine: { context: { host: { cpus: 0, memoryBytes: 0 }, observer: {} } }, events: {} }
   const registered = new DaemonMetrics({ parts } as MetricsDeps).registry.getMetricsAsArray()
   const helps = {
+    ...healthHelps,
     ...requestHelps,
     ...certificateHelps,
     ...backupHelps,

@@ -108,7 +108,7 @@ function hasSeenSpec(service: Service, version: number): boolean {
 }
 
 /** The counts that `service ls` prints. Tasks on nodes that are down do not count as running. */
-function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
+export function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
   const { mode } = service.spec
   const job = isJobMode(mode) || service.runs !== undefined
   const countsWanted = mode.kind === 'globalJob' || (job && !isJobMode(mode))

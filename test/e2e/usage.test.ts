@@ -54,6 +54,7 @@ describe('the usage of services and nodes', () => {
     assert.equal(tasks.trim(), `hot.1 ${worker.name}`)
     const { body } = await follower.api('GET', '/metrics')
     assert.match(body, /^swarm_service_cpu_usage_cores\{service_id="\w+",service_name="hot"\} 0\.\d+$/m)
+    assert.match(body, /^swarm_service_desired_replicas\{service_id="\w+",service_name="hot"\} 1$/m)
     assert.match((await worker.trySkep('node', 'stats', '--no-stream')).stderr, /not a swarm manager/)
   })
 

@@ -16,7 +16,7 @@ export function listProblems(tx: ReadTx, hasLeader: boolean): ProblemsJson {
   }
 }
 
-function whyNotKept(tx: ReadTx): string | undefined {
+export function whyNotKept(tx: ReadTx): string | undefined {
   const older = managersBefore(tx, problemsSince)
   if (older.length === 0) return undefined
   return `${problemsFeature} needs skep ${problemsSince} on all managers: first upgrade ${listWithReleases(older)}`

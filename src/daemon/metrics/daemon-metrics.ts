@@ -9,6 +9,7 @@ import { backupMetrics } from './backup-metrics.js'
 import { certificateStatuses } from '#manager/http/status.js'
 import { certificateMetrics } from './certificate-metrics.js'
 import { containerMetrics } from './container-metrics.js'
+import { healthMetrics } from './health-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
 import { loopMetrics } from './loop-metrics.js'
 import { standbyMetrics } from './standby-metrics.js'
@@ -72,6 +73,7 @@ export class DaemonMetrics {
         own +
         containers +
         usage +
+        (manager ? await healthMetrics(manager.store.view(), manager.hasLeader) : '') +
         loopMetrics(manager?.loopReports() ?? []) +
         certificateMetrics(
           manager ? certificateStatuses(manager.store.view(), parts.engine.context.clock.nowMs()) : [],

@@ -4,7 +4,7 @@ import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'
 
 /** The most services, and the most nodes, that get series. Tasks get none, because their ids keep changing. */
-const itemsMax = 5_000
+export const itemsMax = 5_000
 
 const gauges: Record<string, { help: string; read: (item: UsageItemJson) => number | null }> = {
   running_tasks: { help: 'The number of tasks that have started', read: (item) => item.Tasks },

@@ -7,6 +7,7 @@ import { containerMetrics } from '#daemon/metrics/container-metrics.js'
 import { taskStates } from '#engine/containers/view/task-states.js'
 import { LayerSizes } from '#daemon/metrics/layer-sizes.js'
 import { ManualClock } from '#test/support/manual-clock.js'
+import { helps as healthHelps } from '#daemon/metrics/health-metrics.js'
 import { help } from '#daemon/metrics/metrics-writer.js'
 
 const examples = join(import.meta.dirname, '../../../examples/monitoring')
@@ -110,11 +111,11 @@ describe('the metrics of containers', () => {
       panels: { targets: { expr: string }[] }[]
     }
     const asked = panels.flatMap(({ targets }) =>
-      targets.flatMap(({ expr }) => expr.match(/\b(?:container|machine)_(?!label_)\w+/g) ?? []),
+      targets.flatMap(({ expr }) => expr.match(/\b(?:container|machine|swarm|skep)_(?!label_)\w+/g) ?? []),
     )
     assert(asked.length > 0)
     assert.deepEqual(
-      asked.filter((name) => !(name in help)),
+      asked.filter((name) => !(name in help || name in healthHelps)),
       [],
     )
   })
