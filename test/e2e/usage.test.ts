@@ -59,10 +59,14 @@ describe('the usage of services and nodes', () => {
   })
 
   it('has the load and disk of each whole host, also of one without tasks', async () => {
-    await eventually('all three hosts are measured', async () => {
-      const items = await readUsage(leader, 'nodes')
-      return items.filter(({ Host }) => Host && Host.CPUShare > 0 && Host.DiskFreeBytes > 0).length === 3
-    }, { timeoutMs: 60_000 })
+    await eventually(
+      'all three hosts are measured',
+      async () => {
+        const items = await readUsage(leader, 'nodes')
+        return items.filter(({ Host }) => Host && Host.CPUShare > 0 && Host.DiskFreeBytes > 0).length === 3
+      },
+      { timeoutMs: 60_000 },
+    )
   })
 
   it('keeps the history when the leader is demoted', async () => {

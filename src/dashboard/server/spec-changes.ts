@@ -31,19 +31,31 @@ interface Field {
 }
 
 /** The fields that differ. Secrets and the values of variables are compared, but shown as `(hidden)`. */
-export function compareSpecs(before: ServiceSpec, after: ServiceSpec, networks: NetworkNames = new Map()): SpecChange[] {
+export function compareSpecs(
+  before: ServiceSpec,
+  after: ServiceSpec,
+  networks: NetworkNames = new Map(),
+): SpecChange[] {
   const [old, next] = [listFields(before, networks), listFields(after, networks)]
   // The leader sets the replicas of such a service, without an update.
   const ignored = autoscaleOfSpec(after) ? 'Replicas' : undefined
   return [...new Set([...next.keys(), ...old.keys()])].flatMap((field) => {
     const [a, b] = [old.get(field), next.get(field)]
     if (a?.value === b?.value || field === ignored) return []
-    return { field, ...(a && { before: a.shown }), ...(b && { after: (a?.shown === b.shown && b.shownIfAlike) || b.shown }) }
+    return {
+      field,
+      ...(a && { before: a.shown }),
+      ...(b && { after: (a?.shown === b.shown && b.shownIfAlike) || b.shown }),
+    }
   })
 }
 
 function listFields(spec: ServiceSpec, networks: NetworkNames): Map<string, Field> {
-  const { Networks = [], ContainerSpec: { Secrets = [], Configs = [], ...container } = {}, ...task } = spec.TaskTemplate ?? {}
+  const {
+    Networks = [],
+    ContainerSpec: { Secrets = [], Configs = [], ...container } = {},
+    ...task
+  } = spec.TaskTemplate ?? {}
   const fields = new Map<string, Field>()
   const addLeaves = (object: object, keys: readonly string[]): void => {
     const shown = new Map(flatten(JSON.parse(encodeRedacted(object)), keys))

@@ -62,7 +62,14 @@ const calls = {
           const ms = systemClock.monotonicMs()
           return { startedMs: 0, cpuSeconds: ms / 1e4, memoryBytes: 1e8 + ms, receivedBytes: ms, sentBytes: ms }
         },
-        measureHost: async () => ({ cpuShare: 0.5, load: 20, memoryBytes: 1e9, memoryTotalBytes: 8e9, diskFreeBytes: 3e9, diskTotalBytes: 9e9 }),
+        measureHost: async () => ({
+          cpuShare: 0.5,
+          load: 20,
+          memoryBytes: 1e9,
+          memoryTotalBytes: 8e9,
+          diskFreeBytes: 3e9,
+          diskTotalBytes: 9e9,
+        }),
         send: (report, wanted) => sendUsage({ session, managers: managerList, connections }, report, wanted),
         clock: systemClock,
         log: nullLogger,

@@ -26,7 +26,11 @@ async function readSamples(pattern: RegExp, { hasLeader = true, hasOldManager = 
     if (hasOldManager) tx.create('node', node('old', { spec: { ...node('old').spec, role: 'manager' } }))
     tx.create('service', { ...web, spec: { ...web.spec, mode: { kind: 'replicated', replicas: 3 } } })
     tx.create('service', { ...job, spec: { ...job.spec, mode: { kind: 'globalJob' } } })
-    for (const [id, nodeId, state] of [['t1', 'n1', TaskState.running], ['t2', 'n1', TaskState.starting], ['t3', 'n2', TaskState.running]] as const)
+    for (const [id, nodeId, state] of [
+      ['t1', 'n1', TaskState.running],
+      ['t2', 'n1', TaskState.starting],
+      ['t3', 'n2', TaskState.running],
+    ] as const)
       tx.create('task', task(id, { serviceId: web.id, nodeId: nodeId as never, status: { ...task(id).status, state } }))
     tx.create('serviceRestarts', { id: 'web', total: 7, recent: [] })
     tx.create('problem', down)
@@ -56,6 +60,8 @@ describe('the metrics of problems and replicas', () => {
 
   it('have no counts that nobody keeps', async () => {
     assert.deepEqual(await readSamples(/^skep_problems/, { hasLeader: false }), ['skep_problems_stale 1'])
-    assert.deepEqual(await readSamples(/^(skep_problems|swarm_service_restarts)/, { hasOldManager: true }), ['skep_problems_stale 1'])
+    assert.deepEqual(await readSamples(/^(skep_problems|swarm_service_restarts)/, { hasOldManager: true }), [
+      'skep_problems_stale 1',
+    ])
   })
 })

@@ -79,9 +79,10 @@ function createOptions(
     height: heightPx,
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
-// Around a single point, uPlot would choose a range of years.
-x: { range: (_plot, min, max) => (max == null ? [null, null] : [Math.min(min, max - spanMinSeconds), max]) },
- y: { range: (_plot, _min, max) => [0, chooseTop(max, format)] } },
+      // Around a single point, uPlot would choose a range of years.
+      x: { range: (_plot, min, max) => (max == null ? [null, null] : [Math.min(min, max - spanMinSeconds), max]) },
+      y: { range: (_plot, _min, max) => [0, chooseTop(max, format)] },
+    },
     axes: [
       {
         ...axis,

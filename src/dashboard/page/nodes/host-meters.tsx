@@ -23,7 +23,11 @@ export function HostMeters({ host }: { host: HostUsageJson | undefined }): VNode
   return (
     <>
       {hostResources.map((resource) => (
-        <Meter key={resource} label={resource} {...(host ? readings[resource](host) : { share: undefined, text: '–' })} />
+        <Meter
+          key={resource}
+          label={resource}
+          {...(host ? readings[resource](host) : { share: undefined, text: '–' })}
+        />
       ))}
     </>
   )

@@ -44,38 +44,48 @@ export function NodeUsage({ nodeId }: { nodeId: string }): VNode {
   const valuesOf = (figure: 'ReceivedBytesPerSecond' | 'SentBytesPerSecond'): (number | null)[] =>
     history?.[figure].slice(-times.length) ?? []
   return (
-<>
-<Section title="Host" aside={item && !item.Host ? 'The node has sent no recent figures of its host' : 'All processes, and the disk of the data directory'}>
-<div class="card padded host-resources"><HostMeters host={item?.Host} /></div>
-</Section>
-    <Section title="Usage" aside={note ?? 'All tasks together, up to an hour'}>
-      <div class="card padded node-resources">
-        {(['CPUs', 'MemoryBytes'] as const).map((resource) => (
-          <div key={resource}>
-            <h3>{resource === 'CPUs' ? 'CPUs' : 'Memory'}</h3>
-            <ResourceMeter resource={resource} item={item} />
-            {item && item.Limit[resource] > 0 && (
-              <p class="muted">
-                {formats[resource](Math.max(0, item.Limit[resource] - item.Reserved[resource]))} left to reserve
-              </p>
-            )}
-          </div>
-        ))}
-      </div>
-      {item && times.length > 0 && (
-        <div class="grid charts">
-          <UsageCharts item={item} showsLimit={false} />
-          <Chart
-            title="Network"
-            times={times}
-            series={[
-              { label: 'In', values: valuesOf('ReceivedBytesPerSecond') },
-              { label: 'Out', values: valuesOf('SentBytesPerSecond'), color: 'good' },
-            ]}
-            format={(bytes) => `${formatBytes(bytes)}/s`}
-          />
+    <>
+      <Section
+        title="Host"
+        aside={
+          item && !item.Host
+            ? 'The node has sent no recent figures of its host'
+            : 'All processes, and the disk of the data directory'
+        }
+      >
+        <div class="card padded host-resources">
+          <HostMeters host={item?.Host} />
         </div>
-      )}
-</Section></>
+      </Section>
+      <Section title="Usage" aside={note ?? 'All tasks together, up to an hour'}>
+        <div class="card padded node-resources">
+          {(['CPUs', 'MemoryBytes'] as const).map((resource) => (
+            <div key={resource}>
+              <h3>{resource === 'CPUs' ? 'CPUs' : 'Memory'}</h3>
+              <ResourceMeter resource={resource} item={item} />
+              {item && item.Limit[resource] > 0 && (
+                <p class="muted">
+                  {formats[resource](Math.max(0, item.Limit[resource] - item.Reserved[resource]))} left to reserve
+                </p>
+              )}
+            </div>
+          ))}
+        </div>
+        {item && times.length > 0 && (
+          <div class="grid charts">
+            <UsageCharts item={item} showsLimit={false} />
+            <Chart
+              title="Network"
+              times={times}
+              series={[
+                { label: 'In', values: valuesOf('ReceivedBytesPerSecond') },
+                { label: 'Out', values: valuesOf('SentBytesPerSecond'), color: 'good' },
+              ]}
+              format={(bytes) => `${formatBytes(bytes)}/s`}
+            />
+          </div>
+        )}
+      </Section>
+    </>
   )
 }

@@ -15,7 +15,10 @@ export const configsPage = createPage('config')
 function createPage(kind: 'secret' | 'config'): Page {
   const columns: Column<FileFacts>[] = [
     { title: 'Name', render: ({ name }) => <span class="cell-name">{name}</span> },
-    { title: 'Services', render: ({ name }) => <UsedBy uses={(service) => listFileNames(service, kind).includes(name)} /> },
+    {
+      title: 'Services',
+      render: ({ name }) => <UsedBy uses={(service) => listFileNames(service, kind).includes(name)} />,
+    },
     { title: 'Changed', render: ({ updatedAt }) => <Time at={updatedAt} /> },
   ]
   function Files(): VNode {
@@ -26,6 +29,7 @@ function createPage(kind: 'secret' | 'config'): Page {
     path: paths.resources(kind),
     needsSwarm: true,
     component: Files,
-    listSearchEntries: async () => (await call('files.list', kind)).map(({ id, name }) => ({ kind, id, name, href: paths.resources(kind, name) })),
+    listSearchEntries: async () =>
+      (await call('files.list', kind)).map(({ id, name }) => ({ kind, id, name, href: paths.resources(kind, name) })),
   }
 }

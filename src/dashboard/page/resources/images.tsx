@@ -34,7 +34,12 @@ function Images(): VNode {
   const { value, error } = useCall('images.list', selectHosts(), { everyMs: listEveryMs })
   const missing = listMissingHosts(value)
   return (
-    <ResourceList kind="image" list={{ value: value && mergeImages(value), error }} columns={columns} command="skep pull IMAGE">
+    <ResourceList
+      kind="image"
+      list={{ value: value && mergeImages(value), error }}
+      columns={columns}
+      command="skep pull IMAGE"
+    >
       {missing.length > 0 && (
         <p class="error-note" data-tone="warning">
           The images of {listSome(missing)} are missing.

@@ -15,7 +15,13 @@ export const networksPage: Page = {
   path: paths.resources(kind),
   navigation: 'Resources',
   component: Networks,
-  listSearchEntries: async () => (await call('networks.list', undefined)).map(({ id, name }) => ({ kind, id, name, href: paths.resources(kind, name) })),
+  listSearchEntries: async () =>
+    (await call('networks.list', undefined)).map(({ id, name }) => ({
+      kind,
+      id,
+      name,
+      href: paths.resources(kind, name),
+    })),
 }
 
 function Networks(): VNode {
@@ -35,6 +41,9 @@ function Networks(): VNode {
     { title: 'Subnets', render: ({ subnets }) => subnets.join(', ') || '–' },
   ]
   if (host.value?.isManager)
-    columns.push({ title: 'Services', render: ({ id }) => <UsedBy uses={(service) => listNetworkIds(service).includes(id)} /> })
+    columns.push({
+      title: 'Services',
+      render: ({ id }) => <UsedBy uses={(service) => listNetworkIds(service).includes(id)} />,
+    })
   return <ResourceList kind={kind} list={list} columns={columns} command="skep network create NAME" />
 }

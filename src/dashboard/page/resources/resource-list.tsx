@@ -29,7 +29,13 @@ interface ResourceListProps<Row> {
 
 /** The page of one kind of resource, with links to the other kinds. */
 export function ResourceList<Row extends { id: string; name: string }>(props: ResourceListProps<Row>): VNode {
-  const { kind, list: { value: all, error }, columns, command, children } = props
+  const {
+    kind,
+    list: { value: all, error },
+    columns,
+    command,
+    children,
+  } = props
   const kinds: Kind[] = host.value?.isManager ? ['network', 'image', 'secret', 'config'] : ['network', 'image']
   const rows = filterRows(all ?? [], currentUrl.value.searchParams, ({ name }) => name)
   rows.sort((a, b) => compareNames(a.name, b.name))

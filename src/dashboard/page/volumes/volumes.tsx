@@ -68,7 +68,8 @@ function Volumes({ query }: PageProps): VNode {
   const measured = useCall('volumes.sizes', hosts, { everyMs: measureEveryMs })
   const sizes = new Map<string, string>()
   for (const answer of measured.value ?? [])
-    if ('sizes' in answer) for (const { name, bytes } of answer.sizes) sizes.set(`${answer.nodeId}/${name}`, formatBytes(bytes))
+    if ('sizes' in answer)
+      for (const { name, bytes } of answer.sizes) sizes.set(`${answer.nodeId}/${name}`, formatBytes(bytes))
   const columns: Column<VolumeRow>[] = [
     { title: 'Volume', render: (row) => <VolumeName {...row} /> },
     ...(isManager ? [{ title: 'Node', render: (row: VolumeRow) => <Place {...row} /> }] : []),

@@ -29,15 +29,21 @@ export interface ImageFacts {
 }
 
 export const resourceOperations = {
-  'networks.list': defineCall('read', async ({ api }): Promise<NetworkFacts[]> =>
-    (await api.networks.list()).map(({ Id = '', Name = '', Driver = '', Scope, IPAM, Ingress, Internal, Attachable }) => ({
-      id: Id,
-      name: Name,
-      driver: Driver,
-      isLocal: Scope === 'local',
-      subnets: IPAM?.Config?.flatMap(({ Subnet }) => Subnet ?? []) ?? [],
-      traits: [Ingress && 'routing mesh', Internal && 'internal', Attachable && 'attachable'].flatMap((trait) => trait || []),
-    })),
+  'networks.list': defineCall(
+    'read',
+    async ({ api }): Promise<NetworkFacts[]> =>
+      (await api.networks.list()).map(
+        ({ Id = '', Name = '', Driver = '', Scope, IPAM, Ingress, Internal, Attachable }) => ({
+          id: Id,
+          name: Name,
+          driver: Driver,
+          isLocal: Scope === 'local',
+          subnets: IPAM?.Config?.flatMap(({ Subnet }) => Subnet ?? []) ?? [],
+          traits: [Ingress && 'routing mesh', Internal && 'internal', Attachable && 'attachable'].flatMap(
+            (trait) => trait || [],
+          ),
+        }),
+      ),
   ),
   'files.list': defineCall('read', async ({ api }, kind: 'secret' | 'config'): Promise<FileFacts[]> => {
     const files = await (kind === 'secret' ? api.secrets : api.configs).list()

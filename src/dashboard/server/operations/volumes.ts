@@ -26,8 +26,12 @@ export interface VolumeFacts {
 export type HostVolumes = HostAnswer<{ volumes: VolumeFacts[] }>
 
 export const volumeOperations = {
-  'volumes.list': defineCall('read', (context, hosts: Hosts) => askHosts(context, hosts, async (api) => ({ volumes: await listVolumes(api) }))),
-  'volumes.sizes': defineCall('read', (context, hosts: Hosts) => askHosts(context, hosts, measureVolumes, measureMaxMs)),
+  'volumes.list': defineCall('read', (context, hosts: Hosts) =>
+    askHosts(context, hosts, async (api) => ({ volumes: await listVolumes(api) })),
+  ),
+  'volumes.sizes': defineCall('read', (context, hosts: Hosts) =>
+    askHosts(context, hosts, measureVolumes, measureMaxMs),
+  ),
   'volumes.statuses': defineCall('read', ({ api }) => api.volumes.listStatuses()),
   'volumes.moves': defineCall('read', async ({ api }) => latestMoves(await api.volumes.moves.list())),
 }

@@ -13,7 +13,14 @@ import type { Transport } from '#wire/transport.js'
 import { ManualClock } from '../../../support/manual-clock.js'
 import { task } from '../../../support/objects.js'
 
-const host = { cpuShare: 0.5, load: 20, memoryBytes: 1e9, memoryTotalBytes: 8e9, diskFreeBytes: 3e9, diskTotalBytes: 9e9 }
+const host = {
+  cpuShare: 0.5,
+  load: 20,
+  memoryBytes: 1e9,
+  memoryTotalBytes: 8e9,
+  diskFreeBytes: 3e9,
+  diskTotalBytes: 9e9,
+}
 
 describe('the usage reports of a node', () => {
   function start() {

@@ -84,7 +84,8 @@ async function startSwarm() {
       clientOf(usageService, connect(nodeId, to)).report({ tasks }),
     reportProxy: (nodeId: string, proxy: ProxyReport, to = 'm1') =>
       clientOf(usageService, connect(nodeId, to)).report({ tasks: [], proxy }),
-    reportIdle: (nodeId: string, host: HostUsage) => clientOf(usageService, connect(nodeId, 'm1')).report({ tasks: [], host, isIdle: true }),
+    reportIdle: (nodeId: string, host: HostUsage) =>
+      clientOf(usageService, connect(nodeId, 'm1')).report({ tasks: [], host, isIdle: true }),
     setRoutes: (label: string) =>
       store.update((tx) => {
         const web = must(tx.get('service', 'web'), 'the service exists')
@@ -98,7 +99,14 @@ async function startSwarm() {
 }
 
 describe('the usage of whole hosts', () => {
-  const host = { cpuShare: 0.5, load: 20, memoryBytes: 1e9, memoryTotalBytes: 8e9, diskFreeBytes: 3e9, diskTotalBytes: 9e9 }
+  const host = {
+    cpuShare: 0.5,
+    load: 20,
+    memoryBytes: 1e9,
+    memoryTotalBytes: 8e9,
+    diskFreeBytes: 3e9,
+    diskTotalBytes: 9e9,
+  }
 
   it("reaches every manager without a write, and lasts until an idle node's next report is late", async () => {
     const { clock, cluster, reportIdle, read } = await startSwarm()
@@ -107,7 +115,14 @@ describe('the usage of whole hosts', () => {
     const timers = clock.pendingTimers
     await reportIdle('w1', host)
     await clock.advance(20_000)
-    assert.deepEqual(await readHost(), { CPUShare: 0.5, Load: 20, MemoryBytes: 1e9, MemoryTotalBytes: 8e9, DiskFreeBytes: 3e9, DiskTotalBytes: 9e9 })
+    assert.deepEqual(await readHost(), {
+      CPUShare: 0.5,
+      Load: 20,
+      MemoryBytes: 1e9,
+      MemoryTotalBytes: 8e9,
+      DiskFreeBytes: 3e9,
+      DiskTotalBytes: 9e9,
+    })
     assert.deepEqual([cluster.log.length, clock.pendingTimers], [entries, timers])
     await clock.advance(10_000)
     assert.equal(await readHost(), undefined)
@@ -118,7 +133,10 @@ describe('the usage of whole hosts', () => {
     await reportIdle('w1', { ...host, load: Number.NaN })
     await reportIdle('w2', host)
     await changeNode('w2', { status: { ...node('w2').status, state: 'down' } })
-    assert.deepEqual((await read('nodes')).Items.filter(({ Host }) => Host), [])
+    assert.deepEqual(
+      (await read('nodes')).Items.filter(({ Host }) => Host),
+      [],
+    )
   })
 })
 
