@@ -55,15 +55,13 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await manager.skep('secret', 'create', name, join(lab.folder, name))
   }
 
-  /** The overview asks the doctor only once a minute, so it is opened when the doctor has the finding. */
   async function followProblem(sentence: RegExp): Promise<void> {
-    await eventually(
-      `the doctor finds ${sentence}`,
-      async () => sentence.test((await manager.trySkep('doctor')).stdout),
-      patience,
-    )
     await page.goto('/')
-    await page.getByRole('region', { name: 'What is wrong' }).getByRole('link', { name: sentence }).click()
+    const problems = page.getByRole('region', { name: 'What is wrong' })
+    const [link, more] = [problems.getByRole('link', { name: sentence }), problems.getByRole('button')]
+    await link.or(more).first().waitFor({ timeout: patience.timeoutMs })
+    await more.evaluateAll((buttons) => buttons.forEach((button) => button.click()))
+    await link.click({ timeout: patience.timeoutMs })
   }
 
   /** With `SCREENSHOTS=DIRECTORY`, it also leaves a picture of each look there. */
@@ -125,6 +123,10 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await page.getByText('64 MiB reserved').waitFor()
     await page.getByRole('region', { name: 'Doctor' }).getByText('disk', { exact: true }).waitFor()
     await page.getByRole('figure', { name: 'Memory' }).waitFor()
+    await page
+      .getByRole('region', { name: 'Host' })
+      .getByText(/iB free of/)
+      .waitFor()
     await checkLooks('node')
 
     const dialog = page.getByRole('dialog')
@@ -178,6 +180,39 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await findRow('old.localhost').waitFor({ state: 'detached' })
   })
 
+  it('says since when a service keeps failing, counts its restarts, and leads to its logs', async () => {
+    const flags = ['-d', '--no-resolve-image', '--name', 'loop', '--restart-delay', '3s']
+    await manager.skep('service', 'create', ...flags, 'busybox', 'sh', '-c', 'echo no database; exit 3')
+    await followProblem(/^loop keeps failing/)
+    await page.getByText(/\d+ restarts, the last/).waitFor()
+    await checkLooks('crash-loop')
+    await openPage('Overview')
+    const problem = page.getByRole('listitem').filter({ hasText: /loop keeps failing.*Since \d/ })
+    await problem.getByRole('link', { name: 'Open the logs' }).click()
+    await page.getByText('no database').first().waitFor()
+    await manager.skep('service', 'rm', 'loop')
+  })
+
+  it('lists networks, secrets and configs with their services and without contents, and the images of all hosts', async () => {
+    await createSecret('token', password)
+    await manager.skep('config', 'create', 'settings', join(lab.folder, 'token'))
+    await manager.skep('network', 'create', '-d', 'overlay', '--subnet', '10.123.0.0/24', 'back')
+    await createService('user', '--replicas', '0', '--network', 'back', '--secret', 'token', '--config', 'settings')
+    await page.goto('/services/user')
+    await page.getByRole('region', { name: 'Configuration' }).getByRole('link', { name: 'back' }).click()
+    await findRow('back', '10.123.0.0/24', 'user').waitFor()
+    for (const [name, ...texts] of [
+      ['Secrets', 'token', 'user'],
+      ['Configs', 'settings', 'user'],
+      ['Images', 'web:1', first.name, third.name],
+    ] as const) {
+      await page.getByRole('link', { name, exact: true }).click()
+      await findRow(...texts).waitFor()
+    }
+    assert.ok(!received.includes(btoa(password)))
+    await checkLooks('images')
+  })
+
   it('leads from a disk that fills to its node', async () => {
     const [filler, { bavail, blocks, bsize }] = [join(third.dataRoot, 'filler'), statfsSync(third.dataRoot)]
     await third.runOk('fallocate', ['-l', String(Math.floor(bavail - blocks * 0.08) * bsize), filler])
@@ -226,6 +261,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await openPage('Volumes')
     await findRow('share', third.name).waitFor()
     await findRow('data', 'kept aside').waitFor()
+    await findRow('files', first.name, /\d (Ki)?B/).waitFor()
     await checkLooks('volumes')
   })
 
@@ -238,7 +274,14 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await checkLooks('nodes')
     await openNode(first)
     await page.getByText('Start skepd there').first().waitFor()
+    await page
+      .getByRole('listitem')
+      .filter({ hasText: /\) is down.*Since \d/ })
+      .waitFor()
     await checkLooks('down')
+    await openPage('Overview')
+    await page.getByRole('link', { name: 'one more ends the quorum' }).waitFor()
+    await checkLooks('overview')
     await followProblem(/the backup of volume files on \S+ which is down, (is overdue|has failed)/)
     await findRow('files', first.name, 'down', /(overdue|failed).*backups/).waitFor()
     await checkLooks('overdue')

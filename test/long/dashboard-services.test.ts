@@ -1,7 +1,9 @@
 import { strict as assert } from 'node:assert'
 import type { Locator, Page } from 'playwright-core'
 import { connect } from '#library/connect.js'
+import { useRelease } from '#manager/store/releases.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { problemsFeature, problemsSince } from '#model/problem.js'
 import { startSwarm } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'
 import type { Lab } from '../lab/lab.js'
@@ -73,7 +75,7 @@ describe("the dashboard's services on three hosts", function () {
   it("shows a crashing task's reason and last lines one click from the overview, as text", async () => {
     await section('What is wrong').locator('a[href="/services/worker"]').first().click()
     await page.getByRole('heading', { name: 'worker' }).waitFor()
-    await section('What is wrong').getByText('non-zero exit (3)').waitFor()
+    await section('What is wrong').locator('.service-trouble').getByText('non-zero exit (3)').waitFor()
     await section('What is wrong').getByText(`${html} is down`).waitFor()
     assert.equal(await page.locator('main img').count(), 0)
     await checkLooks(page)
@@ -90,7 +92,7 @@ describe("the dashboard's services on three hosts", function () {
     await page.getByRole('heading', { name: `Stack ${html}` }).waitFor()
     await section('Services').getByRole('link', { name: 'worker' }).waitFor()
     await page.goto('/services/absent')
-    await section('What is wrong').locator('strong').getByText(html).waitFor()
+    await section('What is wrong').locator('.service-trouble strong').getByText(html).waitFor()
     assert.equal(await page.locator('main img').count(), 0)
   })
 
@@ -145,6 +147,11 @@ describe("the dashboard's services on three hosts", function () {
     assert.equal((await inspect('api')).Spec?.TaskTemplate?.ForceUpdate, 1)
   })
 
+  it('says that a second rollback undoes the first', async () => {
+    await confirm(await openDialog('Roll back'), /replaces 1 task/, 'rollback api')
+    await page.getByRole('button', { name: 'Undo the rollback' }).waitFor()
+  })
+
   it('runs a job, and shows the run and the decision', async () => {
     await page.goto('/services/report')
     await section('Runs').getByText('No run yet').waitFor()
@@ -177,6 +184,20 @@ describe("the dashboard's services on three hosts", function () {
     await page.goto('/services/web')
     await section('Last update').getByText('Variable TOKEN').waitFor()
     assert.equal(await page.getByRole('button', { name: /Scale|Restart|Update image|Roll back/ }).count(), 0)
+  })
+})
+
+describe('the overview of a swarm whose leader keeps no problems', function () {
+  this.timeout(300_000)
+
+  it('does not say that all is well until it does', async () => {
+    await using daemon = await startManagerDaemon(1)
+    await using session = await openDashboard(daemon.host)
+    const allWell = session.page.getByText('Everything runs as it should')
+    await session.page.getByText('too old to keep track of problems').waitFor({ timeout: timeoutMs })
+    assert.equal(await allWell.count(), 0)
+    await daemon.manager.store.update((tx) => useRelease(tx, problemsSince, problemsFeature))
+    await allWell.waitFor({ timeout: timeoutMs })
   })
 })
 

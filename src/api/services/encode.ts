@@ -4,6 +4,8 @@ import type { ServiceTaskCounts } from '#model/control.js'
 import { defaultRestartPolicy, defaultUpdateConfig, defaults } from '#model/defaults.js'
 import type { ServiceExtensions, ServiceRun, SwarmService } from '#model/engine-api/extensions.js'
 import type { JobRun } from '#model/job-runs.js'
+import type { ServiceRestarts } from '#model/problem.js'
+import { encodeRestarts } from '#model/problem-json.js'
 import { endpointSpec, portConfig, type Service, type ServiceSpec, type UpdateStatus } from '#model/service.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeServiceSpec } from './empty-objects.js'
@@ -37,12 +39,20 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
 }
 
 /** A service as `GET /skep/v1/watch` has it. */
-export function encodeWatchedService(service: Service): SwarmService {
+export function encodeWatchedService(service: Service, restarts: ServiceRestarts | undefined): SwarmService {
   const { meta, previousSpec, specVersion, previousSpecVersion = 0, specChangedAtMs, updateStatus } = service
   const encoded = encodeService(service)
   const changedAtMs = specChangedAtMs ?? updateStatus?.startedAtMs ?? meta.createdAtMs
   const PreviousIsNewer = previousSpec !== undefined && previousSpecVersion > specVersion
-  return { ...encoded, Skep: { ...encoded.Skep, ChangedAt: rfc3339(changedAtMs), PreviousIsNewer } }
+  return {
+    ...encoded,
+    Skep: {
+      ...encoded.Skep,
+      ChangedAt: rfc3339(changedAtMs),
+      PreviousIsNewer,
+      ...(restarts && { Restarts: encodeRestarts(restarts) }),
+    },
+  }
 }
 
 function encodeExtensions({ decisions, runs }: Service): ServiceExtensions {

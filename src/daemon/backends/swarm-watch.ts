@@ -2,16 +2,14 @@ import { encodeNode } from '#api/nodes/encode.js'
 import { encodeWatchedService } from '#api/services/encode.js'
 import { encodeTaskSummary } from '#api/tasks/encode.js'
 import { delay, type Clock } from '#base/clock.js'
-import { judgeService } from '#manager/monitoring/problems/judge.js'
-import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import { deepEqual, taskSpecsEqual } from '#model/equality.js'
-import { findingOf } from '#model/problem-json.js'
+import { listWatchFindings, hasProblemSet } from './watch-findings.js'
 
 /** How long changes are collected for one round. */
 const roundMs = 200
-/** A round is sent after this time even without changes. Findings are renewed then too, because they depend on the time. */
+/** A round is sent after this time even without changes. */
 const quietMaxMs = 3_000
 const objectsPerLineMax = 500
 
@@ -33,7 +31,7 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
     changed.add(event)
     return false
   })
-  const findings = new SwarmFindings(deps)
+  let found: { atMs: number; findings: ObjectFinding[]; isOfSet: boolean } | undefined
   let last: { atMs: number; hasLeader: boolean } | undefined
   while (!changed.isRestored) {
     const hasLeader = deps.hasLeader()
@@ -42,8 +40,11 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
       const round = changed
       changed = new ChangedIds()
       yield* encodeObjects(store, round)
-      const Findings = await findings.renew(round)
-      yield { ...(Findings && { Findings }), HasLeader: hasLeader }
+      const [before, isOfSet] = [found, hasProblemSet(store.view())]
+      if (found?.isOfSet !== isOfSet || (isOfSet ? round.hasProblems : clock.monotonicMs() - found.atMs >= quietMaxMs))
+        found = { findings: await listWatchFindings(deps), atMs: clock.monotonicMs(), isOfSet }
+      const isNew = !deepEqual(found.findings, before?.findings)
+      yield { ...(isNew && { Findings: found.findings }), HasProblemSet: isOfSet, HasLeader: hasLeader }
       last = { atMs: clock.monotonicMs(), hasLeader }
     }
     await delay(clock, roundMs, signal)
@@ -54,15 +55,12 @@ class ChangedIds {
   readonly nodes = new Set<string>()
   readonly services = new Set<string>()
   readonly tasks = new Set<string>()
-  /** Services whose findings may differ because of their tasks. */
-  readonly servicesOfTasks = new Set<string>()
   /** Services with another spec for their tasks, which changes `UpToDate` of each. */
   readonly respecified = new Set<string>()
-  /** Nodes that have gone down or returned. */
-  readonly nodesWithNewState = new Set<string>()
   /** Tasks that the reader does not know yet. Those that are gone again are dropped, which limits this object's size. */
   private readonly newTasks = new Set<string>()
   isRestored = false
+  hasProblems = false
 
   static ofAll(view: ReadTx): ChangedIds {
     const all = new ChangedIds()
@@ -75,15 +73,15 @@ class ChangedIds {
   }
 
   get isEmpty(): boolean {
-    return this.nodes.size + this.services.size + this.servicesOfTasks.size === 0
+    return this.nodes.size + this.services.size + this.tasks.size === 0 && !this.hasProblems
   }
 
   add(event: StoreEvent): void {
     if (event.table === 'restore') this.isRestored = true
-    else if (event.table === 'node') {
-      this.nodes.add(event.object.id)
-      if (event.old?.status.state !== event.object.status.state) this.nodesWithNewState.add(event.object.id)
-    } else if (event.table === 'service') {
+    else if (event.table === 'problem') this.hasProblems = true
+    else if (event.table === 'node') this.nodes.add(event.object.id)
+    else if (event.table === 'serviceRestarts') this.services.add(event.object.id)
+    else if (event.table === 'service') {
       this.services.add(event.object.id)
       if (event.old && !taskSpecsEqual(event.old.spec.task, event.object.spec.task))
         this.respecified.add(event.object.id)
@@ -92,7 +90,6 @@ class ChangedIds {
       if (event.action === 'create') this.newTasks.add(id)
       if (event.action === 'remove' && this.newTasks.delete(id)) this.tasks.delete(id)
       else this.tasks.add(id)
-      this.servicesOfTasks.add(event.object.serviceId)
     }
   }
 }
@@ -120,56 +117,10 @@ async function* encodeObjects(store: SwarmWatchDeps['store'], changed: ChangedId
   })
   yield* encodeTable('Services', changed.services, (view, id) => {
     const service = view.get('service', id)
-    return service && encodeWatchedService(service)
+    return service && encodeWatchedService(service, view.get('serviceRestarts', id))
   })
   yield* encodeTable('Tasks', changed.tasks, (view, id) => {
     const task = view.get('task', id)
     return task && encodeTaskSummary(task, view.get('service', task.serviceId))
   })
-}
-
-/** The doctor's findings that the store alone yields. */
-class SwarmFindings {
-  private readonly byService = new Map<string, ObjectFinding[]>()
-  private sent: ObjectFinding[] | undefined
-  private allRenewedAtMs = -Infinity
-
-  constructor(private readonly deps: SwarmWatchDeps) {}
-
-  /** Returns all findings, or undefined if they are as before. */
-  async renew(changed: ChangedIds): Promise<ObjectFinding[] | undefined> {
-    const { store, clock } = this.deps
-    const nodeList = store.view().list('node')
-    const serviceIds = new Set([...changed.services, ...changed.servicesOfTasks])
-    for (const id of changed.nodesWithNewState)
-      for (const task of store.view().tasksByNode(id)) serviceIds.add(task.serviceId)
-    const nowMs = clock.nowMs()
-    if (clock.monotonicMs() - this.allRenewedAtMs >= quietMaxMs) {
-      for (const id of this.byService.keys()) serviceIds.add(id)
-      this.allRenewedAtMs = clock.monotonicMs()
-    }
-    let examined = 0
-    for (const id of serviceIds) {
-      const service = store.view().get('service', id)
-      const tasks = store.view().tasksByService(id)
-      const found = service ? judgeService(store.view(), nodeList, service, nowMs) : []
-      const placed = found.map((fault) => ({ ...findingOf(fault), ServiceID: id }))
-      if (placed.length > 0) this.byService.set(id, placed)
-      else this.byService.delete(id)
-      examined += tasks.length + 1
-      if (examined < objectsPerLineMax) continue
-      examined = 0
-      await store.nextTurn()
-    }
-    const all = [
-      ...faultsBetweenHosts(nodeList, new Map()).map((fault) => ({
-        ...findingOf(fault),
-        ...(fault.subject.kind === 'node' && { NodeID: fault.subject.id }),
-      })),
-      ...[...this.byService.values()].flat(),
-    ]
-    if (deepEqual(all, this.sent)) return undefined
-    this.sent = all
-    return all
-  }
 }

@@ -51,17 +51,14 @@ export function compareSpecs(
 }
 
 function listFields(spec: ServiceSpec, networks: NetworkNames): Map<string, Field> {
-  const {
-    Networks = [],
-    ContainerSpec: { Secrets = [], Configs = [], ...container } = {},
-    ...task
-  } = spec.TaskTemplate ?? {}
+  const { Networks = [], ...task } = spec.TaskTemplate ?? {}
+  const { Secrets = [], Configs = [], ...container } = task.ContainerSpec ?? {}
   const fields = new Map<string, Field>()
   const addLeaves = (object: object, keys: readonly string[]): void => {
     const shown = new Map(flatten(JSON.parse(encodeRedacted(object)), keys))
     for (const [field, value] of flatten(object, keys)) fields.set(field, { value, shown: shown.get(field) || hidden })
   }
-  addLeaves({ ...spec, TaskTemplate: { ContainerSpec: container, ...task } }, [])
+  addLeaves({ ...spec, TaskTemplate: { ...task, ContainerSpec: container } }, [])
   // A spec refers to other objects by ids, in lists whose order means nothing. A reader knows their names.
   const files = [
     ...Secrets.map(({ SecretID: id, SecretName: name, File }) => ({ kind: 'Secret', id, name, File })),

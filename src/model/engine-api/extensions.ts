@@ -2,6 +2,7 @@
  * Additions of skep to the Engine API. They are in objects named `Skep`, which cannot clash with Docker's fields.
  * Clients that do not know them see no difference.
  */
+import type { RestartsJson } from '../problem-json.js'
 import type { Service, Task } from './swarm.js'
 
 export type SwarmService = Omit<Service, 'UpdateStatus'> & {
@@ -24,10 +25,12 @@ export interface ServiceExtensions {
   }
   /** Only for a service that runs on a schedule. `Runs` has the latest runs, oldest first. */
   Schedule?: { Schedule: string; NextRun?: string; Runs: ServiceRun[] }
-  /** When the service was created, updated or rolled back. Only the watch has this field and the next. */
+  /** When the service was created, updated or rolled back. Only the watch has this field and the next two. */
   ChangedAt?: string
   /** Whether `PreviousSpec` is newer than `Spec`, so that a rollback undoes the last one. */
   PreviousIsNewer?: boolean
+  /** Absent before the first restart. */
+  Restarts?: RestartsJson
 }
 
 /** One run of a service that has a schedule. Its tasks have `Number` as their `JobIteration`. */

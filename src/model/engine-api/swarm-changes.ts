@@ -32,8 +32,10 @@ export interface SwarmChanges {
   Tasks?: TaskSummary[]
   /** The ids of objects that are gone. */
   Removed?: string[]
-  /** All that is wrong with nodes and services. Absent while it stays the same. */
+  /** All that is wrong. Absent while it stays the same. */
   Findings?: ObjectFinding[]
+  /** Comes with `HasLeader`: whether `Findings` are the leader's open problems. Otherwise they cover only nodes and services. */
+  HasProblemSet?: boolean
   /** Present in the last line of each round, after which the reader has a whole state. Without a leader, it may be old. */
   HasLeader?: boolean
 }

@@ -507,6 +507,9 @@ export namespace skep {
             /** Service worked. */
             worked?: (skep.v1.Worked.$Properties|null);
 
+            /** Service specChangedAtMs. */
+            specChangedAtMs?: (number|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -592,6 +595,9 @@ export namespace skep {
 
                 /** Service worked */
                 worked?: (skep.v1.Worked.$Properties|null);
+
+                /** Service specChangedAtMs */
+                specChangedAtMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25825,6 +25831,101 @@ export namespace skep {
         }
 
         /**
+         * Properties of a HostUsage.
+         * @deprecated Use skep.v1.HostUsage.$Properties instead.
+         */
+        interface IHostUsage extends skep.v1.HostUsage.$Properties {
+        }
+
+        /** Represents a HostUsage. */
+        class HostUsage {
+
+            /**
+             * Constructs a new HostUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HostUsage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HostUsage cpuShare. */
+            cpuShare: number;
+
+            /** HostUsage load. */
+            load: number;
+
+            /** HostUsage memoryBytes. */
+            memoryBytes: number;
+
+            /** HostUsage memoryTotalBytes. */
+            memoryTotalBytes: number;
+
+            /** HostUsage diskFreeBytes. */
+            diskFreeBytes: number;
+
+            /** HostUsage diskTotalBytes. */
+            diskTotalBytes: number;
+
+            /**
+             * Creates a new HostUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HostUsage instance
+             */
+            static create(properties: skep.v1.HostUsage.$Shape): skep.v1.HostUsage & skep.v1.HostUsage.$Shape;
+            static create(properties?: skep.v1.HostUsage.$Properties): skep.v1.HostUsage;
+
+            /**
+             * Encodes the specified HostUsage message. Does not implicitly {@link skep.v1.HostUsage.verify|verify} messages.
+             * @param message HostUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HostUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HostUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HostUsage & skep.v1.HostUsage.$Shape} HostUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HostUsage & skep.v1.HostUsage.$Shape;
+        }
+
+        namespace HostUsage {
+
+            /** Properties of a HostUsage. */
+            interface $Properties {
+
+                /** HostUsage cpuShare */
+                cpuShare?: (number|null);
+
+                /** HostUsage load */
+                load?: (number|null);
+
+                /** HostUsage memoryBytes */
+                memoryBytes?: (number|null);
+
+                /** HostUsage memoryTotalBytes */
+                memoryTotalBytes?: (number|null);
+
+                /** HostUsage diskFreeBytes */
+                diskFreeBytes?: (number|null);
+
+                /** HostUsage diskTotalBytes */
+                diskTotalBytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HostUsage. */
+            type $Shape = skep.v1.HostUsage.$Properties;
+        }
+
+        /**
          * Properties of a UsageReport.
          * @deprecated Use skep.v1.UsageReport.$Properties instead.
          */
@@ -25848,6 +25949,12 @@ export namespace skep {
 
             /** UsageReport proxy. */
             proxy?: (skep.v1.ProxyReport.$Properties|null);
+
+            /** UsageReport host. */
+            host?: (skep.v1.HostUsage.$Properties|null);
+
+            /** UsageReport isIdle. */
+            isIdle?: (boolean|null);
 
             /**
              * Creates a new UsageReport instance using the specified properties.
@@ -25886,6 +25993,12 @@ export namespace skep {
 
                 /** UsageReport proxy */
                 proxy?: (skep.v1.ProxyReport.$Properties|null);
+
+                /** UsageReport host */
+                host?: (skep.v1.HostUsage.$Properties|null);
+
+                /** UsageReport isIdle */
+                isIdle?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25988,6 +26101,12 @@ export namespace skep {
             /** NodeUsage proxy. */
             proxy?: (skep.v1.ProxyReport.$Properties|null);
 
+            /** NodeUsage host. */
+            host?: (skep.v1.HostUsage.$Properties|null);
+
+            /** NodeUsage isIdle. */
+            isIdle?: (boolean|null);
+
             /**
              * Creates a new NodeUsage instance using the specified properties.
              * @param [properties] Properties to set
@@ -26028,6 +26147,12 @@ export namespace skep {
 
                 /** NodeUsage proxy */
                 proxy?: (skep.v1.ProxyReport.$Properties|null);
+
+                /** NodeUsage host */
+                host?: (skep.v1.HostUsage.$Properties|null);
+
+                /** NodeUsage isIdle */
+                isIdle?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

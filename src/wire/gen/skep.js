@@ -677,6 +677,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.canary = null;
             Service.prototype.sleep = null;
             Service.prototype.worked = null;
+            Service.prototype.specChangedAtMs = null;
 
             let $oneOfFields;
 
@@ -689,6 +690,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Service.prototype, "_rollbackVersion", {
                 get: $util.oneOfGetter($oneOfFields = ["rollbackVersion"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Service.prototype, "_specChangedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["specChangedAtMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -739,6 +746,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.MoveFailures.encode(message.moveFailures, writer.uint32(250).fork(), _depth + 1).ldelim();
                 if (message.worked != null)
                     $root.skep.v1.Worked.encode(message.worked, writer.uint32(258).fork(), _depth + 1).ldelim();
+                if (message.specChangedAtMs != null)
+                    writer.uint32(321).double(message.specChangedAtMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -886,6 +895,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.worked = $root.skep.v1.Worked.decode(reader, reader.size(), $undefined, _depth + 1, message.worked);
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 1)
+                                break;
+                            message.specChangedAtMs = reader.double();
+                            message._specChangedAtMs = "specChangedAtMs";
                             continue;
                         }
                     }
@@ -39287,6 +39303,152 @@ export const skep = $root.skep = (() => {
             return ProxyReport;
         })();
 
+        v1.HostUsage = (function() {
+
+            const HostUsage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HostUsage.prototype.cpuShare = 0;
+            HostUsage.prototype.load = 0;
+            HostUsage.prototype.memoryBytes = 0;
+            HostUsage.prototype.memoryTotalBytes = 0;
+            HostUsage.prototype.diskFreeBytes = 0;
+            HostUsage.prototype.diskTotalBytes = 0;
+
+            HostUsage.create = function(properties) {
+                return new HostUsage(properties);
+            };
+
+            HostUsage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.cpuShare != null && !$Object.is(message.cpuShare, 0))
+                    writer.uint32(13).float(message.cpuShare);
+                if (message.load != null && !$Object.is(message.load, 0))
+                    writer.uint32(21).float(message.load);
+                if (message.memoryBytes != null && !$Object.is(message.memoryBytes, 0))
+                    writer.uint32(25).double(message.memoryBytes);
+                if (message.memoryTotalBytes != null && !$Object.is(message.memoryTotalBytes, 0))
+                    writer.uint32(33).double(message.memoryTotalBytes);
+                if (message.diskFreeBytes != null && !$Object.is(message.diskFreeBytes, 0))
+                    writer.uint32(41).double(message.diskFreeBytes);
+                if (message.diskTotalBytes != null && !$Object.is(message.diskTotalBytes, 0))
+                    writer.uint32(49).double(message.diskTotalBytes);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HostUsage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HostUsage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 5)
+                                break;
+                            if (!$Object.is(value = reader.float(), 0))
+                                message.cpuShare = value;
+                            else
+                                delete message.cpuShare;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 5)
+                                break;
+                            if (!$Object.is(value = reader.float(), 0))
+                                message.load = value;
+                            else
+                                delete message.load;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.memoryBytes = value;
+                            else
+                                delete message.memoryBytes;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.memoryTotalBytes = value;
+                            else
+                                delete message.memoryTotalBytes;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.diskFreeBytes = value;
+                            else
+                                delete message.diskFreeBytes;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.diskTotalBytes = value;
+                            else
+                                delete message.diskTotalBytes;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HostUsage;
+        })();
+
         v1.UsageReport = (function() {
 
             const UsageReport = function (properties) {
@@ -39299,6 +39461,16 @@ export const skep = $root.skep = (() => {
 
             UsageReport.prototype.tasks = $util.emptyArray;
             UsageReport.prototype.proxy = null;
+            UsageReport.prototype.host = null;
+            UsageReport.prototype.isIdle = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UsageReport.prototype, "_isIdle", {
+                get: $util.oneOfGetter($oneOfFields = ["isIdle"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             UsageReport.create = function(properties) {
                 return new UsageReport(properties);
@@ -39316,6 +39488,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.TaskUsage.encode(message.tasks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.proxy != null)
                     $root.skep.v1.ProxyReport.encode(message.proxy, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.host != null)
+                    $root.skep.v1.HostUsage.encode(message.host, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.isIdle != null)
+                    writer.uint32(32).bool(message.isIdle);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39361,6 +39537,19 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.proxy = $root.skep.v1.ProxyReport.decode(reader, reader.size(), $undefined, _depth + 1, message.proxy);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.host = $root.skep.v1.HostUsage.decode(reader, reader.size(), $undefined, _depth + 1, message.host);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isIdle = reader.bool();
+                            message._isIdle = "isIdle";
                             continue;
                         }
                     }
@@ -39482,6 +39671,16 @@ export const skep = $root.skep = (() => {
             NodeUsage.prototype.nodeId = "";
             NodeUsage.prototype.tasks = $util.emptyArray;
             NodeUsage.prototype.proxy = null;
+            NodeUsage.prototype.host = null;
+            NodeUsage.prototype.isIdle = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeUsage.prototype, "_isIdle", {
+                get: $util.oneOfGetter($oneOfFields = ["isIdle"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             NodeUsage.create = function(properties) {
                 return new NodeUsage(properties);
@@ -39501,6 +39700,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.TaskUsage.encode(message.tasks[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.proxy != null)
                     $root.skep.v1.ProxyReport.encode(message.proxy, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.host != null)
+                    $root.skep.v1.HostUsage.encode(message.host, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.isIdle != null)
+                    writer.uint32(40).bool(message.isIdle);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39555,6 +39758,19 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.proxy = $root.skep.v1.ProxyReport.decode(reader, reader.size(), $undefined, _depth + 1, message.proxy);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.host = $root.skep.v1.HostUsage.decode(reader, reader.size(), $undefined, _depth + 1, message.host);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isIdle = reader.bool();
+                            message._isIdle = "isIdle";
                             continue;
                         }
                     }

@@ -1,5 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { listFindingsAbout, listProblems, type ProblemSources } from '#dashboard/page/overview/problem-list.js'
+import {
+  listFindingsAbout,
+  listProblems,
+  withoutKeptProblems,
+  type ProblemSources,
+} from '#dashboard/page/overview/problem-list.js'
 import type { Finding, HostReport } from '#model/doctor-report.js'
 
 const finding = (Check: string, Message: string, Level: Finding['Level'] = 'problem'): Finding => ({
@@ -54,7 +59,41 @@ describe("the dashboard's list of problems", () => {
     const report = { Hosts: [host('a', backup, finding('disk', 'room', 'ok'))], Between: [], Services: [name] }
     assert.deepEqual(describeProblems({ report }), ['a: data is overdue -> /volumes'])
     assert.deepEqual(describeProblems({ report, isManager: false }), ['data is overdue -> /volumes'])
-    assert.deepEqual([listFindingsAbout('volumes', report), listFindingsAbout('routes', report)], [[backup], [name]])
+    assert.deepEqual(
+      [listFindingsAbout('volumes', [], report), listFindingsAbout('routes', [], report)],
+      [[backup], [name]],
+    )
+  })
+
+  it("leads each of the leader's problems to its page, with a dead node first and alike hosts together", () => {
+    const rsync = { Code: 'program-missing' } as const
+    const findings: ProblemSources['findings'] = [
+      {
+        ...finding('deployment', 'shop has failed'),
+        Code: 'deployment-failed',
+        Subject: { Kind: 'stack', ID: 'shop', Name: 'shop' },
+      },
+      { ...finding('programs', 'a: no rsync', 'warning'), ...rsync, NodeID: 'a', Since: '2030-01-02T00:00:00.000Z' },
+      { ...finding('programs', 'b: no rsync', 'warning'), ...rsync, NodeID: 'b', Since: '2030-01-01T00:00:00.000Z' },
+      { ...finding('programs', 'd: no rsync'), ...rsync, NodeID: 'd' },
+      { ...finding('backup', 'data is overdue'), Code: 'backup-late', NodeID: 'c' },
+      { ...finding('managers', 'one more ends the quorum'), Code: 'quorum-at-risk' },
+      { ...finding('nodes', 'c is down'), Code: 'node-down', NodeID: 'c' },
+    ]
+    assert.deepEqual(describeProblems({ findings }), [
+      'c is down -> /nodes/c',
+      'one more ends the quorum -> /nodes',
+      'd: no rsync -> /nodes/d',
+      'shop has failed -> /stacks/shop',
+      'data is overdue -> /volumes',
+      'a, b: no rsync -> /nodes/b',
+    ])
+  })
+
+  it("repeats none of the leader's problems from the doctor's report", () => {
+    const [expired, name] = [finding('certificate', 'expired'), finding('name', 'it has no address', 'warning')]
+    const report = withoutKeptProblems({ Hosts: [], Between: [], Services: [expired, name] })
+    assert.deepEqual(listFindingsAbout('routes', [expired], report), [expired, name])
   })
 
   it('names containers that restart or are unhealthy', () => {

@@ -60,6 +60,12 @@ describe("a service's tasks in the dashboard", () => {
     assert.equal(labelOf(task(1, 1, 'failed', 'exit 3'), task(1, 2, 'running'), task(2, 3, 'preparing')), 'starting')
   })
 
+  it('says the same of a crash loop whether its task runs at the moment or not', () => {
+    const loop = { Check: 'tasks', Level: 'problem', Message: '', Code: 'service-restarting' } as const
+    for (const state of ['running', 'failed'] as const)
+      assert.equal(serviceHealth(service, [task(1, 1, state)], [loop], new Map()).label, 'keeps failing')
+  })
+
   it('tells each reason once, with its latest task', () => {
     assert.deepEqual(describeTroubles(10_000), ['3@3 failed: exit 3 ×2', '4@5 waiting: no suitable node ×1'])
   })

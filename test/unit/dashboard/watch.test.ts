@@ -1,6 +1,10 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import { watchSwarm } from '#daemon/backends/swarm-watch.js'
 import type { StateItem } from '#dashboard/server/operations/state.js'
+import { writeSpec } from '#manager/specs/write-spec.js'
+import { useRelease } from '#manager/store/releases.js'
+import { problemsFeature, problemsSince, serviceSubject } from '#model/problem.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import { PageSocket, startDashboardServer } from '../../support/dashboard-socket.js'
 import { startManagerDaemon } from '../../support/manager-daemon.js'
@@ -21,6 +25,7 @@ function startWatch({ store }: TestManager, hasLeader = (): boolean => true): ()
       Tasks: round.flatMap(({ Tasks = [] }) => Tasks),
       Removed: round.flatMap(({ Removed = [] }) => Removed),
       Findings: round.flatMap(({ Findings = [] }) => Findings),
+      HasProblemSet: round.at(-1)?.HasProblemSet ?? false,
       HasLeader: round.at(-1)?.HasLeader ?? false,
     }
   }
@@ -40,7 +45,15 @@ describe('the watch of a swarm', () => {
     const readRound = startWatch(manager)
     const first = await readRound()
     assert.deepEqual([first.Nodes.length, first.Services.length, first.Tasks.length], [2, 1, 3])
-    const nothing = { Nodes: [], Services: [], Tasks: [], Removed: [], Findings: [], HasLeader: true }
+    const nothing = {
+      Nodes: [],
+      Services: [],
+      Tasks: [],
+      Removed: [],
+      Findings: [],
+      HasProblemSet: false,
+      HasLeader: true,
+    }
     assert.deepEqual(await readRound(), nothing)
 
     await manager.updateSpec('web', (spec) => ({ ...spec, mode: { kind: 'replicated', replicas: 2 } }))
@@ -83,7 +96,7 @@ describe('the watch of a swarm', () => {
     assert.equal((await readRound()).Tasks[0]?.UpToDate, false)
   })
 
-  it('names the node and the service that are down, and a missing leader', async () => {
+  it('names the node and the service that are down where no set of problems is kept, and a missing leader', async () => {
     await using manager = await TestManager.lead(1)
     await manager.create('web')
     await manager.pass(1_000)
@@ -100,6 +113,60 @@ describe('the watch of a swarm', () => {
     )
     assert.match(Findings[1]?.Message ?? '', /^web is down/)
     assert.equal(HasLeader, false)
+  })
+
+  it("has the leader's open problems with their starts and the restarts, and judges nothing itself", async () => {
+    await using manager = await TestManager.lead(1)
+    await manager.create('web')
+    await manager.stop()
+    await manager.store.update((tx) => useRelease(tx, problemsSince, problemsFeature))
+    await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+    const readRound = startWatch(manager)
+    const first = await readRound()
+    assert.deepEqual([first.Findings, first.HasProblemSet], [[], true])
+    const subject = serviceSubject(manager.service('web'))
+    const rest = {
+      code: 'service-restarting',
+      subject,
+      level: 'problem',
+      remedy: '',
+      sinceMs: 0,
+      nodeId: '',
+      causeId: '',
+    } as const
+    await manager.store.update((tx) => {
+      for (const id of ['a', 'b']) tx.create('problem', { ...rest, id, message: id })
+      tx.create('serviceRestarts', { id: subject.id, total: 4, recent: [] })
+    })
+    const second = await readRound()
+    assert.deepEqual([second.Findings.length, second.Services[0]?.Skep?.Restarts?.Total], [2, 4])
+    await manager.store.update((tx) =>
+      tx.update('problem', { ...must(tx.get('problem', 'a'), 'it is there'), endedMs: 1 }),
+    )
+    assert.deepEqual(
+      (await readRound()).Findings.map(({ Message, ServiceID, Since }) => [Message, ServiceID, Since]),
+      [['b', subject.id, '1970-01-01T00:00:00.000Z']],
+    )
+  })
+
+  it("says when a service was changed, apart from the swarm's own steps, and where a rollback leads", async () => {
+    await using manager = await TestManager.lead(1)
+    await manager.create('web')
+    await manager.stop()
+    const readRound = startWatch(manager)
+    const write = async (cause: 'update' | 'scale' | 'rollback', nowMs: number, replicas = 0): Promise<unknown[]> => {
+      const service = manager.service('web')
+      const spec = { ...service.spec, mode: { kind: 'replicated', replicas } } as const
+      const change = cause === 'rollback' ? { cause, service } : { cause, service, spec }
+      await manager.store.update((tx) => writeSpec(tx, change, { actor: { kind: 'socket' }, nowMs }))
+      const { ChangedAt = '', PreviousIsNewer } = (await readRound()).Services[0]?.Skep ?? {}
+      return [Date.parse(ChangedAt), PreviousIsNewer]
+    }
+    assert.deepEqual(await write('update', 1_000, 2), [1_000, false])
+    assert.deepEqual(await write('update', 2_000, 2), [1_000, false])
+    assert.deepEqual(await write('scale', 3_000, 3), [1_000, false])
+    assert.deepEqual(await write('rollback', 4_000), [4_000, true])
+    assert.deepEqual(await write('rollback', 5_000), [5_000, false])
   })
 
   it("reaches a page through the API, without the values of a service's variables", async () => {

@@ -2,8 +2,10 @@ import './doctor-findings.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { DoctorReport, Finding } from '#model/doctor-report.js'
+import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
 import { useCall } from '../live/hooks.js'
-import { findings, hasLeader } from '../live/state.js'
+import { findings, hasLeader, hasProblemSet } from '../live/state.js'
+import { withoutKeptProblems } from '../overview/problem-list.js'
 import { ProblemRow } from '../overview/problems.js'
 import { ErrorNote, Section } from './layout.js'
 import { Dot } from './status.js'
@@ -12,7 +14,7 @@ const doctorEveryMs = 60_000
 
 interface DoctorFindingsProps {
   title: string
-  select(report: DoctorReport | undefined): Finding[]
+  select(live: readonly ObjectFinding[], report: DoctorReport | undefined): Finding[]
   /** Whether to draw nothing without a fault. */
   isOptional?: boolean
 }
@@ -20,10 +22,10 @@ interface DoctorFindingsProps {
 /** Faults with their remedies, and then the checks that have passed. */
 export function DoctorFindings({ title, select, isOptional }: DoctorFindingsProps): VNode | null {
   const [round, setRound] = useState(0)
-  const nodeFaults = findings.value.filter(({ NodeID }) => NodeID !== undefined).length
-  const version = `${round} ${hasLeader.value} ${nodeFaults}`
+  const faults = findings.value.filter(({ ServiceID }) => ServiceID === undefined).length
+  const version = `${round} ${hasLeader.value} ${faults}`
   const { value: report, error } = useCall('state.doctor', undefined, { everyMs: doctorEveryMs, version })
-  const all = select(report)
+  const all = select(findings.value, report && hasProblemSet.value ? withoutKeptProblems(report) : report)
   const passed = all.filter(({ Level }) => Level === 'ok')
   if (isOptional && passed.length === all.length) return null
   const withoutFindings = report || error ? 'The doctor has no report.' : 'The hosts are being checked.'

@@ -34,6 +34,21 @@ export function Time({ at }: { at: string | number | undefined }): VNode | null 
   )
 }
 
+/** `Since 29 Dec, 03:12 (5 h ago)`, in the browser's time zone. */
+export function Since({ at }: { at: string }): VNode {
+  const start = new Date(at).toLocaleString('en-GB', {
+    day: 'numeric',
+    month: 'short',
+    hour: '2-digit',
+    minute: '2-digit',
+  })
+  return (
+    <span>
+      Since {start} (<Time at={at} />)
+    </span>
+  )
+}
+
 function describeAge(ageMs: number): string {
   if (Math.abs(ageMs) < 2_000) return 'just now'
   return ageMs > 0 ? `${formatDuration(ageMs)} ago` : `in ${formatDuration(-ageMs)}`

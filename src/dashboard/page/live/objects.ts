@@ -102,8 +102,12 @@ export function serviceHealth(
   const update = service.UpdateStatus?.State
   if (service.Skep?.Canary?.State === 'waiting' && running >= desired) return health('busy', 'canary')
   if (update === 'paused' || update === 'rollback_paused') return health('bad', 'update paused')
+  // The label stays the same while the tasks come and go.
+  if (findings.some(({ Code }) => Code === 'service-restarting')) return health('bad', 'keeps failing')
   if (findings.some(({ Level }) => Level === 'problem')) {
     if (isJob(service)) return health('bad', 'failed')
+    if (running >= desired && findings.some(({ Code }) => Code === 'update-failed'))
+      return health('warning', 'update failed')
     return running === 0 ? health('bad', 'down') : health('warning', 'degraded')
   }
   if (update === 'updating') return health('busy', 'updating')

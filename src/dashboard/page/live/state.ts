@@ -21,6 +21,8 @@ export const services = signal<ReadonlyMap<string, SwarmService>>(new Map())
 /** With the tasks that have ended. */
 export const tasks = signal<ReadonlyMap<string, TaskSummary>>(new Map())
 export const findings = signal<readonly ObjectFinding[]>([])
+/** Whether `findings` are the leader's whole set of problems, and restarts are counted. Older managers do neither. */
+export const hasProblemSet = signal(false)
 /** Empty on a manager. */
 export const containers = signal<readonly ContainerSummary[]>([])
 
@@ -59,6 +61,7 @@ export function followState(): void {
     applyRound(tasks, round, 'Tasks', isFirst)
     const found = round.at(-1)?.Findings
     if (found || isFirst) findings.value = found ?? []
+    hasProblemSet.value = round.at(-1)?.HasProblemSet ?? false
     if (nextHost?.isManager) containers.value = []
     if (nextHost) host.value = nextHost
     hasLeader.value = isCurrent

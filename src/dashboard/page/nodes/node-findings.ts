@@ -1,5 +1,6 @@
 import type { DoctorReport, Finding } from '#model/doctor-report.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
+import { isBetweenHosts } from '../overview/problem-list.js'
 
 /** The checks between hosts that the live findings have sooner. */
 const liveChecks = new Set(['nodes', 'ports', 'managers'])
@@ -8,7 +9,7 @@ const levels = ['problem', 'warning', 'ok']
 /** The findings about all nodes and between them, the worst first. */
 export function listSwarmFindings(live: readonly ObjectFinding[], report: DoctorReport | undefined): ObjectFinding[] {
   const between = report?.Between.filter((finding) => !liveChecks.has(finding.Check) || isUnanswered(finding)) ?? []
-  return sortByLevel([...live.filter(({ ServiceID }) => ServiceID === undefined), ...between])
+  return sortByLevel([...live.filter(isBetweenHosts), ...between])
 }
 
 /** The findings about one node, the worst first. */
@@ -21,7 +22,7 @@ export function listNodeFindings(
   return sortByLevel([...live.filter(({ NodeID, ServiceID }) => NodeID === nodeId && ServiceID === undefined), ...own])
 }
 
-/** Only the doctor asks the nodes, so the live findings lack this one. */
+/** Without the leader's set of problems, the live findings lack this one. */
 function isUnanswered({ Message }: Finding): boolean {
   return Message.includes(' did not answer: ')
 }

@@ -5,7 +5,7 @@ import { Empty, Facts, PageHeader, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Time } from '../components/time.js'
 import { nodeHealth, nodeName, nodeRole } from '../live/objects.js'
-import { findings, nodes } from '../live/state.js'
+import { nodes } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { AvailabilityButtons, DrainProgress } from './availability.js'
@@ -38,7 +38,7 @@ function NodePage({ reference }: PageProps): VNode {
       >
         <AvailabilityButtons node={node} />
       </PageHeader>
-      <DoctorFindings title="Doctor" select={(report) => listNodeFindings(id, findings.value, report)} />
+      <DoctorFindings title="Doctor" select={(live, report) => listNodeFindings(id, live, report)} />
       {(isInTrouble || node.Spec?.Availability !== 'active') && <DrainProgress node={node} />}
       <NodeUsage nodeId={id} />
       <NodeTasks node={node} />

@@ -9,7 +9,7 @@ import { usageEveryMs } from '../components/usage-charts.js'
 import { compareNames, formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { isCurrent, nodeHealth, nodeName, nodeRole } from '../live/objects.js'
-import { findings, nodes, tasksByNode } from '../live/state.js'
+import { nodes, tasksByNode } from '../live/state.js'
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
 import { listSwarmFindings } from './node-findings.js'
@@ -53,7 +53,7 @@ function Nodes(): VNode {
           This prints the command with which another host joins.
         </Empty>
       )}
-      <DoctorFindings title="Between hosts" select={(report) => listSwarmFindings(findings.value, report)} />
+      <DoctorFindings title="Between hosts" select={listSwarmFindings} />
     </>
   )
 }

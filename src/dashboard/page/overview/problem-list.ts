@@ -2,12 +2,13 @@ import type { DoctorReport, Finding } from '#model/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
+import { problemKindOf } from '#model/problem-codes.js'
 import { compareNames } from '../format.js'
 import { containerHealth, containerName, serviceName } from '../live/objects.js'
 import { paths } from '../paths.js'
 
 /** A sentence about something that is wrong, and the page that shows more. */
-export interface Problem extends Finding {
+export interface Problem extends ObjectFinding {
   href?: string | undefined
 }
 
@@ -15,37 +16,86 @@ export interface ProblemSources {
   findings: readonly ObjectFinding[]
   services: ReadonlyMap<string, SwarmService>
   containers: readonly ContainerSummary[]
-  /** Up to a minute old. */
+  /** Only where no leader keeps the set of problems. Up to a minute old. */
   report: DoctorReport | undefined
   isManager: boolean
 }
 
 /** The doctor's checks that the live findings have sooner. */
-const liveChecks = new Set(['nodes', 'ports', 'managers', 'tasks', 'job', 'update'])
+const liveChecks = new Set(['nodes', 'ports', 'managers', 'tasks', 'job', 'update', 'settings'])
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
 const volumeChecks = new Set(['backup', 'standby copy', 'volume move', 'volume kept aside'])
 
 /** Problems before warnings, and within each, nodes before services, because they are often the cause. */
 export function listProblems({ findings, services, containers, report, isManager }: ProblemSources): Problem[] {
-  const ofServices = findings.flatMap(({ ServiceID, ...finding }) => {
-    const service = services.get(ServiceID ?? '')
+  const ofServices = findings.flatMap((finding) => {
+    const service = services.get(finding.ServiceID ?? '')
     return service ? { ...finding, href: paths.service(serviceName(service)) } : []
   })
-  const ofNodes = findings
+  const others = findings
     .filter(({ ServiceID }) => ServiceID === undefined)
-    .map((finding) => ({ ...finding, href: finding.NodeID ? paths.node(finding.NodeID) : paths.nodes }))
+    .map((finding) => ({ ...finding, href: findPage(finding) }))
+  const isDown = ({ Code }: Finding): number => Number(Code === 'node-down')
   const all: Problem[] = [
-    ...ofNodes,
+    ...others.filter(isBetweenHosts).sort((a, b) => isDown(b) - isDown(a)),
+    ...mergeHosts(others.filter((finding) => sectionOf(finding) === 'host')),
     ...ofServices.sort((a, b) => compareNames(a.Message, b.Message)),
+    ...others.filter((finding) => sectionOf(finding) === 'services'),
     ...containers.flatMap(describeContainer),
     ...(report ? describeReport(report, isManager) : []),
   ]
   return ['problem', 'warning'].flatMap((level) => all.filter(({ Level }) => Level === level))
 }
 
-/** The doctor's findings that lead to the page of routes or of volumes. */
-export function listFindingsAbout(kind: 'routes' | 'volumes', report: DoctorReport | undefined): Finding[] {
-  const all = [...(report?.Services ?? []), ...(report?.Hosts.flatMap(({ Findings }) => Findings) ?? [])]
+/** An older daemon's live findings have no codes. Those that are not about a service are about nodes. */
+const sectionOf = ({ Code }: Finding): string => (Code ? problemKindOf(Code).section : 'between')
+
+export const isBetweenHosts = (finding: ObjectFinding): boolean =>
+  finding.ServiceID === undefined && sectionOf(finding) === 'between'
+
+function findPage(finding: ObjectFinding): string | undefined {
+  const { Check, Subject, NodeID } = finding
+  if (routeChecks.has(Check)) return paths.routes
+  if (volumeChecks.has(Check)) return paths.volumes
+  if (Subject?.Kind === 'stack') return paths.stack(Subject.Name)
+  if (NodeID) return paths.node(NodeID)
+  return isBetweenHosts(finding) ? paths.nodes : undefined
+}
+
+/** Hosts that were set up alike have the same faults, which are told once. Each message begins with `HOST: `. */
+function mergeHosts(problems: readonly Problem[]): Problem[] {
+  const merged = new Map<string, { first: Problem; text: string; names: string[] }>()
+  for (const problem of problems.toSorted((a, b) => compareNames(a.Since ?? '', b.Since ?? ''))) {
+    const [name = ''] = problem.Message.split(': ', 1)
+    const text = problem.Message.slice(name.length)
+    const same = merged.get(problem.Level + text) ?? { first: problem, text, names: [] }
+    same.names.push(name)
+    merged.set(problem.Level + text, same)
+  }
+  return [...merged.values()].map(({ first, text, names }) => {
+    const subject =
+      names.length > 3 ? `${names[0] ?? ''} and ${names.length - 1} other nodes` : names.sort(compareNames).join(', ')
+    return { ...first, Message: subject + text }
+  })
+}
+
+/** What a report adds to the leader's problems: the checks that have passed, and the look-ups of names, which only doctor makes. */
+export function withoutKeptProblems({ Hosts, Between, Services = [] }: DoctorReport): DoctorReport {
+  const isExtra = ({ Level, Check }: Finding): boolean => Level === 'ok' || Check === 'name'
+  return {
+    Hosts: Hosts.map((host) => ({ ...host, Findings: host.Findings.filter(isExtra) })),
+    Between: Between.filter(isExtra),
+    Services: Services.filter(isExtra),
+  }
+}
+
+/** The findings that lead to the page of routes or of volumes. */
+export function listFindingsAbout(
+  kind: 'routes' | 'volumes',
+  live: readonly Finding[],
+  report: DoctorReport | undefined,
+): Finding[] {
+  const all = [...live, ...(report?.Services ?? []), ...(report?.Hosts.flatMap(({ Findings }) => Findings) ?? [])]
   return all.filter(({ Check }) => (kind === 'routes' ? routeChecks : volumeChecks).has(Check))
 }
 
@@ -59,24 +109,15 @@ function describeContainer(container: ContainerSummary): Problem[] {
 }
 
 function describeReport({ Hosts, Between, Services = [] }: DoctorReport, isManager: boolean): Problem[] {
-  const placeOf = ({ Check }: Finding): string | undefined =>
-    routeChecks.has(Check) ? paths.routes : volumeChecks.has(Check) ? paths.volumes : paths.nodes
   const ofSwarm = [...Between, ...Services]
     .filter(({ Check }) => !liveChecks.has(Check))
-    .map((finding) => ({ ...finding, href: placeOf(finding) }))
-  // Hosts that were set up alike have the same faults, which are told once.
-  const ofHosts = new Map<string, { finding: Finding; names: string[]; nodeId: string }>()
-  for (const { Hostname, NodeID, Findings } of Hosts)
-    for (const finding of Findings) {
-      const same = ofHosts.get(finding.Message) ?? { finding, names: [], nodeId: NodeID }
-      same.names.push(Hostname)
-      ofHosts.set(finding.Message, same)
-    }
-  const merged = [...ofHosts.values()].map(({ finding, names, nodeId }): Problem => {
-    const place = volumeChecks.has(finding.Check) ? paths.volumes : undefined
-    if (!isManager) return { ...finding, ...(place && { href: place }) }
-    const subject = names.length > 3 ? `${names[0] ?? ''} and ${names.length - 1} other nodes` : names.join(', ')
-    return { ...finding, Message: `${subject}: ${finding.Message}`, href: place ?? paths.node(nodeId) }
-  })
-  return [...ofSwarm, ...merged]
+    .map((finding) => ({ ...finding, href: findPage(finding) }))
+  const ofHosts = Hosts.flatMap(({ Hostname, NodeID, Findings }) =>
+    Findings.map((finding): Problem => {
+      const place = volumeChecks.has(finding.Check) ? paths.volumes : undefined
+      if (!isManager) return { ...finding, href: place }
+      return { ...finding, Message: `${Hostname}: ${finding.Message}`, href: place ?? paths.node(NodeID) }
+    }),
+  )
+  return [...ofSwarm, ...(isManager ? mergeHosts(ofHosts) : ofHosts)]
 }

@@ -2,8 +2,12 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { DoctorReport } from '#model/doctor-report.js'
 import { Dot } from '../components/status.js'
+import { Since } from '../components/time.js'
+import { formatCount } from '../format.js'
+import { reachesDaemon } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
-import { containers, findings, hasLeader, host, services } from '../live/state.js'
+import { containers, findings, hasLeader, hasProblemSet, healthByService, host, services } from '../live/state.js'
+import { paths } from '../paths.js'
 import { listProblems, type Problem } from './problem-list.js'
 
 /** The doctor asks every node, so it runs rarely. */
@@ -17,8 +21,8 @@ export function Problems(): VNode {
   const [showsAll, setShowsAll] = useState(false)
   const isManager = host.value?.isManager ?? false
   const version = `${isManager} ${hasLeader.value}`
-  const doctor = useCall('state.doctor', undefined, { everyMs: doctorEveryMs, version })
-  lastReport = doctor.value ?? lastReport
+  const doctor = useCall('state.doctor', undefined, { everyMs: doctorEveryMs, version, skip: hasProblemSet.value })
+  lastReport = hasProblemSet.value ? undefined : (doctor.value ?? lastReport)
   const problems = listProblems({
     findings: findings.value,
     services: services.value,
@@ -33,7 +37,7 @@ export function Problems(): VNode {
         {shown.map((problem) => (
           <ProblemRow key={problem.Message} {...problem} />
         ))}
-        {problems.length === 0 && <NoProblemRow isChecked={lastReport !== undefined} error={doctor.error} />}
+        {problems.length === 0 && <NoProblemRow doubt={findDoubt(doctor.error)} />}
       </ul>
       {problems.length > shown.length && (
         <button type="button" class="quiet show-more" onClick={() => setShowsAll(true)}>
@@ -44,7 +48,10 @@ export function Problems(): VNode {
   )
 }
 
-export function ProblemRow({ Level, Message, Remedy, href }: Problem): VNode {
+export function ProblemRow({ Level, Message, Remedy, Code, Subject, Since: since, href }: Problem): VNode {
+  // The page can show the logs for which the remedy has a command.
+  const hasLogs = Subject?.Kind === 'service' && /skep service (logs|runs --logs) /.test(Remedy ?? '')
+  const remedy = Code === 'service-restarting' ? undefined : Remedy
   const [, subject = Message, reason = ''] = /^(.+?)(: .*)$/s.exec(Message) ?? []
   const sentence = (
     <>
@@ -56,23 +63,48 @@ export function ProblemRow({ Level, Message, Remedy, href }: Problem): VNode {
     <li class="problem" data-tone={Level === 'problem' ? 'bad' : 'warning'}>
       <span class="dot" role="img" aria-label={Level} />
       <div>
-        {href === undefined ? sentence : <a href={href}>{sentence}</a>}
-        {Remedy && <div class="problem-remedy">{markCommands(Remedy)}</div>}
+        {href === undefined ? (
+          sentence
+        ) : (
+          <a class="problem-link" href={href}>
+            {sentence}
+          </a>
+        )}
+        {(since || hasLogs) && (
+          <div class="problem-remedy row">
+            {since && <Since at={since} />}
+            {hasLogs && <a href={paths.logs({ service: Subject.Name })}>Open the logs</a>}
+          </div>
+        )}
+        {remedy && <div class="problem-remedy">{markCommands(remedy)}</div>}
       </div>
     </li>
   )
 }
 
-function NoProblemRow({ isChecked, error }: { isChecked: boolean; error: string | undefined }): VNode {
-  const isSure = isChecked && error === undefined && hasLeader.value
-  const note =
-    error === undefined ? 'Disks, certificates and backups are being checked.' : `The hosts cannot be checked: ${error}`
+/** Why an empty list of problems does not prove that all is well. */
+function findDoubt(doctorError: string | undefined): string | undefined {
+  if (!hasLeader.value || !reachesDaemon.value) return 'This page is not live.'
+  if (!hasProblemSet.value) {
+    if (doctorError !== undefined) return `The hosts cannot be checked: ${doctorError}`
+    if (host.value?.isManager)
+      return 'A manager is too old to keep track of problems, so some go unnoticed. Upgrade skep on all managers.'
+    return lastReport ? undefined : 'Disks, certificates and backups are being checked.'
+  }
+  const unsettled = [...healthByService.value.values()].filter(
+    ({ tone, running, desired }) => tone !== 'idle' && running < desired,
+  )
+  return unsettled.length > 0 ? `Some tasks of ${formatCount(unsettled.length, 'service')} do not run yet.` : undefined
+}
+
+function NoProblemRow({ doubt }: { doubt: string | undefined }): VNode {
+  const isSure = doubt === undefined
   return (
     <li class="problem">
       <Dot tone={isSure ? 'good' : 'idle'} />
       <div>
         <strong>{isSure ? 'Everything runs as it should' : 'No problem is known'}</strong>
-        {(!isChecked || error !== undefined) && <div class="problem-remedy">{note}</div>}
+        {doubt && <div class="problem-remedy">{doubt}</div>}
       </div>
     </li>
   )

@@ -81,7 +81,11 @@ function Routes({ query }: PageProps): VNode {
             rows={rows}
             keyOf={({ URL, ServiceID }) => `${URL} ${ServiceID}`}
           />
-          <DoctorFindings isOptional title="Doctor" select={(report) => listFindingsAbout('routes', report)} />
+          <DoctorFindings
+            isOptional
+            title="Doctor"
+            select={(live, report) => listFindingsAbout('routes', live, report)}
+          />
           <Requests serviceIds={new Set(rows.map(({ ServiceID }) => ServiceID))} />
         </>
       )}

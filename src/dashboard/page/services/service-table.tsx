@@ -8,7 +8,7 @@ import { Time } from '../components/time.js'
 import { compareNames, formatBytes, formatCount, formatImage, formatPercent } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { serviceName, type ServiceHealth } from '../live/objects.js'
-import { healthByService } from '../live/state.js'
+import { hasProblemSet, healthByService } from '../live/state.js'
 import { paths } from '../paths.js'
 import { describeMode, imageOf } from './service-facts.js'
 
@@ -32,6 +32,11 @@ const columns: readonly Column<Row>[] = [
   },
   { title: 'State', render: ({ health }) => <Badge {...health} /> },
   { title: 'Tasks', isNumber: true, render: ({ health }) => `${health.running}/${health.desired}` },
+  {
+    title: 'Restarts',
+    isNumber: true,
+    render: ({ service }) => (hasProblemSet.value ? (service.Skep?.Restarts?.Total ?? 0).toLocaleString('en') : '–'),
+  },
   { title: 'Mode', isOptional: true, render: ({ service }) => <span class="muted">{describeMode(service)}</span> },
   { title: 'Image', isOptional: true, render: ({ service }) => <code>{formatImage(imageOf(service))}</code> },
   {

@@ -5,6 +5,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import { Empty, PageHeader } from '../components/layout.js'
 import { ActionWarnings } from '../components/plan.js'
 import { Badge } from '../components/status.js'
+import { Time } from '../components/time.js'
 import { formatCount, formatImage } from '../format.js'
 import { serviceName, stackOf } from '../live/objects.js'
 import { findService, healthByService, tasksByService } from '../live/state.js'
@@ -42,6 +43,7 @@ function Service({ service }: { service: SwarmService }): VNode {
   const [id, name, stack] = [service.ID ?? '', serviceName(service), stackOf(service)]
   const tasks = tasksByService.value.get(id) ?? []
   const health = healthByService.value.get(id)
+  const restarts = service.Skep?.Restarts
   const summary = (
     <>
       {stack !== '' && (
@@ -53,6 +55,12 @@ function Service({ service }: { service: SwarmService }): VNode {
       {health &&
         health.desired > 0 &&
         ` · ${health.running.toLocaleString('en')} of ${formatCount(health.desired, 'task')} running`}
+      {restarts && (
+        <>
+          {' '}
+          · {formatCount(restarts.Total, 'restart')}, the last <Time at={restarts.LastAt} />
+        </>
+      )}
     </>
   )
   return (

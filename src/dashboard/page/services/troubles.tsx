@@ -5,36 +5,35 @@ import { formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { nodeName, taskName } from '../live/objects.js'
 import { findings, nodes } from '../live/state.js'
+import { ProblemRow } from '../overview/problems.js'
 import { paths } from '../paths.js'
 import { hasLog, listTroubles, type ServiceProps, type Trouble } from './task-rows.js'
+import { isUpdateOpen } from './update-progress.js'
 
 const troublesShownMax = 3
 const linesShown = 8
 /** Changes every 10 s, which is often enough to forget a failure. */
 const coarseNowMs = computed(() => nowMs.value - (nowMs.value % 10_000))
 
-/** Why tasks fail or wait, with the last lines that a failed one wrote. */
+/** The service's problems, and why its tasks fail or wait, with the last lines that a failed one wrote. */
 export function Troubles({ service, tasks }: ServiceProps): VNode | null {
   const troubles = listTroubles({ service, tasks }, coarseNowMs.value)
-  // A paused update has a section of its own, and the tasks tell more than a finding about them.
-  const others = findings.value.filter(
-    ({ ServiceID, Check, Level }) =>
-      ServiceID === service.ID && Check !== 'update' && Level !== 'ok' && troubles.length === 0,
+  // An update that is paused or waits has a section of its own.
+  const problems = findings.value.filter(
+    ({ ServiceID, Check }) => ServiceID === service.ID && !(Check === 'update' && isUpdateOpen(service)),
   )
-  if (troubles.length + others.length === 0) return null
+  if (troubles.length + problems.length === 0) return null
   return (
     <section class="card service-troubles" aria-label="What is wrong">
+      {problems.length > 0 && (
+        <ul>
+          {problems.map((problem) => (
+            <ProblemRow key={problem.Message} {...problem} />
+          ))}
+        </ul>
+      )}
       {troubles.slice(0, troublesShownMax).map((trouble) => (
         <TroubleRow key={trouble.reason} {...trouble} name={taskName(trouble.task, service)} />
-      ))}
-      {others.map(({ Message, Remedy, Level }) => (
-        <div key={Message} class="service-trouble" data-tone={Level === 'problem' ? 'bad' : 'warning'}>
-          <span class="dot" />
-          <div>
-            <strong>{Message}</strong>
-            {Remedy && <p class="muted">{Remedy}</p>}
-          </div>
-        </div>
       ))}
       {troubles.length > troublesShownMax && (
         <p class="service-trouble muted">

@@ -112,7 +112,7 @@ function Volumes({ query }: PageProps): VNode {
           A volume keeps data when its container is replaced.
         </Empty>
       )}
-      <DoctorFindings isOptional title="Doctor" select={(report) => listFindingsAbout('volumes', report)} />
+      <DoctorFindings isOptional title="Doctor" select={(live, report) => listFindingsAbout('volumes', live, report)} />
     </>
   )
 }
