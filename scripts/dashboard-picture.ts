@@ -44,7 +44,7 @@ try {
       script,
     )
   }
-  const viewport = { width: 1100, height: 600 }
+  const viewport = { width: 1200, height: 600 }
   await using session = await openDashboard(`unix://${manager.socketPath}`, { viewport })
   const { page } = session
   page.setDefaultTimeout(120_000)

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { listPoints } from '#dashboard/page/components/chart-points.js'
+import { chooseTimeRange, listPoints } from '#dashboard/page/components/chart-points.js'
 import { serviceHealth } from '#dashboard/page/live/objects.js'
 import { listTaskRows, listTroubles } from '#dashboard/page/services/task-rows.js'
 import { countProgress, isUpdateOpen } from '#dashboard/page/services/update-progress.js'
@@ -163,6 +163,14 @@ describe("the changes of a service's last update", () => {
 })
 
 describe("the points of a service's chart", () => {
+  it('span at least a minute', () => {
+    assert.deepEqual([[], [500], [100, 500]].map(chooseTimeRange), [
+      [null, null],
+      [440, 500],
+      [100, 500],
+    ])
+  })
+
   it('begin with the first known one, and keep later gaps', () => {
     const history = { Start: new Date(100_000).toISOString(), StepSeconds: 10, CPUs: [null, 1, null, 0] }
     assert.deepEqual(listPoints(history as UsageHistoryJson, 'CPUs'), { times: [110, 120, 130], values: [1, null, 0] })

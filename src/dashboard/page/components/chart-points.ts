@@ -1,5 +1,13 @@
 import type { UsageHistoryJson } from '#model/usage.js'
 
+const spanMinSeconds = 60
+
+/** The ends of the time axis. For a single point, uPlot would choose a range of years. */
+export function chooseTimeRange(times: readonly number[]): [number, number] | [null, null] {
+  const [first, last] = [times[0], times.at(-1)]
+  return first === undefined || last === undefined ? [null, null] : [Math.min(first, last - spanMinSeconds), last]
+}
+
 /** The times and values of a figure, from its first known point on. */
 export function listPoints(
   history: UsageHistoryJson | null | undefined,

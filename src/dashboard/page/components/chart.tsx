@@ -4,9 +4,9 @@ import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import { isDark } from '../shell/theme.js'
+import { chooseTimeRange } from './chart-points.js'
 
 const heightPx = 140
-const spanMinSeconds = 60
 
 export interface ChartSeries {
   label: string
@@ -79,8 +79,7 @@ function createOptions(
     height: heightPx,
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
-      // Around a single point, uPlot would choose a range of years.
-      x: { range: (_plot, min, max) => (max == null ? [null, null] : [Math.min(min, max - spanMinSeconds), max]) },
+      x: { range: ({ data: [times] }) => chooseTimeRange([...times]) },
       y: { range: (_plot, _min, max) => [0, chooseTop(max, format)] },
     },
     axes: [

@@ -57,7 +57,7 @@ export function NodeUsage({ nodeId }: { nodeId: string }): VNode {
           <HostMeters host={item?.Host} />
         </div>
       </Section>
-      <Section title="Usage" aside={note ?? 'All tasks together, up to an hour'}>
+      <Section title="Usage of tasks" aside={note ?? 'All tasks together, up to an hour'}>
         <div class="card padded node-resources">
           {(['CPUs', 'MemoryBytes'] as const).map((resource) => (
             <div key={resource}>

@@ -5,7 +5,7 @@ import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { compareNames } from '../format.js'
 import { hasEnded, isCurrent, taskHealth, taskName, type Health } from '../live/objects.js'
-import { findings, tasksByService } from '../live/state.js'
+import { healthByService, tasksByService } from '../live/state.js'
 
 export interface TaskTile extends Health {
   id: string
@@ -18,7 +18,8 @@ export interface TaskTile extends Health {
  */
 export const restartingTaskIds = computed((): ReadonlySet<string> => {
   const ids = new Set<string>()
-  for (const serviceId of new Set(findings.value.map(({ ServiceID }) => ServiceID ?? ''))) {
+  for (const [serviceId, { tone }] of healthByService.value) {
+    if (tone !== 'bad' && tone !== 'warning') continue
     const newestFirst = (tasksByService.value.get(serviceId) ?? []).toSorted(
       (a, b) => Date.parse(b.CreatedAt ?? '') - Date.parse(a.CreatedAt ?? ''),
     )
