@@ -111,7 +111,8 @@ class ProblemKeeper implements LoopHandler {
     const sinceMsOf = ({ id, finding }: JudgedFault): number | undefined => {
       const ageMs = Math.floor(startMs - (this.seenAtMs.get(id) ?? startMs))
       if (finding || ageMs >= confirmAfterMs) return nowMs - ageMs
-      return void this.lookWithin(confirmAfterMs - ageMs)
+      this.lookWithin(confirmAfterMs - ageMs)
+      return undefined
     }
     const changes = [
       ...planFaults(tx, faults, sinceMsOf, nowMs),
