@@ -4,6 +4,7 @@ import { nodeSubject, type Fault } from '#model/problem.js'
 import { problemKindOf } from '#model/problem-codes.js'
 import type { ReadTx } from '../../store/store.js'
 import type { NodeAnswers } from './node-answers.js'
+import { rowsForWarningsMax } from './rows.js'
 
 const faultsPerNodeMax = 50
 const nameLengthMax = 255
@@ -11,9 +12,15 @@ const nameLengthMax = 255
 /** The faults that nodes have found on their own hosts. Each keeps the finding that it was made from. */
 export function reportedFaults(tx: ReadTx, answers: NodeAnswers): Fault[] {
   const needed = neededPrograms(tx)
+  const isFull = tx.count('problem') >= rowsForWarningsMax
+  const withRows = new Set(tx.list('problem').map(({ nodeId }) => nodeId))
   return [...answers].flatMap(([id, answer]) => {
-    const node = tx.get('node', id)
-    if (!node || typeof answer === 'string') return []
+    if (typeof answer === 'string') return []
+    // Warnings that a full table would not take are not worth the work in every round.
+    const counts = ({ Level, Key }: Finding): boolean =>
+      !isFull || Level === 'problem' || withRows.has(id) || needed.has(`${id}/${Key}`)
+    const node = answer.report.Findings.some(counts) ? tx.get('node', id) : undefined
+    if (!node) return []
     const ofLevel = (level: Fault['level']): Finding[] => answer.report.Findings.filter(({ Level }) => Level === level)
     return [...ofLevel('problem'), ...ofLevel('warning')]
       .slice(0, faultsPerNodeMax)

@@ -7,7 +7,7 @@ import type { JudgedFault } from './causes.js'
 import type { NodeAnswers } from './node-answers.js'
 
 /** A table with this many rows takes no new warning. Thousands of equal hosts may each lack several programs. */
-const rowsForWarningsMax = 2_000
+export const rowsForWarningsMax = 1_000
 /** What a dead host has caused needs some time to recover after its return, and is no news meanwhile. */
 const causeLingersMs = 60_000
 /** Only a node that is ready shows whether these have ended. */

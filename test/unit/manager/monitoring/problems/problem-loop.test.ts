@@ -118,6 +118,15 @@ describe('the set of problems', function () {
     assert.equal(large.examinations, 21)
   })
 
+  it('takes no more warnings when it is full, but every problem', async () => {
+    await using large = await WatchedSwarm.start(31)
+    for (let n = 1; n <= 30; n++) large.findings.set(`n${n}`, Array.from({ length: 40 }, () => disk('9.0')).flat())
+    await large.pass(12)
+    large.findings.set('n31', disk('0.1', 'problem'))
+    await large.pass(12)
+    assert.deepEqual([large.open().length, large.row('disk-filling/n31').level], [1_001, 'problem'])
+  })
+
   it("limits a node's findings, and gives those without a code of hosts a general one", async () => {
     const old: Finding = { Check: 'disk', Level: 'problem', Message: 'x'.repeat(2_000) }
     swarm.findings.set('n1', [{ ...old, Code: 'node-down' }, ...Array<Finding>(99).fill(old)])
