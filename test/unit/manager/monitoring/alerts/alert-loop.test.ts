@@ -228,4 +228,14 @@ describe('alerts', () => {
     swarm.hasQuorum = true
     await hears(200, 'ops: resolved no-leader/h1')
   })
+
+  it('reports once that there is a leader again, also if the manager has restarted meanwhile', async () => {
+    swarm.hasQuorum = false
+    await hears(200, 'ops: firing no-leader/h1')
+    swarm.hasQuorum = true
+    await swarm.restartLoops()
+    await hears(200, 'ops: resolved no-leader/h1')
+    await swarm.restartLoops()
+    await hears(200)
+  })
 })

@@ -4,9 +4,11 @@ import { seededRng } from '#base/rng.js'
 import { alertLoop } from '#manager/monitoring/alerts/alert-loop.js'
 import { noLeaderLoop } from '#manager/monitoring/alerts/no-leader-loop.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
+import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { Problem, ProblemSubject } from '#model/problem.js'
 import { stackLabel } from '#model/stack.js'
+import { MemoryDisk } from '#test/sim/memory-disk.js'
 import { testNode } from '#test/support/manager-loops.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { cluster, service, serviceSpec } from '#test/support/objects.js'
@@ -24,6 +26,7 @@ export class AlertSwarm implements AlertSender, AsyncDisposable {
   attempts = 0
   hasQuorum = true
   areProblemsCurrent = true
+  private readonly disk = new MemoryDisk()
   private readonly received: string[] = []
   private loops: (AsyncDisposable & { start(): void })[] = []
 
@@ -90,9 +93,10 @@ export class AlertSwarm implements AlertSender, AsyncDisposable {
     await this[Symbol.asyncDispose]()
     const deps = { ...this.base, rng: seededRng(1), log: nullLogger, alertSender: this }
     const confirmLead = (): Promise<void> => new Promise((resolve) => this.hasQuorum && resolve())
+    const openReports = new OpenReports(this.disk, 'no-leader', nullLogger)
     this.loops = [
       alertLoop({ ...deps, confirmLead, areProblemsCurrent: () => this.areProblemsCurrent }),
-      noLeaderLoop({ ...deps, nodeId: 'h1', hasLeader: () => this.hasQuorum }),
+      noLeaderLoop({ ...deps, openReports, nodeId: 'h1', hasLeader: () => this.hasQuorum }),
     ]
     for (const loop of this.loops) loop.start()
   }
