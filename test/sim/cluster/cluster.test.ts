@@ -31,6 +31,7 @@ const steps: Record<Feature, RegExp[]> = {
   oneOffs: [/_run-\S* runs/],
   stacks: [/deployment \d+ is made/, /rollback \d+ is made/],
   mistakes: [/rollback_completed/],
+  alerts: [/alert \S+ is firing/, /alert \S+ is resolved/],
 }
 
 /** A life only computes, so it takes many times longer on a busy machine. */

@@ -21,6 +21,7 @@ import { isInZoneA } from './specs.js'
 import { SleepsWhenIdle } from './sleep.js'
 import { stateReport } from './state-report.js'
 import { StaysWithVolume } from './volume-homes.js'
+import { AlertReceiver } from './alert-receiver.js'
 import { ScalesByLoad } from './autoscaling.js'
 import { DeploymentsAreWhole } from './deployments.js'
 import { OneOffRunsOnce } from './one-offs.js'
@@ -97,10 +98,12 @@ export class SimCluster {
       isReachable: (name) => this.isReachable(name),
     })
     this.sleep = new SleepsWhenIdle(this.clock, violation)
+    const alertSender = new AlertReceiver(log, violation)
     const checks = [
       ...[oneWriter, staysWithVolume, writes, promotions, this.sleep, this.requests, this.deployments, this.versions],
       ...[MovesAreSafe, RunsOnce, CanaryStaysSmall, OneOffRunsOnce].map((Check) => new Check(violation)),
       new ScalesByLoad(this),
+      alertSender,
     ]
     const note = (line: string): void => this.log.note(line)
     this.state = new CommittedState({
@@ -113,6 +116,7 @@ export class SimCluster {
       },
     })
     this.world = {
+      alertSender,
       clock: this.clock,
       rng: this.rng,
       wire: this.wire,

@@ -27,6 +27,7 @@ const chances = {
   oneOffs: 40,
   stacks: 50,
   mistakes: 60,
+  alerts: 50,
 }
 
 export type Feature = keyof typeof chances

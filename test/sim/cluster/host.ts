@@ -14,6 +14,7 @@ import { idSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import { seededRng, type Rng } from '#base/rng.js'
 import { Semaphore } from '#base/semaphore.js'
+import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { newestContainerField } from '#model/container-spec.js'
@@ -61,6 +62,7 @@ export interface HostWorld {
   readonly wire: SimWire
   readonly containers: ContainerWatcher
   readonly authority: SimAuthority
+  readonly alertSender: AlertSender
   readonly hosts: readonly SimHost[]
   log(line: string): void
   note(line: string): void
@@ -347,6 +349,7 @@ export class SimHost {
         manager.raft.onLeadership(session.followOwnManager(this.address))
         this.watchManager(process, manager)
       },
+      alertSender: this.world.alertSender,
       host: {
         network: wire.networkOf(process),
         storage: { disk, segmentBytes: 32 * 1024 },

@@ -110,9 +110,12 @@ async function removeAll(cluster: SimCluster, removeMs: number): Promise<void> {
     const view = cluster.leader?.store.view()
     const tasks = view?.list('task') ?? []
     const networks = view?.list('network').filter(({ pendingDelete }) => pendingDelete) ?? []
+    // The standby copy of a lost node's volume is its last copy, which waits for a user.
+    const alerts = view?.list('alert').filter(({ code }) => code !== 'standby-late' || lost.length === 0) ?? []
     return [
       ...tasks.map((task) => `${nameOf(task)} (${taskStateName(task.status.state)})`),
       ...[...(view?.list('stack') ?? []), ...(view?.list('stackEntry') ?? [])].map(({ id }) => `history of ${id}`),
+      ...alerts.map(({ id, message }) => `alert ${id} (${message})`),
       ...networks.map(({ spec }) => `network ${spec.name}`),
       ...[...(view?.list('secret') ?? []), ...(view?.list('config') ?? [])].map(({ spec }) => spec.name),
       ...cluster.members.flatMap(({ engine }) => [...engine.containers.keys()]),

@@ -4,6 +4,7 @@ import type { Control, WrittenService } from '#model/control.js'
 import type { Availability, NodeSpec } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
+import { alertChannel } from './alert-receiver.js'
 import type { SimCluster } from './cluster.js'
 import { stackName, withFeatures, type Feature, type Features } from './features.js'
 import { FileUsers, withFiles } from './file-users.js'
@@ -75,6 +76,7 @@ export class Users {
       const { before: _, ...ready } = withFeatures({ ...spec, mode: scaled(mode, 2 + rng.below(2)) }, rng, features)
       return ready
     })
+    if (features.has('alerts')) this.attempt('add an alert channel', () => control.addAlertChannel(alertChannel))
     if (features.has('stacks')) this.attempt('deploy the stack', () => this.stack.deploy(control, specs))
     else {
       for (const name of networkNames) this.createNetwork(control, name)
