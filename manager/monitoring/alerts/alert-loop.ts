@@ -8,6 +8,7 @@ import type { WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
+import { FlapTracker } from './flapping.js'
 import { afterEnd, holdMs, isPending, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
 import { recordOutcome } from './notification.js'
 
@@ -31,6 +32,7 @@ class AlertLoop implements LoopHandler {
   readonly name = 'alerts'
   readonly ignoresTasks = true
   private readonly deliveries: Deliveries
+  private readonly flaps = new FlapTracker()
   private readonly graceEndMs: number
   /** When old warnings became problems, by id. They wait from then on, or the first short spike would fire. */
   private readonly raisedAtMs = new Map<string, number>()
@@ -72,8 +74,12 @@ class AlertLoop implements LoopHandler {
     const { store, clock } = this.deps
     const [view, nowMs] = [store.view(), clock.nowMs()]
     const conditions = readConditions(view, nowMs)
-    for (const [id, condition] of conditions)
-      condition.sinceMs = Math.max(condition.sinceMs, this.raisedAtMs.get(id) ?? 0)
+    this.flaps.forgetEnded(nowMs)
+    for (const [id, condition] of conditions) {
+      const sinceMs = Math.max(condition.sinceMs, this.raisedAtMs.get(id) ?? 0)
+      // The node is part of the key, so that restarting one host after the other does not add up.
+      condition.sinceMs = this.flaps.observe(`${id} ${view.get('problem', id)?.nodeId}`, sinceMs, nowMs)
+    }
     const ids = new Set([...conditions.keys(), ...view.list('alert').map(({ id }) => id)])
     await batch(store, [...ids], (tx, id) => updateAlert(tx, id, conditions.get(id), nowMs))
   }

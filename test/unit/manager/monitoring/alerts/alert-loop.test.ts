@@ -47,6 +47,21 @@ describe('alerts', () => {
     assert.equal(swarm.store.view().index, index)
   })
 
+  it('sends a problem that keeps returning, once its occurrences add up to a minute', async () => {
+    const occur = async (nodeId: string, pauseSeconds: number, ...messages: string[]): Promise<void> => {
+      await swarm.open('service/web', { nodeId })
+      await hears(40, ...messages)
+      await swarm.end('service/web')
+      await hears(pauseSeconds)
+    }
+    await occur('h1', 70)
+    await occur('h1', 20)
+    await occur('h2', 20)
+    await occur('h2', 20, 'ops: firing service/web')
+    await occur('h2', 20)
+    await hears(60, 'ops: resolved service/web')
+  })
+
   it('waits the whole minute when an old warning becomes a problem', async () => {
     await swarm.open('node/h2', { level: 'warning' })
     await hears(120)
