@@ -1,5 +1,6 @@
 import type { Actor } from '#model/actor.js'
 import type { ClusterEvent } from '#model/control.js'
+import { withoutPrivateText } from '#model/problem-text.js'
 import type { Stack } from '#model/stack-record.js'
 
 /** The attribute `actor`: `socket`, `tls:NAME` or `loop:NAME`. It is absent if the actor is not known. */
@@ -26,7 +27,7 @@ export function deploymentEvents(old: Stack | undefined, { id, meta, revisions }
         ...actorAttribute(actor),
         ...(commit !== undefined && { commit }),
         ...(rollbackTo !== undefined && { rollbackTo: String(rollbackTo) }),
-        ...(message !== '' && { message }),
+        ...(message !== '' && { message: withoutPrivateText(message) }),
       },
     }))
 }

@@ -10,6 +10,7 @@ import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { certificateEventsOf, failureEventsOf } from '#model/http-status.js'
 import type { Node } from '#model/node.js'
 import { isOneOff } from '#model/one-off.js'
+import { withoutPrivateText } from '#model/problem-text.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { actorAttribute, deploymentEvents } from './deployment-events.js'
@@ -104,7 +105,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
 function withDecisions(update: ClusterEvent, old: Service, next: Service): ClusterEvent[] {
   const events = decisionsSince(old.decisions, next.decisions).map(({ kind, reason }) => ({
     ...update,
-    attributes: { ...update.attributes, decision: kind, reason },
+    attributes: { ...update.attributes, decision: kind, reason: withoutPrivateText(reason) },
   }))
   return events.length > 0 ? events : [update]
 }

@@ -57,6 +57,13 @@ describe("the swarm's history", () => {
     assert.ok(length > historyBytesMax * 0.7 && length <= historyBytesMax, `${length} bytes`)
   }
 
+  it('leaves out what a health check has printed', async () => {
+    const message = 'db: unhealthy container: wrong password hunter2'
+    const revision = { number: 1, timeMs: 0, actor: ci, cause: 'deploy', outcome: 'failed', message } as const
+    await swarm.store.update((tx) => tx.create('stack', { id: 'shop', revisions: [revision], openUntilMs: 0 }))
+    assert.equal(events().at(-1)?.attributes['message'], 'db: unhealthy container')
+  })
+
   it('says who has changed which settings of a service, without their values', async () => {
     const { control } = swarm
     const { spec, meta } = await control.createService(serviceSpec('web'), { kind: 'socket' })
