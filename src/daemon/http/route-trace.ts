@@ -106,6 +106,9 @@ async function traceAddress(
   if ('failure' in connected)
     return { port: problem('port', `${place}: ${connected.failure}`, portRemedy(view, owner)) }
   const served = connected.value
+  // Plain HTTP has no certificate that shows who answers. The text is that of `requireFreePorts`.
+  if (!served && proxyProblemOf(view, owner)?.includes(`port ${target.port} is in use`))
+    return { port: problem('port', `${place} belongs to another program`, portRemedy(view, owner)) }
   if (served && !isOfSwarm(view, target.name, served))
     return { port: foreignCertificateStep(place, served, portRemedy(view, owner)) }
   const isMissing =
@@ -129,11 +132,15 @@ function foreignCertificateStep(place: string, served: X509Certificate, remedy: 
   return problem('port', message, `unless that is a load balancer in front of the swarm, ${remedy}`)
 }
 
+function proxyProblemOf(view: ReadTx, owner: string | undefined): string | undefined {
+  const name = owner === 'this host' ? hostname() : owner?.slice('node '.length)
+  return proxyProblems(view).find(({ NodeName }) => NodeName === name)?.Error
+}
+
 function portRemedy(view: ReadTx, owner: string | undefined): string {
   if (owner === undefined) return foreignAddressRemedy
-  const name = owner === 'this host' ? hostname() : owner.slice('node '.length)
-  const reported = proxyProblems(view).find(({ NodeName }) => NodeName === name)
-  return reported ? `on ${owner}: ${reported.Error}` : `check the firewall of ${owner}, and run "skep doctor"`
+  const reported = proxyProblemOf(view, owner)
+  return reported ? `on ${owner}: ${reported}` : `check the firewall of ${owner}, and run "skep doctor"`
 }
 
 /** Clients may reach other nodes than this host does, so a fault of any node's proxy is worth a warning. */

@@ -165,6 +165,19 @@ describe('the state of routes and certificates', () => {
     assert.match((await examine())[0] ?? '', /nat.internal: it leads to .* no node, and another server has its port/)
   })
 
+  it('takes no other program on the port of plain HTTP for the proxy', async () => {
+    await swarm.route('web', 'a.internal=80')
+    using stranger = await serve(await swarm.issued('a.internal'))
+    await swarm.setConfig({ httpPort: stranger.port })
+    const proxyProblem = `port ${stranger.port} is in use: stop it`
+    await addNode('n2', { dataPathAddress: '127.0.0.1', proxyProblem })
+    records = { 'a.internal': ['127.0.0.1'] }
+    assert.deepEqual(
+      (await trace('http://a.internal')).filter((line) => /^\w+ (port|answer):/.test(line)),
+      [`problem port: 127.0.0.1 port ${stranger.port} belongs to another program`],
+    )
+  })
+
   it('traces a URL through name, port, certificate, route and tasks', async () => {
     await swarm.route('web', '*.app.internal=80, a.app.internal/down=81')
     using proxy = await serve(await swarm.issued('*.app.internal'))
