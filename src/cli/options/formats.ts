@@ -1,6 +1,7 @@
 import { isIP } from 'node:net'
 import { invalid } from '#base/errors.js'
 import { parseMoment } from '#base/moment.js'
+import { respellDuration } from '#model/settings/spelling.js'
 
 /** Parses `1.5` into nano-CPUs. Throws for anything but a number, or more than nine decimals. */
 export function parseCpus(text: string): number {
@@ -26,10 +27,10 @@ export function extraHost(text: string): string {
 
 /**
  * The value of `--since` and `--until` for the API: Unix seconds with nine decimals. Accepts what `parseMoment` does,
- * and throws `invalid` for anything else.
+ * also with days and weeks, and throws `invalid` for anything else.
  */
 export function timeQuery(text: string, nowMs: number): string {
-  const moment = parseMoment(text, nowMs)
+  const moment = parseMoment(respellDuration(text), nowMs)
   if (!moment) throw invalid(`failed to parse value as time or duration: "${text}"`)
   return `${moment.seconds}.${String(moment.nanos).padStart(9, '0')}`
 }

@@ -78,6 +78,8 @@ describe('skep alert', () => {
     'silence node/h9': 'node h9 not found',
     'silence stack/x': 'stack x not found',
     'silence --for 721h': 'up to 30 days',
+    'silence --for 31d': 'up to 30 days',
+    'silence --for soon': 'use a duration such as',
     'silence --for 0': 'swarm has no silence',
   }
   for (const [line, error] of Object.entries(refusals)) {

@@ -1,8 +1,10 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { shortDuration } from '#base/human-duration.js'
+import { parseDuration } from '#base/values.js'
 import { wholeSwarm } from '#model/alert.js'
 import type { AlertChannelJson } from '#model/alert-json.js'
+import { respellDuration } from '#model/settings/spelling.js'
 import { readTextStream } from '#sys/read-text.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
@@ -92,14 +94,19 @@ const silence = verb({
     'A target is node/NAME, service/NAME, stack/NAME, volume/NAME, route/NAME, alert/NAME, or the code of a problem. Without one, the whole swarm is silenced. The silence of a node covers the problems that it causes for services.',
   usage: '[TARGET...]',
   maxArgs: Infinity,
-  flags: { for: flag.duration('How long the silence lasts; 0 ends it', { default: 3600e9 }) },
+  flags: {
+    for: flag.string('How long the silence lasts (s|m|h|d); 0 ends it', { default: '1h', valueName: 'duration' }),
+  },
   async run({ context, args, flags }) {
-    if (flags.for < 0) throw invalid('--for must not be negative: 0 ends a silence')
+    const durationNs = parseDuration(respellDuration(flags.for))
+    if (durationNs === undefined)
+      throw invalid(`invalid --for ${JSON.stringify(flags.for)}: use a duration such as 30m or 2d`)
+    if (durationNs < 0) throw invalid('--for must not be negative: 0 ends a silence')
     return forEachArgument(context, args.length > 0 ? args : [wholeSwarm], async (target) => {
-      await context.api.alerts.silence({ Target: target, Seconds: Math.ceil(flags.for / 1e9) })
-      return flags.for === 0
+      await context.api.alerts.silence({ Target: target, Seconds: Math.ceil(durationNs / 1e9) })
+      return durationNs === 0
         ? `${target} is no longer silenced`
-        : `${target} is silenced for ${shortDuration(flags.for)}`
+        : `${target} is silenced for ${shortDuration(durationNs)}`
     })
   },
 })
