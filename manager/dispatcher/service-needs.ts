@@ -45,6 +45,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     }
   }
   for (const { spec } of keptServices(tx)) for (const id of pinnedIdsOf(spec.task)) images.add(id)
+  for (const image of preStartImages(tx)) images.add(image)
   // After several updates that did not finish, a task may be older than both specs.
   for (const task of tx.tasksByNode(node.id))
     if (isPlaced(task) && task.spec.container)
@@ -71,9 +72,14 @@ export function cleanupNeeds(tx: ReadTx, node: Node): ServiceNeeds {
   const isRestoring = tx.list('cluster')[0]?.scheduleHold?.isHeld === true
   return {
     volumes: [],
-    images: [...new Set([...specs].flatMap(imagesOf))],
+    images: [...new Set([...specs].flatMap(imagesOf).concat(preStartImages(tx)))],
     allowsCleanup: isCleanupOn(tx) && !isRestoring,
   }
+}
+
+/** A `pre_start` runs again with each update, and its job is gone in between. Rollbacks skip it. */
+function preStartImages(tx: ReadTx): string[] {
+  return tx.list('service').flatMap(({ spec }) => spec.before?.preStart.flatMap(({ image }) => image || []) ?? [])
 }
 
 function imagesOf(spec: TaskSpec): string[] {

@@ -12,11 +12,11 @@ function specOf(image: string, ...sources: string[]): ServiceSpec {
   return serviceSpec('db', { mode: { kind: 'replicated', replicas: 0 }, task: taskSpec({ container }) })
 }
 
-async function needsOf(over: Partial<Service>, volumes: string[]) {
+async function needsOf(over: Partial<Service>, volumes: string[], forCleanup = false) {
   const { store, dispatcher, agent } = await dispatcherFixture(['n1'])
   await store.update((tx) => tx.create('service', service('db', over)))
   try {
-    return await dispatcher.handlers.listNeeds({ volumes }, agent('n1').call())
+    return await dispatcher.handlers.listNeeds({ volumes, forCleanup }, agent('n1').call())
   } finally {
     await dispatcher.stop()
   }
@@ -66,6 +66,21 @@ describe('what the automatic cleanup has to leave', () => {
   it('has both versions of a service without tasks, and an older one that a task may bring here', async () => {
     assert.deepEqual(await ask('auto', 'completed'), { volumes: [], images: ['db:3', 'db:2'], allowsCleanup: true })
     assert.deepEqual((await ask('auto', 'paused')).images, ['db:3', 'db:2', 'db:1'])
+  })
+
+  it('has the image of a pre_start, as a prune does', async () => {
+    const hook = {
+      command: ['migrate'],
+      user: '',
+      privileged: false,
+      dir: '',
+      env: [],
+      image: 'tools:1',
+      perReplica: false,
+    }
+    const spec = { ...specOf('db:2'), before: { dependsOn: [], preStart: [hook, { ...hook, image: '' }] } }
+    for (const forCleanup of [true, false])
+      assert.deepEqual((await needsOf({ spec }, [], forCleanup)).images, ['db:2', 'tools:1'])
   })
 
   it('is everything while the cleanup is off, or a restored swarm is not resumed', async () => {
