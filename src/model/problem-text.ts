@@ -1,14 +1,20 @@
 import type { Finding } from './doctor-report.js'
 
 const textLengthMax = 1_000
+/**
+ * The runtime quotes a program that it cannot find, and repeats a path after `stat`. By a common mistake, that is a whole
+ * command line or `NAME=value`. The group is its first word. The text may have been cut anywhere.
+ */
+const commandAsProgram = /(exec: "[^\s"=\\]*(?:[\s=]|\\.))(?:[^"\\]|\\.)*"?(?:: stat .*?(?=: no such file|$))?/gs
 
 /**
  * A text as it may be stored and sent in an alert. It loses what a health check has printed, the template of a variable,
- * and the password in a URL.
+ * the arguments of a command, and the password in a URL.
  */
 export function withoutPrivateText(text: string): string {
   return text
     .replace(/(unhealthy container|invalid template)\b.*/s, '$1')
+    .replaceAll(commandAsProgram, '$1…"')
     .replaceAll(/:\/\/[^\s/]*:[^\s/]*@/g, '://')
     .slice(0, textLengthMax)
 }

@@ -34,6 +34,15 @@ describe("a node's check of itself", () => {
 describe('the stored text of a problem', () => {
   it('has neither the password of a URL nor the template of a variable', () => {
     assert.equal(withoutPrivateText('rest:https://me:p@ss@host:8000/a refuses'), 'rest:https://host:8000/a refuses')
+    const commands = {
+      'exec: "redis": not found': 'exec: "redis": not found',
+      'exec: "PASSWORD=hunter2": not found': 'exec: "PASSWORD=…": not found',
+      'exec: "redis -p \\"hunter2\\"": not found': 'exec: "redis …": not found',
+      'exec: "redis\\nhunter2': 'exec: "redis\\n…"',
+      'exec: "/redis -p hunter2": stat /redis -p hunter2: no such file': 'exec: "/redis …": no such file',
+      'exec: "/redis -p hunter2": stat /redis -p hunt': 'exec: "/redis …"',
+    }
+    for (const [text, shown] of Object.entries(commands)) assert.equal(withoutPrivateText(text), shown)
     assert.equal(withoutPrivateText('failed: invalid template "KEY={{x"'), 'failed: invalid template')
   })
 })
