@@ -9,13 +9,12 @@ import { scheduleLabel } from '#model/job-runs.js'
 import type { NetworkSpec } from '#model/network.js'
 import { pinnedIdsOf } from '#model/pinned-image.js'
 import { isJobMode, StartCondition, type Service, type ServiceSpec } from '#model/service.js'
-import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isAsleep } from '#model/sleep.js'
 import type { StackEntry, StoredRevision } from '#model/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { ControlDeps } from '../control/deps.js'
-import { jobName } from '../orchestrator/start-order/pre-start.js'
 import { scheduleOf } from '../specs/schedule.js'
 import { findRevision, storedRevisions } from '../stacks/history.js'
 import { isSameRevision, membersOf, stackOf } from '../stacks/members.js'
@@ -118,7 +117,7 @@ class RollbackPlanner {
     const awaited = new Set(specs.flatMap(awaitedJobsOf))
     for (const [name, service] of present) {
       if (!wanted.has(name)) request.removedServices.push(name)
-      const hook = tx.byName('service', jobName(service))
+      const hook = tx.byName('service', preStartJobName(service))
       if (hook && preStartOwnerOf(hook) === service.id && !this.liveTasksOf(hook).some(hasStarted))
         request.removedServices.push(hook.spec.name)
     }

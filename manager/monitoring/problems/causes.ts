@@ -3,6 +3,7 @@ import { matches, parseConstraints } from '#model/constraint.js'
 import type { Node } from '#model/node.js'
 import type { Fault } from '#model/problem.js'
 import { problemKindOf } from '#model/problem-codes.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { stackLabel } from '#model/stack.js'
 import type { Task } from '#model/task.js'
 import { VolumeHomes } from '../../data/rules/volume-homes.js'
@@ -65,6 +66,7 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[]): void {
       subject.kind === 'service' && code !== 'setting-invalid' && problemKindOf(code).section !== 'host',
   )
   linkDependents(tx, ofServices)
+  linkPreStartJobs(tx, ofServices)
   const byStack = groupBy(
     ofServices.filter(({ level }) => level === 'problem'),
     ({ subject }) => tx.get('service', subject.id)?.spec.labels[stackLabel],
@@ -87,6 +89,18 @@ function linkDependents(tx: ReadTx, faults: readonly JudgedFault[]): void {
       link(fault, cause)
       explained.set(fault.subject.name, fault)
     }
+  }
+}
+
+/** A failed `pre_start` pauses the update of its service, and one alert is enough for both. */
+function linkPreStartJobs(tx: ReadTx, faults: readonly JudgedFault[]): void {
+  const updates = new Map(
+    faults.filter(({ code }) => code === 'update-failed').map((fault) => [fault.subject.id, fault]),
+  )
+  for (const fault of faults) {
+    const job = fault.code === 'job-failed' && fault.causeId === '' ? tx.get('service', fault.subject.id) : undefined
+    const update = job && updates.get(preStartOwnerOf(job) ?? '')
+    if (update) link(fault, update)
   }
 }
 

@@ -3,7 +3,9 @@ import { isOneOff } from '#model/one-off.js'
 import { serviceSubject, type Fault } from '#model/problem.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
+import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
+import { stackLabel } from '#model/stack.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 import { isWanted, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
@@ -33,8 +35,15 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
     const last = revisions.at(-1)
     const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
     if (last?.outcome !== 'failed' && !isRolledBack) return []
+    // Deploying the earlier file again adds no revision, but clears the status of the update.
+    if (
+      isRolledBack &&
+      !tx.list('service').some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.failure)
+    )
+      return []
     const message = `revision ${last.number} of stack ${id} has failed: ${last.message}`
-    const remedy = `correct it and deploy again, or run "skep stack rollback ${id}"`
+    const back = revisions.some(({ outcome }) => outcome === 'completed') ? `, or run "skep stack rollback ${id}"` : ''
+    const remedy = `correct it and deploy again${back}`
     return [{ code: 'deployment-failed', subject: { kind: 'stack', id, name: id }, level: 'problem', message, remedy }]
   })
 }
@@ -52,6 +61,8 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
 
 /** The answer to a change has named these once, or an older release has stored them without a word. */
 function labelFaults({ spec }: Service): ServiceFault[] {
+  // The labels of a `pre_start` job are skep's own.
+  if (preStartOwnerOf({ spec }) !== undefined) return []
   const remedy = `change the label in its stack file, or with "skep service update ${spec.name}"`
   const fault = (level: Fault['level'], message: string): ServiceFault => ({
     code: 'setting-invalid',
@@ -93,8 +104,13 @@ function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
   ]
   const retry = `"skep service update ${name}" tries again`
   if (status?.state === UpdateState.rollbackPaused) return failed(status.message, retry)
-  if (status?.state === UpdateState.paused)
-    return failed(status.message, `${retry}, "skep service rollback ${name}" returns to the version before`)
+  if (status?.state === UpdateState.paused) {
+    const logs = status.message.includes('pre_start failed')
+      ? `"skep service logs ${preStartJobName(service)}" shows why, `
+      : ''
+    const back = service.previousSpec ? `, "skep service rollback ${name}" returns to the version before` : ''
+    return failed(status.message, logs + retry + back)
+  }
   if (status?.failure === undefined || nowMs - (status.completedAtMs ?? nowMs) >= rollbackShownMs) return []
   return failed(status.failure, `"skep service logs ${name}" shows more: correct the new version, and update again`)
 }

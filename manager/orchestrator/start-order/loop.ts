@@ -1,7 +1,7 @@
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isRolledBackJob, isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
-import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isPlaced, waitsForPreStart } from '#model/task.js'
 import { fallbackOf } from '#model/worked.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
@@ -10,7 +10,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { isWanted } from '../slots.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
-import { hookOf, jobName, jobSpec, outcomeOf } from './pre-start.js'
+import { hookOf, jobSpec, outcomeOf } from './pre-start.js'
 
 /**
  * Decides when the tasks of services that depend on others may start, and writes it into the service. The scheduler
@@ -70,7 +70,7 @@ class StartOrderLoop implements LoopHandler {
     for (const [id, service] of this.followers) {
       const { dependsOn = [], preStart = [] } = service.spec.before ?? {}
       const concerned =
-        dependsOn.some((one) => one.service === name) || (preStart.length > 0 && name === jobName(service))
+        dependsOn.some((one) => one.service === name) || (preStart.length > 0 && name === preStartJobName(service))
       const open = !mayStart(service, service.specVersion) || dependsOn.some(({ restart }) => restart)
       if (concerned && open) this.dirty.add(id)
     }
@@ -112,7 +112,7 @@ class StartOrderLoop implements LoopHandler {
   private runHooks(tx: WriteTx, service: Service, order: StartOrder): boolean {
     const hooks = service.spec.before?.preStart ?? []
     if (hooks.length === 0) return true
-    const job = tx.byName('service', jobName(service))
+    const job = tx.byName('service', preStartJobName(service))
     const at = job && hookOf(job, service)
     let next = at ?? 0
     if (job && at !== undefined) {
@@ -201,7 +201,7 @@ class StartOrderLoop implements LoopHandler {
 
 /** Removes the job of a version that a rollback or an update has replaced. A migration that has begun runs to its end. */
 function removeAbandonedJob(tx: WriteTx, service: Service): void {
-  const job = tx.byName('service', jobName(service))
+  const job = tx.byName('service', preStartJobName(service))
   if (!job || preStartOwnerOf(job) !== service.id) return
   if (!tx.tasksByService(job.id).some((task) => isWanted(task) && isPlaced(task))) tx.remove('service', job.id)
 }

@@ -2,17 +2,13 @@ import type { ContainerSpec } from '#model/container-spec.js'
 import { isScheduleLabel } from '#model/job-schedule.js'
 import { isSameImageName } from '#model/pinned-image.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
-import { PreStartLabel, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { PreStartLabel, preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isInherited } from '#model/settings/settings.js'
 import type { Task } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { groupBySlot } from '../slots.js'
 
 const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
-
-export function jobName(service: Pick<Service, 'spec'>): string {
-  return `${service.spec.name}_pre-start`
-}
 
 /** The number of the hook that a job runs. Undefined if it is for another version of the service. */
 export function hookOf(job: Service, service: Service): number | undefined {
@@ -32,7 +28,7 @@ export function jobSpec(service: Service, hook: PreStartHook, index: number): Se
   const { spec } = service
   const runs = hook.perReplica && spec.mode.kind === 'replicated' ? Math.max(1, spec.mode.replicas) : 1
   return {
-    name: jobName(service),
+    name: preStartJobName(service),
     labels: {
       ...Object.fromEntries(Object.entries(spec.labels).filter(([key]) => isInherited(key) && !isScheduleLabel(key))),
       [ownerLabel]: service.id,

@@ -39,3 +39,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
   own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that a failover lost'),
 ]
+
+export function preStartJobName(service: Pick<Service, 'spec'>): string {
+  return `${service.spec.name}_pre-start`
+}

@@ -257,7 +257,7 @@ describe('the set of problems', function () {
     assert.deepEqual([swarm.rows(), manager.store.view().list('serviceRestarts')], [[], []])
   })
 
-  it('has an automatic rollback and its deployment for an hour', async () => {
+  async function rollBackDeployment(): Promise<void> {
     const update = {
       parallelism: 1,
       delayNs: 0,
@@ -283,6 +283,33 @@ describe('the set of problems', function () {
     await manager.store.update((tx) => tx.create('stack', { id: 'shop', revisions: [revision], openUntilMs: 0 }))
     await swarm.pass(120)
     assert.deepEqual(swarm.open(), ['deployment-failed/shop < update-failed/web', 'update-failed/web'])
+  }
+
+  it('ends a deployment that was rolled back when the earlier version is deployed again', async () => {
+    await rollBackDeployment()
+    assert.doesNotMatch(swarm.row('deployment-failed/shop').remedy, /rollback/)
+    // A deployment that changes nothing adds no revision, and only clears this status.
+    const { updateStatus: _, ...cleared } = manager.service('web')
+    await manager.store.update((tx) => tx.update('service', cleared))
+    await swarm.pass(7)
+    assert.deepEqual(swarm.open(), [])
+  })
+
+  it('takes a failed pre_start for a part of its update, and advises no rollback of a first version', async () => {
+    const hook = { command: ['migrate'], user: '', privileged: false, dir: '', env: [], image: '', perReplica: false }
+    manager.agent.behave = () => 'fail'
+    await manager.create('web', { ...replicas(1), before: { dependsOn: [], preStart: [hook] } })
+    await swarm.pass(20)
+    const job = must(manager.store.view().byName('service', 'web_pre-start'), 'the job stays')
+    assert.deepEqual(swarm.open(), [`job-failed/${job.id} < update-failed/web`, 'update-failed/web'])
+    assert.equal(
+      swarm.row('update-failed/web').remedy,
+      '"skep service logs web_pre-start" shows why, "skep service update web" tries again',
+    )
+  })
+
+  it('has an automatic rollback and its deployment for an hour', async () => {
+    await rollBackDeployment()
     manager.clock.jump(3600_000)
     await swarm.pass(7)
     assert.deepEqual(swarm.open(), [])
