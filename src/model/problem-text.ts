@@ -8,12 +8,13 @@ const textLengthMax = 1_000
 const commandAsProgram = /(exec: "[^\s"=\\]*(?:[\s=]|\\.))(?:[^"\\]|\\.)*"?(?:: stat .*?(?=: no such file|$))?/gs
 
 /**
- * A text as it may be stored and sent in an alert. It loses what a health check has printed, the template of a variable,
+ * A text as it may be stored and sent in an alert. It loses what a health check or hook has printed, the template of a variable,
  * the arguments of a command, and the password in a URL.
  */
 export function withoutPrivateText(text: string): string {
   return text
     .replace(/(unhealthy container|invalid template)\b.*/s, '$1')
+    .replace(/((?:post_start|pre_stop) hook) ".*/s, '$1 failed')
     .replaceAll(commandAsProgram, '$1…"')
     .replaceAll(/:\/\/[^\s/]*:[^\s/]*@/g, '://')
     .slice(0, textLengthMax)

@@ -35,6 +35,7 @@ describe('the stored text of a problem', () => {
   it('has neither the password of a URL nor the template of a variable', () => {
     assert.equal(withoutPrivateText('rest:https://me:p@ss@host:8000/a refuses'), 'rest:https://host:8000/a refuses')
     const commands = {
+      'post_start hook "login hunter2" exited with 1: wrong hunter2': 'post_start hook failed',
       'exec: "redis": not found': 'exec: "redis": not found',
       'exec: "PASSWORD=hunter2": not found': 'exec: "PASSWORD=…": not found',
       'exec: "redis -p \\"hunter2\\"": not found': 'exec: "redis …": not found',
