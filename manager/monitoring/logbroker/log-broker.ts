@@ -177,7 +177,10 @@ export class LogBroker {
    * does not fail the request.
    */
   private askForRemovedTasks(subscription: LogSubscription): void {
-    for (const { id, status } of subscription.listOtherNodes(this.deps.store.view())) {
+    const view = this.deps.store.view()
+    for (const { id } of subscription.listOlderNodes(view))
+      subscription.sink.warn?.(id, `${this.describeNode(id)} keeps no logs of removed tasks: upgrade skep there`)
+    for (const { id, status } of subscription.listOtherNodes(view)) {
       if (status.state === 'ready')
         for (const nodeId of subscription.includeNode(id)) this.sendSubscription(subscription, nodeId)
       else subscription.skipNode(id, `${this.describeNode(id)} is not available: lines of removed tasks may be missing`)

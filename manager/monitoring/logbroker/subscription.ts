@@ -84,6 +84,12 @@ export class LogSubscription {
       .filter((node) => runsAtLeast(node, keptLogsSince) && !this.open.has(node.id) && !this.finished.has(node.id))
   }
 
+  /** The nodes that are too old to keep the logs of removed tasks, if those are wanted. */
+  listOlderNodes(tx: ReadTx): Node[] {
+    if (!this.wantsRemoved) return []
+    return tx.list('node').filter((node) => node.description && !runsAtLeast(node, keptLogsSince))
+  }
+
   /** Goes on without a node. A follower asks it when it connects. */
   skipNode(nodeId: string, warning: string): void {
     this.finished.add(nodeId)

@@ -174,6 +174,19 @@ describe('merged logs, from the agents to the reader', () => {
       assert.deepEqual([present.lines(), present.warnings()], [['4'], []])
     })
 
+  it('name a node that is too old to have removed tasks', async () => {
+    await addNode('n1', [['1']])
+    await test.store.update((tx) =>
+      tx.create('node', node('n2', { description: { ...description, engineVersion: '0.2.0' } })),
+    )
+    const logs = read({ removed: true })
+    await logs.waitForEnd()
+    assert.deepEqual(
+      [logs.lines(), logs.warnings()],
+      [['1'], ['node n2 keeps no logs of removed tasks: upgrade skep there']],
+    )
+  })
+
   it('name a node that is away after 2 s, and show the others', async () => {
     await addNode('n1', [['1', '3']])
     await addNode('n2', [['2']], { network: gate().opened })
