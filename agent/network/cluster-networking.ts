@@ -13,6 +13,8 @@ import { ClosedPorts } from './http/closed-ports.js'
 import { HttpDevice } from './http/http-device.js'
 import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
+import { PathProbe } from './path-probe.js'
+import { listPaths } from './probed-paths.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
@@ -70,6 +72,11 @@ export class ClusterNetworking implements Disposable {
     this.repairs.watch(() => [this.tunnelsPart, this.httpPart, this.meshPart, this.refusedPortsPart])
     this.closedPorts = new ClosedPorts(deps)
     tables.closedPorts = () => this.closedPorts.confirmed
+    const paths = new PathProbe({ listPaths: () => listPaths(controller, tables, deps.clock), log })
+    tables.probePaths = () => {
+      void paths.probe()
+      return paths.blocked.filter(({ nodeId }) => tables.peers.has(nodeId) && !tables.lost.has(nodeId))
+    }
     tables.troubles = () => this.listTroubles()
     tables.refusedPorts = () => this.ingress.refusedPorts
     controller.watch(this.balancer)

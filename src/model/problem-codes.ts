@@ -239,6 +239,12 @@ export const problemCodes = {
     meaning: 'A node cannot create or repair a device, route, routing rule, firewall table or sysctl.',
     remedy: 'remove the cause: the node tries again by itself',
   },
+  'port-blocked': {
+    section: 'host',
+    check: 'ports',
+    meaning: 'A node reaches another one, but not its tasks over VXLAN, or no longer its HTTPS port.',
+    remedy: 'open the port in the firewalls between the hosts',
+  },
   'tunnel-down': {
     section: 'host',
     check: 'encryption',

@@ -60,6 +60,15 @@ export interface ClosedPort {
   port: number
 }
 
+/** One way in which clients' traffic reaches another node. */
+export interface Path {
+  kind: 'vxlan' | 'wireguard' | 'proxy'
+  nodeId: string
+  /** The port that firewalls have to admit. */
+  port: number
+  isOpen(): Promise<boolean>
+}
+
 /** The tables that the managers sent to this node, in memory. */
 export class ClusterTables {
   readonly networks = new Map<string, ClusterNetwork>()
@@ -72,6 +81,8 @@ export class ClusterTables {
   /** These two are set like `troubles`. */
   closedPorts: () => readonly ClosedPort[] = () => []
   refusedPorts: () => readonly RefusedPort[] = () => []
+  /** Set like `troubles`. Returns what the last probes have found, and starts the next ones. */
+  probePaths: () => readonly Path[] = () => []
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false
   /** Called after each change. */

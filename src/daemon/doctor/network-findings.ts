@@ -1,4 +1,4 @@
-import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
+import type { ClusterTables, Path } from '#agent/network/tables/cluster-tables.js'
 import type { Finding } from '#model/doctor-report.js'
 import { isEncrypted } from '#model/encrypted-option.js'
 import { httpNetworkName } from '#model/http-network.js'
@@ -9,11 +9,14 @@ const namedMax = 10
 
 /** Findings for what this host cannot repair in its networks, for its tunnels, and for its way from the proxy to tasks. */
 export function networkFindings(tables: ClusterTables, withoutHandshake: readonly string[]): Finding[] {
+  const blocked = tables.probePaths()
+  const silentTunnels = blocked.flatMap(({ kind, nodeId }) => (kind === 'wireguard' ? [nodeId] : []))
   return [
     ...portFindings(tables),
     ...closedPortFindings(tables),
     ...damageFindings(tables),
-    ...tunnelFindings(tables, withoutHandshake),
+    ...blocked.flatMap((path) => pathFindings(tables, path)),
+    ...tunnelFindings(tables, [...new Set([...withoutHandshake, ...silentTunnels])].sort()),
     ...httpNetworkFindings(tables),
   ]
 }
@@ -52,6 +55,22 @@ function damageFindings(tables: ClusterTables): Finding[] {
     .filter(({ key }) => !ofProxy.has(key))
     .slice(0, namedMax)
     .map(({ key, text }) => ({ ...findingWithCode('network-damaged', text), Key: key }))
+}
+
+function pathFindings({ peers }: ClusterTables, { kind, nodeId, port }: Path): Finding[] {
+  if (kind === 'wireguard') return []
+  const name = peers.get(nodeId)?.hostname ?? nodeId
+  const [message, Remedy] =
+    kind === 'vxlan'
+      ? [
+          `a task on ${name} does not answer over VXLAN: published ports do not lead to it`,
+          `open port ${port}/udp between the hosts`,
+        ]
+      : [
+          `the proxy of ${name} no longer answers on port ${port}/tcp`,
+          `open that port in the firewall of ${name}, also for the other nodes`,
+        ]
+  return [{ ...findingWithCode('port-blocked', message), Remedy, Key: `${kind}/${nodeId}` }]
 }
 
 /** A node that does not answer at all has a finding of its own. */

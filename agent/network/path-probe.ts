@@ -1,0 +1,38 @@
+import type { Logger } from '#base/log.js'
+import type { Path } from './tables/cluster-tables.js'
+
+/** One miss may be a task that has just ended, or a busy host. */
+const missesUntilBlocked = 2
+
+/** Finds the paths that a firewall blocks although their node answers the probes on 7946/udp. */
+export class PathProbe {
+  private states = new Map<string, { path: Path; misses: number }>()
+  private round: Promise<void> | undefined
+
+  constructor(private readonly deps: { listPaths(): Path[]; log: Logger }) {}
+
+  get blocked(): Path[] {
+    return [...this.states.values()].flatMap(({ path, misses }) => (misses >= missesUntilBlocked ? [path] : []))
+  }
+
+  /** Tries each path once. Callers share a round. Never rejects. */
+  probe(): Promise<void> {
+    this.round ??= this.tryAll()
+      .catch((err: unknown) => this.deps.log.debug('cannot probe the paths to other nodes', { err }))
+      .finally(() => (this.round = undefined))
+    return this.round
+  }
+
+  private async tryAll(): Promise<void> {
+    const states: typeof this.states = new Map()
+    const tryOne = async (path: Path): Promise<void> => {
+      const key = `${path.kind} ${path.nodeId} ${path.port}`
+      const before = this.states.get(key)
+      if (await path.isOpen()) states.set(key, { path, misses: 0 })
+      // A proxy that was never reachable from here is taken to be closed on purpose.
+      else if (before || path.kind !== 'proxy') states.set(key, { path, misses: (before?.misses ?? 0) + 1 })
+    }
+    await Promise.all(this.deps.listPaths().map(tryOne))
+    this.states = states
+  }
+}
