@@ -23,12 +23,9 @@ import { followTerms } from './leadership/terms.js'
 import { grpcNetwork, type ManagerNetwork } from './membership/manager-network.js'
 import { openRaft, type OpenRaftOptions } from './membership/open-raft.js'
 import { RaftGroup } from './membership/raft-membership.js'
-import { noLeaderLoop } from './monitoring/alerts/no-leader-loop.js'
 import type { AlertSender } from './monitoring/alerts/notification.js'
-import { OpenReports } from './monitoring/alerts/open-reports.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import type { RaftNode } from './raft/node.js'
-import { realDisk } from './raft/wal/disk.js'
 import { createServices } from './services.js'
 import { MemoryStore } from './store/memory-store.js'
 import type { Store } from './store/store.js'
@@ -169,12 +166,6 @@ export class Manager implements AsyncDisposable {
       }),
     )
     scope.defer(leadership.follow(node))
-    const hasLeader = (): boolean => leadership.current() !== undefined
-    if (alertSender) {
-      const openReports = new OpenReports(options.storage?.disk ?? realDisk, `${options.dir}/no-leader`, log)
-      const { nodeId } = identity.current()
-      scope.use(noLeaderLoop({ ...deps, alertSender, hasLeader, nodeId, openReports })).start()
-    }
 
     if (options.seal)
       followUnlockKey(scope, options.seal, (keys, signal) => node.renewDataKey(keys, signal), {

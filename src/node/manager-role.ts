@@ -8,12 +8,15 @@ import { Sequencer } from '#base/sequencer.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
+import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
+import { realDisk } from '#manager/raft/wal/disk.js'
 import { Manager, type ManagerOptions } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import type { DataKeys } from '#manager/trust/keys/data-key-file.js'
 import { NodeRole } from '#model/node.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import type { ManagerDisk } from './manager-disk.js'
+import { NoLeaderAlert } from './no-leader-alert.js'
 import type { SwarmState } from './state-file.js'
 
 /** The first pause before a failed change of role, or start of a manager, is retried. Pauses grow. */
@@ -62,8 +65,15 @@ export class ManagerRole implements AsyncDisposable {
   /** Changes of role, one after another. The latest request ends the attempts for the one before. */
   private readonly work = new Sequencer()
   private wish = new AbortController()
+  private readonly alert: NoLeaderAlert | undefined
 
-  constructor(private readonly deps: ManagerRoleDeps) {}
+  constructor(private readonly deps: ManagerRoleDeps) {
+    const { disk, alertSender, host, log } = deps
+    const readReports = (): OpenReports =>
+      new OpenReports(host?.storage?.disk ?? realDisk, `${disk.raftFolder}/no-leader`, log)
+    const state = { hasLeader: () => this.running?.hasLeader === true, whyStopped: () => this.reason }
+    this.alert = alertSender && new NoLeaderAlert({ ...deps, ...state, alertSender }, readReports)
+  }
 
   /** Undefined on a worker, and while the manager cannot start. */
   get manager(): Manager | undefined {
@@ -121,6 +131,7 @@ export class ManagerRole implements AsyncDisposable {
   private async becomeWorker(): Promise<void> {
     const was = this.running !== undefined
     await this.stopManager()
+    await this.alert?.stop()
     await this.deps.disk.forgetAll()
     this.deps.workerPort?.open()
     this.reason = ''
@@ -136,6 +147,7 @@ export class ManagerRole implements AsyncDisposable {
       ...(start && { start }),
       signal,
     })
+    this.alert?.follow(manager.store, this.deps.identity.current().nodeId)
     this.running = manager
     this.term = new AbortController()
     this.deps.onManager?.(manager, this.term.signal)
@@ -179,7 +191,7 @@ export class ManagerRole implements AsyncDisposable {
 
   /** Stops the manager once the signal is aborted. Files on disk stay. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.work.run(() => this.stopManager())
+    await this.work.run(() => this.stopManager().finally(() => this.alert?.stop()))
   }
 }
 

@@ -5,14 +5,24 @@ import { problemCodes } from '#model/problem-codes.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler } from '../../store/store-loop.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
-import { afterEnd, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
+import { afterEnd, holdMs, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
 import type { OpenReports } from './open-reports.js'
 import { isSilenced } from './silences.js'
+
+/** What is known of a time without a leader. It outlives the restarts of a manager that has failed. */
+export interface Outage {
+  alert?: AlertState | undefined
+  /** On the monotonic clock, because the wall clock of a host that has just booted may jump. */
+  lostAtMs?: number | undefined
+}
 
 export interface NoLeaderDeps extends DeliveryDeps {
   /** This manager's node. */
   nodeId: string
   hasLeader(): boolean
+  /** Why the manager has stopped. Empty while it runs. */
+  whyStopped(): string
+  outage: Outage
   openReports: OpenReports
 }
 
@@ -24,22 +34,20 @@ class NoLeaderLoop implements LoopHandler {
   readonly name = 'no-leader alert'
   readonly ignoresTasks = true
   private readonly deliveries: Deliveries
-  private alert: AlertState | undefined
-  /** On the monotonic clock, because the wall clock of a host that has just booted may jump. */
-  private lostAtMs: number | undefined
 
   constructor(
     private readonly deps: NoLeaderDeps,
     private readonly loop: Loop,
   ) {
+    const { outage } = deps
     this.deliveries = new Deliveries(deps, loop, {
       maySend: async ({ id }) => {
-        if (this.alert) deps.openReports.open(id, this.alert.sinceMs)
+        if (outage.alert) deps.openReports.open(id, outage.alert.sinceMs)
         return true
       },
       onSent: ({ id }, [sent]) => {
         if (sent?.status === 'resolved') deps.openReports.close(id)
-        if (this.alert && sent) this.alert = withDelivery(this.alert, id, sent)
+        if (outage.alert && sent) outage.alert = withDelivery(outage.alert, id, sent)
       },
     })
   }
@@ -50,20 +58,33 @@ class NoLeaderLoop implements LoopHandler {
 
   async run(): Promise<void> {
     if (this.loop.hasTimer('round')) return
-    const { store, clock } = this.deps
+    const { store, clock, outage } = this.deps
     const all = store.view().list('alertChannel')
     const channels = all.filter(({ isHeartbeat }) => !isHeartbeat)
     if (channels.length > 0) this.loop.wakeAfter('round', roundMs)
     const nowMs = clock.nowMs()
+    if (this.deps.hasLeader()) this.markLeader(channels, nowMs)
     if (channels.length === 0 || this.deps.hasLeader()) {
-      this.lostAtMs = undefined
-      this.alert ??= this.restoreAlert(channels)
-      this.alert &&= afterEnd(this.alert, this.alert.endedMs ?? nowMs, nowMs)
+      outage.lostAtMs = undefined
+      outage.alert ??= this.restoreAlert(channels)
+      outage.alert &&= afterEnd(outage.alert, outage.alert.endedMs ?? nowMs, nowMs)
     } else {
-      this.lostAtMs ??= clock.monotonicMs()
-      this.alert = whileOpen(this.alert, this.describe(nowMs - (clock.monotonicMs() - this.lostAtMs)), nowMs)
+      outage.lostAtMs ??= clock.monotonicMs()
+      outage.alert = whileOpen(outage.alert, this.describe(nowMs - (clock.monotonicMs() - outage.lostAtMs)), nowMs)
     }
-    this.deliveries.startDue(channels, this.alert ? [this.alert] : [])
+    this.deliveries.startDue(channels, outage.alert ? [outage.alert] : [])
+  }
+
+  /**
+   * A read-only disk cannot record that the alert was sent, and its remedy is a reboot. So a swarm's only manager marks
+   * when it last led, and takes a long gap for an alert that waits for its end. Several managers cannot conclude that.
+   */
+  private markLeader(channels: readonly AlertChannel[], nowMs: number): void {
+    const { store, openReports } = this.deps
+    if (channels.length === 0 || store.view().managers().length > 1) return void openReports.unmarkLeader()
+    const sinceMs = openReports.markLeader(nowMs)
+    if (sinceMs === undefined || nowMs - sinceMs < holdMs || this.describe(sinceMs).isSilenced) return
+    for (const { id } of channels) openReports.open(id, sinceMs)
   }
 
   /** The alert that this manager has sent before its restart, if a channel still waits for its end. */
@@ -81,11 +102,16 @@ class NoLeaderLoop implements LoopHandler {
     const name = node ? nodeName(node) : nodeId
     const problem = { code: 'no-leader', subject: { kind: 'node', id: nodeId, name } } as const
     const managers = view.managers().map(nodeName).sort().join(', ')
+    const failure = this.deps.whyStopped()
     return {
       ...problem,
       id: problemId(problem),
       message: `${name} finds no leader among the managers (${managers}): it is cut off, or the swarm has lost its quorum and replaces no failed tasks`,
       remedy: problemCodes['no-leader'].remedy,
+      ...(failure !== '' && {
+        message: `the manager of ${name} has stopped: ${failure}`,
+        remedy: 'run "skep doctor" there, and remove the cause: the manager then starts by itself',
+      }),
       sinceMs,
       affected: '',
       isSilenced: isSilenced(view, { ...problem, nodeId }, clock.nowMs()),

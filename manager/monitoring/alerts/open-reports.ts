@@ -9,6 +9,10 @@ interface Disk {
   syncFolder(folder: string): Promise<void>
 }
 
+/** Stands in the place of a channel's id, for the time at which there last was a leader. */
+const leaderMark = 'leader'
+const markEveryMs = 20_000
+
 /**
  * The channels to which this manager has reported that it has no leader, and not yet the end of that. They are kept on
  * disk, because a restart is a usual step of the recovery. Each is an empty file `CHANNEL.SINCE`, which no crash can tear.
@@ -16,6 +20,8 @@ interface Disk {
 export class OpenReports {
   /** When the leader was lost, by channel id. */
   private readonly sinceMs = new Map<string, number>()
+  private isRead = false
+  private hasOwnMark = false
   private diskWork: Promise<void> = Promise.resolve()
 
   constructor(
@@ -28,6 +34,7 @@ export class OpenReports {
         const [, channelId, sinceMs] = /^(.+)\.(\d+)$/.exec(name) ?? []
         if (channelId !== undefined) this.sinceMs.set(channelId, Number(sinceMs))
       }
+      this.isRead = true
     })
   }
 
@@ -49,6 +56,23 @@ export class OpenReports {
   close(channelId: string): void {
     const path = this.pathOf(channelId)
     if (this.sinceMs.delete(channelId)) this.enqueue(() => this.disk.remove(path))
+  }
+
+  /** Records that there is a leader. Returns the time of a mark that an earlier daemon has left, once. */
+  markLeader(nowMs: number): number | undefined {
+    if (!this.isRead) return undefined
+    const lastMs = this.sinceMs.get(leaderMark)
+    const leftMs = this.hasOwnMark ? undefined : lastMs
+    this.hasOwnMark = true
+    if (Math.abs(nowMs - (lastMs ?? nowMs)) >= markEveryMs) this.close(leaderMark)
+    this.open(leaderMark, nowMs)
+    return leftMs
+  }
+
+  /** A clean stop leaves no mark. Resolves when all is written. */
+  unmarkLeader(): Promise<void> {
+    this.close(leaderMark)
+    return this.diskWork
   }
 
   private pathOf(channelId: string): string {

@@ -253,4 +253,21 @@ describe('alerts', () => {
     await swarm.restartLoops()
     await hears(200)
   })
+
+  it('counts the time without a leader over the restarts of a failing manager', async () => {
+    const outage = {}
+    swarm.hasQuorum = false
+    await swarm.restartLoops(outage)
+    await hears(40)
+    await swarm.restartLoops(outage)
+    await hears(30, 'ops: firing no-leader/h1')
+  })
+
+  it('ends an outage that the only manager could not record', async () => {
+    await hears(30)
+    await swarm[Symbol.asyncDispose]()
+    await hears(90)
+    await swarm.restartLoops()
+    await hears(200, 'ops: resolved no-leader/h1')
+  })
 })

@@ -2,7 +2,7 @@ import { unlessAborted } from '#base/abort.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { alertLoop } from '#manager/monitoring/alerts/alert-loop.js'
-import { noLeaderLoop } from '#manager/monitoring/alerts/no-leader-loop.js'
+import { noLeaderLoop, type Outage } from '#manager/monitoring/alerts/no-leader-loop.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
@@ -89,14 +89,21 @@ export class AlertSwarm implements AlertSender, AsyncDisposable {
     return this.change(id, { endedMs: this.clock.nowMs() })
   }
 
-  async restartLoops(): Promise<void> {
+  async restartLoops(outage: Outage = {}): Promise<void> {
     await this[Symbol.asyncDispose]()
     const deps = { ...this.base, rng: seededRng(1), log: nullLogger, alertSender: this }
     const confirmLead = (): Promise<void> => new Promise((resolve) => this.hasQuorum && resolve())
     const openReports = new OpenReports(this.disk, 'no-leader', nullLogger)
     this.loops = [
       alertLoop({ ...deps, confirmLead, areProblemsCurrent: () => this.areProblemsCurrent }),
-      noLeaderLoop({ ...deps, openReports, nodeId: 'h1', hasLeader: () => this.hasQuorum }),
+      noLeaderLoop({
+        ...deps,
+        openReports,
+        nodeId: 'h1',
+        outage,
+        whyStopped: () => '',
+        hasLeader: () => this.hasQuorum,
+      }),
     ]
     for (const loop of this.loops) loop.start()
   }
