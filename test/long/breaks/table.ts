@@ -44,7 +44,7 @@ const ownLane = (): Lane => ({ swarm: fleet, host: 2 })
 
 const eachDevice = (kind: string, command: string): string =>
   `for device in $(ip -brief link show type ${kind} | grep -o '^[^@ ]*' | grep -vx eth0); do ${command}; done`
-const healthCheck = ['--health-cmd=wget -qO /dev/null 127.0.0.1', '--health-interval=2s', '--health-timeout=2s']
+const healthCheck = ['--health-cmd=wget -qO /dev/null 127.0.0.1', '--health-interval=1s', '--health-timeout=2s']
 const hostIsDown = 'node-down. node HOST'
 
 export const breaks: Break[] = [
