@@ -55,7 +55,15 @@ describe("the dashboard's services on three hosts", function () {
     const quick = ['--update-monitor', '100ms', '--rollback-monitor', '100ms']
     const route = ['--http', 'shop.internal=80 https=off']
     await Promise.all([
-      create('worker', ...stack, '--restart-condition=none', 'busybox', 'sh', '-c', `echo "${html} is down" >&2; exit 3`),
+      create(
+        'worker',
+        ...stack,
+        '--restart-condition=none',
+        'busybox',
+        'sh',
+        '-c',
+        `echo "${html} is down" >&2; exit 3`,
+      ),
       create('absent', '--restart-delay', '1h', 'busybox', `/${html}`),
       create('web', ...quick, ...route, '--replicas', '2', '--update-canary', '1', '-e', 'TOKEN=hunter2', 'web:1'),
       create('api', ...quick, 'busybox', 'sh', '-c', 'echo listening; sleep 1d'),
