@@ -221,6 +221,7 @@ describe('the routing mesh of a swarm', function () {
       await service('--name', 'late', '-p', '8070:80', 'asked:1')
       await says(second, ['network', 'trace', 'late'], /8070\/tcp does not lead to the service .*: another program/)
       await says(first, ['doctor'], /port 8070\/tcp does not lead to service late: another program/)
+      assert.doesNotMatch((await first.trySkep('doctor')).stdout, /every service runs as it should/)
       await says(first, ['network', 'trace', 'late'], /h2: port 8070\/tcp does not lead to service late/)
     } finally {
       other.close()

@@ -6,12 +6,20 @@ import type { ReadTx } from '#manager/store/store.js'
 import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
 import { nodeName } from '#model/node.js'
 import { isOpenProblem } from '#model/problem.js'
-import { problemKindOf } from '#model/problem-codes.js'
+import { problemKindOf, type ProblemCode } from '#model/problem-codes.js'
 import { findingOf } from '#model/problem-json.js'
 import { isAsleep } from '#model/sleep.js'
 import { ok } from './finding.js'
 
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
+/** These faults of a host keep clients from services whose tasks run. */
+const trafficCodes = new Set<ProblemCode>([
+  'port-taken',
+  'port-blocked',
+  'route-port-closed',
+  'network-damaged',
+  'tunnel-down',
+])
 
 /** Lays out the swarm's problems as doctor's report, with a line for each check that has found nothing. */
 export function swarmReport(
@@ -46,10 +54,11 @@ export function swarmReport(
     .map((one) => findingOf(one, one.sinceMs))
   const between = [...(sections.get('between') ?? []).map(show), ...ofLoops]
   const services = [...(sections.get('services') ?? []).map(show), ...ofNames]
+  const isTrafficBroken = faults.some(({ code }) => trafficCodes.has(code))
   return {
     Hosts,
     Between: [...passedBetween(tx, Hosts, between), ...between],
-    Services: [...passedOfServices(tx, services), ...services],
+    Services: isTrafficBroken ? services : [...passedOfServices(tx, services), ...services],
   }
 }
 
