@@ -1,8 +1,23 @@
 import { closeSync, constants, openSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ErrorBoundary } from '#base/error-boundary.js'
+import { errnoOf } from '#base/errors.js'
 import { SeqpacketSocket } from 'node-unix-socket'
+import { syscall, withDetail } from './ffi.js'
+import { nativeU16 } from './netlink-message.js'
+import { duplicateSocket } from './socket.js'
 
+const openSocket = syscall<[number, number, number]>('int socket(int domain, int type, int protocol)')
+const connect = syscall<[number, Uint8Array, number]>('int connect(int fd, const void *address, unsigned int length)')
+const receive = syscall<[number, Uint8Array, number, number]>(
+  'ssize_t recv(int fd, void *data, size_t length, int flags)',
+)
+
+const unixFamily = 1
+/** SOCK_SEQPACKET, SOCK_NONBLOCK and SOCK_CLOEXEC */
+const nonBlockingSeqpacket = 5 | 0o4000 | 0o2000000
+/** No packet is larger than a socket's default buffer. */
+const packetBytesMax = 256 * 1024
 /** `sun_path` has 108 bytes with the zero at its end. */
 const socketPathBytesMax = 107
 
@@ -24,72 +39,99 @@ export interface SeqpacketConnection {
 }
 
 /** Connects to a listening socket. Rejects if nobody listens. */
-export function connectSeqpacket(path: string, handlers: SeqpacketHandlers): Promise<SeqpacketConnection> {
-  return new Promise((resolve, reject) => {
-    const socket = new SeqpacketSocket()
-    let connected = false
-    let gone = false
-    let ended = false
-    const waiting = new Set<() => void>()
-    const finish = (cause?: Error): void => {
-      if (gone) return
-      gone = true
-      for (const release of waiting) release()
-      waiting.clear()
-      if (connected) handlers.closed(cause)
-      else reject(cause ?? new Error(`${path}: closed while connecting`))
-    }
-    const destroy = (): void => {
-      if (gone) return
-      // Callbacks of a destroyed socket are never called.
-      finish()
-      socket.destroy()
-    }
-    // The socket calls from native code, where nobody catches errors.
-    const boundary = new ErrorBoundary((thrown) => {
-      finish(thrown instanceof Error ? thrown : new Error(String(thrown)))
-      socket.destroy()
-    })
-    socket.on(
-      'data',
-      boundary.guard((data: Buffer) => !gone && handlers.packet(data)),
-    )
-    socket.on('error', (cause: Error) => finish(cause))
-    socket.on('end', () => destroy())
-    socket.on('close', () => finish())
-    const folder =
-      Buffer.byteLength(path) > socketPathBytesMax
-        ? openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY)
-        : undefined
-    try {
-      const reachable = folder === undefined ? path : join('/proc/self/fd', String(folder), basename(path))
-      socket.connect(reachable, () => {
-        connected = true
-        resolve({
-          write: (data) =>
-            new Promise<void>((done) => {
-              // Nobody reads after the end, so drop the data, as for a closed pipe.
-              if (gone || ended) {
-                done()
-                return
-              }
-              waiting.add(done)
-              socket.write(data, 0, data.length, () => {
-                waiting.delete(done)
-                done()
-              })
-            }),
-          end: () => {
-            if (!gone && !ended) socket.end()
-            ended = true
-          },
-          destroy,
-        })
-      })
-    } catch (thrown) {
-      finish(thrown instanceof Error ? thrown : new Error(String(thrown)))
-    } finally {
-      if (folder !== undefined) closeSync(folder)
-    }
+export async function connectSeqpacket(path: string, handlers: SeqpacketHandlers): Promise<SeqpacketConnection> {
+  const fd = openSocket(unixFamily, nonBlockingSeqpacket, 0)
+  try {
+    connectTo(fd, path)
+    return serveConnection(fd, handlers)
+  } catch (thrown) {
+    closeSync(fd)
+    throw thrown
+  }
+}
+
+function connectTo(fd: number, path: string): void {
+  const isTooLong = Buffer.byteLength(path) > socketPathBytesMax
+  const folder = isTooLong ? openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY) : undefined
+  try {
+    const reachable = folder === undefined ? path : join('/proc/self/fd', String(folder), basename(path))
+    const address = Buffer.concat([nativeU16(unixFamily), Buffer.from(reachable), Buffer.alloc(1)])
+    withDetail(path, () => connect(fd, address, address.length))
+  } finally {
+    if (folder !== undefined) closeSync(folder)
+  }
+}
+
+/** Takes over `fd`. The library gets a duplicate, because it reads no more after an error. */
+function serveConnection(fd: number, handlers: SeqpacketHandlers): SeqpacketConnection {
+  const socket = new SeqpacketSocket(duplicateSocket(fd))
+  let gone = false
+  let ended = false
+  const waiting = new Set<() => void>()
+  const finish = (cause?: Error): void => {
+    if (gone) return
+    gone = true
+    closeSync(fd)
+    for (const release of waiting) release()
+    waiting.clear()
+    handlers.closed(cause)
+  }
+  const destroy = (): void => {
+    if (gone) return
+    // Callbacks of a destroyed socket are never called.
+    finish()
+    socket.destroy()
+  }
+  // The socket calls from native code, where nobody catches errors.
+  const boundary = new ErrorBoundary((thrown) => {
+    finish(thrown instanceof Error ? thrown : new Error(String(thrown)))
+    socket.destroy()
   })
+  const deliver = boundary.guard((data: Buffer) => !gone && handlers.packet(data))
+  socket.on('data', deliver)
+  socket.on('error', (cause: Error) => {
+    if (!gone) for (const packet of readQueuedPackets(fd)) deliver(packet)
+    finish(cause)
+  })
+  socket.on('end', () => destroy())
+  socket.on('close', () => finish())
+  return {
+    write: (data) =>
+      new Promise<void>((done) => {
+        // Nobody reads after the end, so drop the data, as for a closed pipe.
+        if (gone || ended) {
+          done()
+          return
+        }
+        waiting.add(done)
+        socket.write(data, 0, data.length, () => {
+          waiting.delete(done)
+          done()
+        })
+      }),
+    end: () => {
+      if (!gone && !ended) socket.end()
+      ended = true
+    },
+    destroy,
+  }
+}
+
+/**
+ * If the other side closes without having read all that we send, Linux reports ECONNRESET or EPIPE before that side's
+ * last packets, which are still in the queue.
+ */
+function readQueuedPackets(fd: number): Buffer[] {
+  const packets: Buffer[] = []
+  const buffer = Buffer.allocUnsafe(packetBytesMax)
+  for (;;) {
+    try {
+      const size = receive(fd, buffer, buffer.length, 0)
+      if (size === 0) return packets
+      packets.push(Buffer.from(buffer.subarray(0, size)))
+    } catch (thrown) {
+      // The kernel reports a reset only once.
+      if (errnoOf(thrown) !== 'ECONNRESET') return packets
+    }
+  }
 }
