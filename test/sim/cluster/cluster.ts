@@ -143,7 +143,7 @@ export class SimCluster {
       write: (name) => {
         for (const { host, container } of this.containers.all) if (host === name) writes.write(host, container)
       },
-      follow: (host, manager, process) => this.state.follow(host.name, manager.store, () => !process.dead),
+      follow: (manager, process) => this.state.follow(manager.store, () => !process.dead),
     }
   }
 

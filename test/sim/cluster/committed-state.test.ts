@@ -17,7 +17,7 @@ describe('the check of a simulated swarm’s state', () => {
     })
     const { store } = createTestStore()
     let isAlive = true
-    state.follow('n1', store, () => isAlive)
+    state.follow(store, () => isAlive)
     const networks = [
       { network: network('net') as Network, addresses: ['10.0.0.2/24'], aliases: [], driverOptions: {} },
     ]
@@ -28,7 +28,7 @@ describe('the check of a simulated swarm’s state', () => {
     })
     isAlive = false
     await store.update((tx) => tx.create('service', service('web')))
-    state.follow('n1', store, () => true)
+    state.follow(store, () => true)
     assert.deepEqual(violations, [])
   })
 
@@ -41,7 +41,7 @@ describe('the check of a simulated swarm’s state', () => {
       violation: (what) => violations.push(what),
     })
     const { store } = createTestStore()
-    state.follow('n1', store, () => true)
+    state.follow(store, () => true)
     const networks = [{ target: 'net', addresses: [], aliases: [], driverOptions: {} }]
     await store.update((tx) => {
       tx.create('network', network('net'))

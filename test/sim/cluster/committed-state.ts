@@ -19,8 +19,8 @@ const restMinMs = 5_000
  */
 export class CommittedState {
   private index = 0
-  /** The manager whose changes at `index` count. */
-  private source: string | undefined
+  /** The store whose changes at `index` count. A manager that restarts applies them again, to a new store. */
+  private source: Store | undefined
   /** Tasks whose addresses were given to others while their nodes were down. */
   readonly stranded = new Set<string>()
   private readonly owners = new Map<string, string>()
@@ -42,12 +42,12 @@ export class CommittedState {
   ) {}
 
   /** Follows a manager's store from now on. `isAlive` is false once the manager has crashed. */
-  follow(name: string, store: Store, isAlive: () => boolean): void {
+  follow(store: Store, isAlive: () => boolean): void {
     const view = store.view()
     if (view.index > this.index) this.catchUp(view)
     // The function is called as each change is applied. No event is kept.
     store.watch((event) => {
-      if (isAlive()) this.observe(name, store, event)
+      if (isAlive()) this.observe(store, event)
       return false
     })
   }
@@ -60,12 +60,12 @@ export class CommittedState {
     for (const service of view.list('service')) this.claimForService(service)
   }
 
-  private observe(name: string, store: Store, event: StoreEvent): void {
-    if (event.index < this.index || (event.index === this.index && this.source !== name)) return
+  private observe(store: Store, event: StoreEvent): void {
+    if (event.index < this.index || (event.index === this.index && this.source !== store)) return
     if (event.table === 'restore') return this.catchUp(store.view())
     if (event.index > this.index) {
       this.index = event.index
-      this.source = name
+      this.source = store
     }
     this.deps.observe?.(event, store.view())
     if (event.table === 'task') {

@@ -72,7 +72,7 @@ export interface HostWorld {
   /** The containers that run on the host write to their volumes. */
   write(host: string): void
   /** A manager has begun to follow the cluster's state. */
-  follow(host: SimHost, manager: Manager, process: Process): void
+  follow(manager: Manager, process: Process): void
 }
 
 /** A host with its engine, its disks, and the daemon that runs there from time to time. */
@@ -364,7 +364,7 @@ export class SimHost {
 
   private watchManager(process: Process, manager: Manager): void {
     if (process.dead) return
-    this.world.follow(this, manager, process)
+    this.world.follow(manager, process)
     void manager.raft.stopped.then(({ reason, failure }) => {
       if (!process.dead && (reason === 'failed' || reason === 'lost'))
         this.world.violation(`the manager on ${this.name} failed: ${failure?.stack ?? reason}`)

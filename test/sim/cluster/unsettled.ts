@@ -89,7 +89,7 @@ function unfinishedMove(cluster: SimCluster, view: ReadTx, lost: ReadonlySet<str
 }
 
 function serviceReason(
-  { spec, updateStatus, jobStatus }: Service,
+  { spec, specVersion, updateStatus, jobStatus }: Service,
   tasks: readonly Task[],
   nodes: readonly Node[],
 ): string | undefined {
@@ -122,7 +122,9 @@ function serviceReason(
     if (!deepEqual(present, suitable.sort()))
       return `runs on ${places.join(' ')} instead of ${suitable.join(' ')} (${why})`
   } else {
-    const wanted = mode.kind === 'replicated' ? mode.replicas : mode.totalCompletions
+    // The rollback of a job starts no run, so the abandoned version may have completed more slots.
+    const ofAbandoned = state === 'rollback_completed' ? right.filter((task) => task.specVersion !== specVersion) : []
+    const wanted = mode.kind === 'replicated' ? mode.replicas : Math.max(mode.totalCompletions, ofAbandoned.length)
     if (new Set(places).size !== wanted || places.length !== wanted)
       return `slots ${places.join(' ')} instead of ${wanted} (${why})`
   }
