@@ -69,7 +69,8 @@ secrets: {key: {file: ./key}}
     await allWell(second, 60_000)
     await deploy(second, 'through the new')
     await deploy(first, 'through the old')
-    assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0/)
+    // The reason depends on which manager has won the election after the restart.
+    assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0|leader .* runs an older release/)
   })
 
   it('has events and a doctor under a new leader, which stores nothing that rules out its downgrade', async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sendCommands } from '#agent/http/runtime-api.js'
 import { leaderOf, powerCut } from '../../e2e/faults.js'
@@ -188,7 +188,11 @@ export const removePath =
   (path: string) =>
   ({ folder, remedies }: Site): void => {
     renameSync(join(folder, path), join(folder, 'removed'))
-    remedies.defer(() => renameSync(join(folder, 'removed'), join(folder, path)))
+    remedies.defer(() => {
+      // A program that was writing there may have created its directories again.
+      rmSync(join(folder, path), { recursive: true, force: true })
+      renameSync(join(folder, 'removed'), join(folder, path))
+    })
   }
 
 /** Stores a certificate in the site's secret, and lets the client trust its issuer. */

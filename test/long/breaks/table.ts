@@ -47,6 +47,11 @@ const eachDevice = (kind: string, command: string): string =>
 const healthCheck = ['--health-cmd=wget -qO /dev/null 127.0.0.1', '--health-interval=1s', '--health-timeout=2s']
 const hostIsDown = 'node-down. node HOST'
 
+const waitForBackup =
+  (result: RegExp): Break['cause'] =>
+  (site) =>
+    waitForOutput(site, ['events', '--since=1h', '--until=0s', '--filter=event=backup'], result)
+
 export const breaks: Break[] = [
   { what: 'nginx is killed', lane: pair, cause: killTask },
   { what: 'nginx is killed with its conmon', lane: pair, cause: inTurn(killSupervisor, killTask) },
@@ -289,9 +294,9 @@ export const breaks: Break[] = [
     what: 'the disk for backups is removed',
     lane: ownLane(),
     prepare: scheduleBackups,
-    cause: inTurn(removePath('disk'), (site) =>
-      waitForOutput(site, ['events', '--since=5m', '--until=0s', '--filter=event=backup'], /result=failed/),
-    ),
+    // The first backup creates the repository, and would bring a directory back that is removed just then.
+    settle: waitForBackup(/result=done/),
+    cause: inTurn(removePath('disk'), waitForBackup(/result=failed/)),
     sparesClient: true,
     alerts: ['backup-late. volume SITE'],
   },

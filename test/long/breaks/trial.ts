@@ -24,6 +24,8 @@ export interface Break {
   what: string
   lane: Lane
   prepare?: (site: Site) => SiteOptions | Promise<SiteOptions>
+  /** Waits for what has to happen between the start of the service and the break. */
+  settle?: (site: Site) => unknown
   cause: (site: Site) => unknown
   /** The alerts that each receiver must hear, as patterns with HOST and SITE for the names. Without any, skep must repair. */
   alerts?: string[]
@@ -39,6 +41,7 @@ export async function tryBreak(row: Break, { lab, receivers }: WatchedSwarm, por
   try {
     await site.create((await row.prepare?.(site)) ?? {})
     await site.waitUntilUsable(60_000)
+    await row.settle?.(site)
     const measured = await (row.alerts ? expectAlerts(row, site, receivers) : expectRepair(row, site))
     await site.remedies[Symbol.asyncDispose]()
     await site.remove()
