@@ -5,12 +5,19 @@ import { setFlagsFromString } from 'node:v8'
 // only be set when the process starts (scripts/build.mjs), so it is high, and they are kept from growing until it is
 // needed.
 
+let growthFactor = 1
+
+const applyGrowthFactor = (): void => setFlagsFromString(`--semi-space-growth-factor=${growthFactor}`)
+
 /** Call it first when the program starts. */
 export function holdYoungGeneration(): void {
-  setFlagsFromString('--semi-space-growth-factor=1')
+  applyGrowthFactor()
+  // V8 resets the flag to 2 for the whole process when it starts a thread. That suits the work that threads are for.
+  process.on('worker', (worker) => worker.once('exit', applyGrowthFactor))
 }
 
 /** From now on, V8 lets it grow with the work, and shrink at rest. */
 export function freeYoungGeneration(): void {
-  setFlagsFromString('--semi-space-growth-factor=2')
+  growthFactor = 2
+  applyGrowthFactor()
 }

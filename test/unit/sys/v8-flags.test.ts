@@ -11,9 +11,11 @@ const runModule = (source: string) =>
 describe('the flags of V8 that the daemon sets while it runs', function () {
   this.timeout(60_000)
 
-  it('keep the young generation from growing, until it is freed', async () => {
+  it('keep the young generation from growing, also after a thread has run, until it is freed', async () => {
     const { stdout, stderr } = await runModule(`
+      import { once } from 'node:events'
       import { getHeapSpaceStatistics } from 'node:v8'
+      import { Worker } from 'node:worker_threads'
       import { freeYoungGeneration, holdYoungGeneration } from '#sys/young-generation.js'
       const kept = []
       function sizeAfterWork() {
@@ -21,6 +23,7 @@ describe('the flags of V8 that the daemon sets while it runs', function () {
         return getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size
       }
       holdYoungGeneration()
+      await once(new Worker('', { eval: true, execArgv: [] }), 'exit')
       const held = sizeAfterWork()
       freeYoungGeneration()
       console.log(JSON.stringify({ held, freed: sizeAfterWork() }))`)
