@@ -16,9 +16,11 @@ export function idSource(rng: Rng): IdSource {
     for (let at = 0; at < count; at++) random[at] = rng.below(256)
     return random
   }
+  const randomHex = customRandom('0123456789abcdef', 64, bytes)
   return {
     objectId: customRandom('0123456789abcdefghijklmnopqrstuvwxyz', 25, bytes),
-    hexId: customRandom('0123456789abcdef', 64, bytes),
+    // The first 12 characters are a container's host name. Resolvers take a name of only digits for an address.
+    hexId: () => randomHex().replace(/^\d(?=\d{11})/, 'a'),
   }
 }
 
