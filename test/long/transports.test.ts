@@ -213,7 +213,8 @@ describe('commands that stream', function () {
           for (const command of failures) {
             const said = `${command.child.spawnargs.join(' ')}: ${command.stderr}`
             assert.notEqual(await command.exitCode, 0, said)
-            const reason = command === wait ? /the connection|error during connect/ : /the connection/
+            // The cut may meet a request that has no answer yet, such as the start of a container that already prints.
+            const reason = /the connection|error during connect/
             assert.match(command.stderr, client === 'skep' ? reason : /./, said)
           }
           await host.docker('rm', '-f', created, `${name}-cut`)
