@@ -1,6 +1,6 @@
 import { groupBy } from '#base/group.js'
 
-/** What a node keeps of the logs of removed tasks. */
+/** The limits on the logs that a node keeps of removed tasks. */
 export const logBounds = {
   /** Counted from the end of the task. */
   ageMs: 30 * 86_400_000,
@@ -16,7 +16,7 @@ export type LogBounds = typeof logBounds
 /** A crash within this time after another crash of the same version repeats it. */
 const repeatWithinMs = 10 * 60_000
 
-/** What decides how long a log stays. */
+/** The facts about a log that decide how long it is kept. */
 export interface RetainedLog {
   serviceId: string
   specVersion: number

@@ -171,7 +171,7 @@ export interface Rule {
   priority: number
   /** Only packets of this transport from this port. */
   from?: { protocol: 'tcp' | 'udp' | 'sctp'; port: number }
-  /** Who has made the rule (RTPROT_*). */
+  /** The origin of the rule, as an RTPROT_* constant. */
   origin?: number
 }
 

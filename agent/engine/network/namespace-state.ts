@@ -19,7 +19,7 @@ export interface ExpectedDevice {
 const mainTable = 254
 const localTable = 255
 
-/** What a namespace really has. Each list is read from the kernel once, when it is first needed. */
+/** The actual state of a network namespace. Each list is read from the kernel once, when it is first needed. */
 export class NamespaceSnapshot {
   private devicesByName: Map<string, Link> | undefined
   private addresses: Set<string> | undefined
