@@ -1,12 +1,10 @@
 import { idleTimeoutDefaultMs } from '#model/http-route.js'
-import { parseSubnet, prefixText } from '#model/subnet.js'
-import { accessLogFormat } from './access-log-format.js'
-import { certificateListFile } from './proxy-certificates.js'
+import { frontend, type FrontendInput } from './proxy-frontend.js'
 import { holdRule, holdScript, holdScriptFile } from './proxy-hold.js'
-import { idOf, mapFiles, routeField, routeFlags } from './proxy-maps.js'
-import { wakeRules, wakeScript, wakeScriptFile } from './proxy-sleep.js'
-import type { ProxySettings } from './proxy-state.js'
-import type { UserLists } from './proxy-users.js'
+import { loginSections } from './proxy-logins.js'
+import { idOf } from './proxy-maps.js'
+import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
+import { page, section } from './proxy-syntax.js'
 
 // The keywords are from configuration.txt of HAProxy 2.6. All paths are relative to the proxy's directory.
 
@@ -14,17 +12,9 @@ export const adminSocket = 'run/admin.sock'
 
 /** An old worker that still has connections after this many reloads is ended. */
 const reloadsSurvivedMax = 50
-/** The most trusted proxies in a row between a client and this proxy. */
-const trustedHopsMax = 4
-const stickyCookie = 'skep_task'
 
 /** Everything that only a reload can change. */
-export interface MainConfigInput {
-  settings: ProxySettings
-  listenAddresses: readonly string[]
-  acmeThumbprint: string
-  users: UserLists
-  hasDefaultCertificate: boolean
+export interface MainConfigInput extends FrontendInput {
   /** The longest idle timeout of any route. HAProxy 2.6 cannot set the client's timeout for a request. */
   clientTimeoutMs: number
 }
@@ -50,10 +40,9 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       `lua-load ${holdScriptFile}`,
       `lua-load ${wakeScriptFile}`,
     ]),
-    ...[...input.users].map(([id, lines]) => section(`userlist ${id}`, lines)),
     section('defaults proxy', commonSettings(input.clientTimeoutMs)),
     frontend(input),
-    section('backend logins from proxy', ['stick-table type binary len 32 size 10k expire 10m']),
+    ...loginSections(input.users),
     ...['http', 'https'].map((scheme) =>
       section(`backend handover-${scheme} from proxy`, [
         'option http-server-close',
@@ -67,25 +56,6 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
   const id = idOf(body + holdScript + wakeScript)
   return { id, text: `${section('global', [`description ${id}`])}\n${body}` }
 }
-
-const section = (heading: string, lines: readonly string[]): string =>
-  `${[heading, ...lines.map((line) => `  ${line}`)].join('\n')}\n`
-
-const hasFlag = (...names: (keyof typeof routeFlags)[]): string =>
-  `{ var(txn.flags) -m sub ${names.map((name) => routeFlags[name]).join(' ')} }`
-
-const pages = {
-  400: 'The request is malformed, or its path is ambiguous.',
-  401: 'This page needs a user name and a password.',
-  403: 'This page is not open to your address.',
-  404: 'No service has a route for this name and path.',
-  502: 'The service ended the connection without a valid answer.',
-  503: 'The service has no task that can answer. Try again in a moment.',
-  504: 'The service did not answer in time.',
-}
-
-const page = (status: keyof typeof pages): string =>
-  `status ${status} content-type text/plain string "${status}: ${pages[status]}\\n" hdr cache-control no-store`
 
 function commonSettings(idleTimeoutMs: number): string[] {
   return [
@@ -113,217 +83,5 @@ function backendSettings(): string[] {
     ...['server', 'tunnel'].map(
       (side) => `http-request set-timeout ${side} var(txn.timeout) if { var(txn.timeout) -m found }`,
     ),
-  ]
-}
-
-function frontend(input: MainConfigInput): string {
-  const { settings, acmeThumbprint } = input
-  const scope = settings.trustedProxies.length > 0 ? 'txn' : 'sess'
-  const client = `var(${scope}.client)`
-  const bind = (port: number): string =>
-    `bind ${input.listenAddresses.map((address) => `${address}:${port}`).join(',')} v6only`
-  const challenge = '/.well-known/acme-challenge/'
-  const requestRules = [
-    // An old worker knows neither today's tasks nor today's routes. It passes requests on to the current one.
-    'allow if { stopping }',
-    ...trustedProxyRules(settings),
-    ...forwardingRules(settings),
-    // RFC 9113, section 3.1 retires this upgrade. After it, a client's requests would reach the task unseen by any rule.
-    'del-header upgrade if { req.hdr(upgrade) -i -m beg h2 }',
-    'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
-    'set-var(txn.path) path',
-    `set-var(txn.route) var(txn.host),${lookUpRoute}`,
-    // Each rule costs CPU, so the common request leaves here: an exact name, a plain path, and a route without options.
-    `allow if https { var(txn.route) -m beg ${routeFlags.httpsOnly}| } plain_path !bad_host || { var(txn.route) -m beg -- -| } plain_path !bad_host`,
-    // RFC 8555, section 8.3.
-    ...(/^[\w-]+$/.test(acmeThumbprint)
-      ? [
-          `return status 200 content-type text/plain lf-string "%[path,field(4,/)].${acmeThumbprint}" if { path_beg ${challenge} } { path_reg '^${challenge}[A-Za-z0-9_-]{1,128}$' }`,
-        ]
-      : []),
-    ...routeRules(),
-    ...ambiguousPathRules(),
-    `return ${page(404)} if https ${hasFlag('httpOnly')}`,
-    `set-var(txn.hsts) ${routeField('hstsSeconds')} if https ${hasFlag('hsts')}`,
-    ...redirectRules(settings),
-    ...accessRules(input.users, scope === 'txn' ? client : 'src'),
-    ...wakeRules(),
-    ...optionRules(),
-  ]
-  return section('frontend http from proxy', [
-    bind(settings.httpPort),
-    `${bind(settings.httpsPort)} ssl crt-list ${certificateListFile} alpn h2,http/1.1${input.hasDefaultCertificate ? '' : ' strict-sni'}`,
-    ...['http', 'https'].map((scheme) => `bind unix@run/handover-${scheme}.sock mode 600 accept-proxy name ${scheme}`),
-    'log global',
-    `log-format "${accessLogFormat(client)}"`,
-    'option http-ignore-probes',
-    'option idle-close-on-response',
-    // An idle client keeps no HTTP/2 connection to a task, because a task that stops waits for its connections.
-    'max-session-srv-conns 0',
-    // It limits the headers, not the body.
-    'timeout http-request 30s',
-    // Longer than the idle timeout of common load balancers.
-    'timeout http-keep-alive 2m',
-    'acl tls ssl_fc',
-    'acl tls so_name https',
-    `acl https var(${scope}.scheme) -m str https`,
-    `acl plain_path path -m reg '^(?:/[^/.%;#A-Z\\x5c][^/%;#A-Z\\x5c]*+)*+/?$'`,
-    // A slash in the name would pass for a part of the path.
-    'acl bad_host var(txn.host) -m sub /',
-    'acl routed var(txn.route) -m found',
-    // No rule uses it: it only loads the map.
-    `acl slots str(-),map_str(${mapFiles.slots}) -m found`,
-    ...(settings.trustedProxies.length > 0 ? ['acl trusted var(txn.trusted) -m found'] : []),
-    ...settings.trustedProxies.map((subnet) => `acl trusted_client ${client} -m ip ${prefixText(parseSubnet(subnet))}`),
-    ...connectionRules.map((rule) => `tcp-request session ${rule}`),
-    ...requestRules.map((rule) => `http-request ${rule}`),
-    // In later versions, the task's timeout no longer runs while a request arrives.
-    '.if version_atleast(2.9)',
-    'http-request set-timeout client var(txn.timeout) if { var(txn.timeout) -m found }',
-    '.endif',
-    `http-response add-header set-cookie "${stickyCookie}=%s; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" if { var(txn.cookie_path) -m found } !{ srv_name,strcmp(txn.task) eq 0 }`,
-    'http-after-response set-header strict-transport-security max-age=%[var(txn.hsts)] if { var(txn.hsts) -m found }',
-    `use_backend %[${routeField('readingBackend')}] if routed { method GET HEAD OPTIONS }`,
-    `use_backend %[${routeField('otherBackend')}] if routed`,
-    'use_backend handover-https if tls',
-    'default_backend handover-http',
-  ])
-}
-
-/** The values of the forwarding headers, made once for each connection. */
-const connectionRules = [
-  'set-var(sess.scheme) str(http)',
-  'set-var(sess.scheme) str(https) if tls',
-  'set-var-fmt(sess.client) %[src]',
-  'set-var-fmt(sess.port) %[dst_port]',
-  // RFC 7239, section 6.
-  'set-var-fmt(sess.forwarded) for=%[src];proto=%[var(sess.scheme)]',
-  `set-var-fmt(sess.forwarded) 'for="[%[src]]";proto=%[var(sess.scheme)]' if { src -m sub : }`,
-]
-
-/** The scheme and the client. Behind trusted proxies, the client is the last address in the chain that is not trusted. */
-function trustedProxyRules({ trustedProxies }: ProxySettings): string[] {
-  if (trustedProxies.length === 0) return []
-  return [
-    'set-var(txn.scheme) var(sess.scheme)',
-    'set-var(txn.client) src',
-    'set-var(txn.trusted) bool(1) if trusted_client',
-    'set-var(txn.scheme) req.hdr(x-forwarded-proto),lower if trusted { req.hdr(x-forwarded-proto,-1) -i -m str http https }',
-    // The walk ends at an entry that is not an address: the client may have written all before it.
-    ...Array.from({ length: trustedHopsMax }, (_, hop) => [
-      `set-var(txn.hop) int(${hop + 1}) if trusted_client ${hop === 0 ? '' : `{ var(txn.hop) -m int ${hop} } `}{ req.hdr_ip(x-forwarded-for,-${hop + 1}) -m found }`,
-      `set-var(txn.client) req.hdr_ip(x-forwarded-for,-${hop + 1}) if { var(txn.hop) -m int ${hop + 1} }`,
-    ]).flat(),
-  ]
-}
-
-const wildcardOfHost = `var(txn.host),regsub("^[^.]+","*")`
-const lookUpRoute = `concat(,txn.path,/),map_beg(${mapFiles.routes})`
-
-/** The routes of IPv6 addresses and wildcards. */
-function routeRules(): string[] {
-  return [
-    `return ${page(400)} if bad_host || !{ var(txn.path) -m beg / }`,
-    `set-var(txn.host) 'req.fhdr(host),lower,regsub(":[0-9]*$","")' if { var(txn.host) -m beg [ } !{ req.fhdr(host) -m sub / }`,
-    `set-var(txn.route) var(txn.host),${lookUpRoute} unless routed`,
-    `set-var(txn.route) '${wildcardOfHost},${lookUpRoute}' unless routed`,
-    `return ${page(404)} unless routed`,
-    `set-var(txn.flags) ${routeField('flags')}`,
-  ]
-}
-
-/**
- * Tasks get the path as it was sent, and many read `//admin`, `/%61dmin`, `/admin;x` or `/ADMIN` as `/admin`. So a path
- * is refused if a lenient reading of it has dot segments, or belongs to a guarded route that outranks the matched one.
- */
-function ambiguousPathRules(): string[] {
-  // No step makes the text longer, which could overflow HAProxy's buffer.
-  const decode = 'regsub("%(?![0-9a-f]{2})","_",gi),regsub("%00",";",g),url_dec,regsub("[\\x5c]","/",g)'
-  const dropParameters = 'regsub("[;#][^/]*","",g)'
-  const lookUp = `concat(,txn.reading,/),map_beg_int(${mapFiles.guarded})`
-  const checkReading = (steps: string, condition: string): string[] => [
-    `unset-var(txn.reading) if ${condition}`,
-    `set-var(txn.reading) 'var(txn.path),${steps},regsub("//+","/",g),lower' if ${condition}`,
-    `return ${page(400)} if ${condition} !{ var(txn.reading) -m found } || { var(txn.reading) -m reg '/[.][.]?(/|$)' }`,
-    `set-var(txn.guard) '${wildcardOfHost},${lookUp}' if ${condition}`,
-    `set-var(txn.guard) var(txn.host),${lookUp} if ${condition}`,
-    `return ${page(400)} if { var(txn.guard) -m found } { ${routeField('rank')},sub(txn.guard) -m int lt 0 }`,
-  ]
-  return [
-    'set-var(txn.unusual) bool(1) unless plain_path',
-    ...checkReading(`${decode},${dropParameters}`, '{ var(txn.unusual) -m found }'),
-    // Servlet containers drop parameters before they decode.
-    ...checkReading(`${dropParameters},${decode}`, '{ var(txn.path) -m sub ; }'),
-  ]
-}
-
-/** A trusted proxy's headers stay, and its address joins the chain. Any other client's are replaced. */
-function forwardingRules({ trustedProxies }: ProxySettings): string[] {
-  const hasTrusted = trustedProxies.length > 0
-  const scope = hasTrusted ? 'txn' : 'sess'
-  const values = {
-    'x-forwarded-proto': `var(${scope}.scheme)`,
-    'x-forwarded-host': 'req.fhdr(host)',
-    'x-forwarded-port': 'var(sess.port)',
-    'x-real-ip': `var(${scope}.client)`,
-    forwarded: 'var(sess.forwarded)',
-  }
-  // CGI, PHP and WSGI read an underscore in a name as a hyphen.
-  const removal = "del-header '^(x[-_]forwarded[-_]|x[-_]real[-_]ip$|forwarded$)' -m reg"
-  const addPeer = 'add-header x-forwarded-for %[var(sess.client)]'
-  if (!hasTrusted)
-    return [removal, addPeer, ...Object.entries(values).map(([name, value]) => `add-header ${name} %[${value}]`)]
-  const hasOneChain = '{ req.fhdr_cnt(x-forwarded-for) eq 1 }'
-  return [
-    `${removal} unless trusted`,
-    `set-header x-forwarded-for "%[req.fhdr(x-forwarded-for)], %[var(sess.client)]" if ${hasOneChain}`,
-    `${addPeer} unless ${hasOneChain}`,
-    ...Object.entries(values).map(
-      ([name, value]) => `add-header ${name} %[${value}] unless { req.fhdr(${name}) -m found }`,
-    ),
-  ]
-}
-
-function redirectRules({ httpPort, httpsPort }: ProxySettings): string[] {
-  const redirect = (scheme: 'http' | 'https', host: string): string => {
-    const [port, usualPort] = scheme === 'http' ? [httpPort, 80] : [httpsPort, 443]
-    return `redirect code 308 location ${scheme}://%[${host}]${port === usualPort ? '' : `:${port}`}%[pathq]`
-  }
-  const withoutWww = 'var(txn.host),bytes(4)'
-  return [
-    `${redirect('https', withoutWww)} if ${hasFlag('www')} https || ${hasFlag('www')} ${hasFlag('httpsOnly')}`,
-    `${redirect('http', withoutWww)} if ${hasFlag('www')}`,
-    `${redirect('https', 'var(txn.host)')} if !https ${hasFlag('httpsOnly')}`,
-  ]
-}
-
-/** Allowed addresses, then basic authentication. A password is hashed once in ten minutes, not for each request. */
-function accessRules(users: UserLists, client: string): string[] {
-  const [allows, authenticates] = [hasFlag('allows'), hasFlag('authenticates')]
-  const admitted = '{ var(txn.admitted) -m found }'
-  return [
-    `set-var(txn.digits) '${client},hex,regsub("^(?:0{20}FFFF)?(.{8})$","v4-\\1"),regsub("^(.{32})$","v6-\\1")' if ${allows}`,
-    `return ${page(403)} if ${allows} !{ ${routeField('allowedId')},concat(:,txn.digits),map_beg(${mapFiles.allowed}) -m found }`,
-    `set-var(txn.users) ${routeField('usersId')} if ${authenticates}`,
-    `set-var(txn.login) req.fhdr(authorization,1),concat(:,txn.users),sha2 if ${authenticates}`,
-    'set-var(txn.admitted) bool(1) if { var(txn.login),in_table(logins) -m bool }',
-    ...[...users.keys()].map(
-      (id) => `set-var(txn.admitted) bool(1) if { var(txn.users) -m str ${id} } !${admitted} { http_auth(${id}) }`,
-    ),
-    `return ${page(401)} hdr www-authenticate 'Basic realm="restricted", charset="UTF-8"' if ${authenticates} !${admitted}`,
-    `track-sc0 var(txn.login) table logins if ${admitted}`,
-  ]
-}
-
-function optionRules(): string[] {
-  const [strips, sticky] = [hasFlag('strips'), hasFlag('sticky')]
-  return [
-    `set-var(txn.timeout) ${routeField('idleTimeoutMs')} if ${hasFlag('ownTimeout')}`,
-    `set-var(txn.cookie_path) ${routeField('prefix')} if ${sticky}`,
-    // Browsers send the cookie with the longest path first, and req.cook would take the last.
-    `set-var(txn.task) 'req.fhdr(cookie,1),regsub("^(?:(?:.*?; *)??${stickyCookie}=([^;]*))?.*$","\\1")' if ${sticky}`,
-    `set-header x-forwarded-prefix %[${routeField('prefix')}] if ${strips}`,
-    // `/api|/api/users` becomes `/users`: HAProxy 2.6 cannot cut a variable number of bytes.
-    `set-path '%[${routeField('prefix')},concat(|,txn.path),regsub("^([^|]*)[|]\\1/?","/")]' if ${strips}`,
   ]
 }
