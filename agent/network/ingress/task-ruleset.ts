@@ -84,6 +84,7 @@ ${handed.join('\n')}
   chain arrive {
     type filter hook prerouting priority mangle; policy accept;
     iifname "${device}" ct state new ct mark set ether saddr map @entries
+    iifname "${device}" ct state new ct mark 0 drop comment "only nodes may open a flow, not other tasks"
     iifname "${device}" meta mark set ct mark${handedOver}
   }
   chain answer {

@@ -1,6 +1,6 @@
 import type { NetworkEndpoint, NetworkService } from '#model/network-table.js'
 import { ClusterTables, preferReachable, type ClusterNetwork, type TableRow } from './cluster-tables.js'
-import type { NameScope } from '#engine/network/dns/names.js'
+import { localScope, type NameScope } from '#engine/network/dns/names.js'
 import type { OverlayNames } from '#engine/network/dns/overlay-names.js'
 
 /** The managers' tables as a record. After an upgrade a newer release reads it, so fields may only be added. */
@@ -20,6 +20,8 @@ export class ClusterNames implements OverlayNames {
 
   scopeOf(networkId: string): NameScope | undefined {
     const table = this.tables.networks.get(networkId)
+    // Tasks cannot reach each other on the ingress network, so it has no names, as in Docker.
+    if (table?.network.spec.ingress) return localScope(table.network.spec.name, [])
     return table && clusterScope(table)
   }
 

@@ -194,6 +194,7 @@ ${directRouting ? directSets : ''}  map any4 { type inet_proto . inet_service : 
     iifname @internal drop
     oifname @internal drop
     ct status dnat accept comment "published ports"
+    oifname "${ingressDevice}" drop comment "only published ports lead into the ingress network"
 ${acceptedMark ? markRule(acceptedMark) : ''}${directRouting ? directRules : ''}    meta nfproto ipv4 oifname @unprotected4 accept comment "gateway mode nat-unprotected"
     meta nfproto ipv6 oifname @unprotected6 accept
     oifname @bridges drop comment "other networks, and the outside past the published ports"${closed.length > 0 ? pretenders : ''}
