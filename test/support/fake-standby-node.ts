@@ -53,6 +53,8 @@ export class FakeStandbyNode {
       case 'release':
         if (this.moments.get(id)?.roundId === step.roundId) this.moments.delete(id)
         return { isDone: true }
+      case 'forget':
+        return { isDone: true }
       case 'inspect': {
         const present = [...disk.volumes].filter(([name]) => step.volumes.includes(name))
         const originals = present.map(([name, [first]]) => ({

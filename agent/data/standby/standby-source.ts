@@ -48,7 +48,7 @@ export class StandbySource {
   async capture(
     { standbyId, roundId, targetId, volumes: names }: StandbyStep & { step: 'capture' },
     signal: AbortSignal,
-  ): Promise<Pick<StandbyReport, 'afterMs' | 'details'>> {
+  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method'>> {
     const { volumes, moments, environment, clock } = this.deps
     const [startMs, monotonicStartMs] = [clock.nowMs(), clock.monotonicMs()]
     await this.release(standbyId)
@@ -72,7 +72,7 @@ export class StandbySource {
       const offer = { roundId, targetId, volumes: names, moment, revoked: new AbortController() }
       this.offers.set(standbyId, offer)
       this.releaseWhenIdle(standbyId, offer)
-      return { afterMs: Math.max(0, afterMs), details }
+      return { afterMs: Math.max(0, afterMs), details, pauseMs: moment.pauseMs, method: moment.method }
     } catch (thrown) {
       await moment[Symbol.asyncDispose]()
       throw thrown

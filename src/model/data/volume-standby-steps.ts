@@ -32,6 +32,7 @@ export type StandbyStep = { standbyId: string } & (
       originals: VolumeMark[]
     }
   | /** Primary: removes the moment. */ { step: 'release'; roundId: string }
+  | /** Primary: removes the local copy that it keeps between rounds. */ { step: 'forget' }
   | /** Primary: reports `originals` and `isLabelled` for the volumes that it has. */ {
       step: 'inspect'
       volumes: string[]
@@ -51,6 +52,12 @@ export interface StandbyReport {
   isDone: boolean
   /** The moment was at least this long after the step `capture` was first asked for. */
   afterMs?: number
+  /** How long the step `capture` has frozen the writers in all. */
+  pauseMs?: number
+  /** How the primary has captured the moment: `snapshot`, `reflink` or `copy`. */
+  method?: string
+  /** Of `capture` and `receive`: the difference that the node's last full comparison has found and repaired. */
+  mismatch?: string
   /** What the standby has to know about the volumes. The leader passes it on unread. */
   details?: unknown
   originals?: VolumeMark[]
@@ -60,4 +67,9 @@ export interface StandbyReport {
   kept?: string[]
   /** The last good copy. It has all writes that are older than `ageMs`, by the standby's own clock. */
   copy?: { volumes: string[]; ageMs: number }
+}
+
+/** Whether the error of a capture says that the freeze ran into its limit. Nodes of all releases use these words. */
+export function isPauseLimit(message: string): boolean {
+  return message.includes('was given up after a pause of')
 }

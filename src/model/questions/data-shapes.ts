@@ -102,6 +102,7 @@ export const standbyStep = variants<StandbyStep, 'step'>('step', {
   capture: { ...ofRound, volumes: texts, targetId: text },
   receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals },
   release: ofRound,
+  forget: { standbyId: text },
   inspect: { standbyId: text, volumes: texts },
   discard: { standbyId: text, originals },
   describe: { standbyId: text },
@@ -111,6 +112,9 @@ export const standbyStep = variants<StandbyStep, 'step'>('step', {
 export const standbyReport = complete<StandbyReport>({
   isDone: flag,
   afterMs: maybe(fraction),
+  pauseMs: maybe(fraction),
+  method: maybe(text),
+  mismatch: maybe(text),
   details: unread,
   originals: maybe(originals),
   isLabelled: maybe(flag),
