@@ -10,7 +10,7 @@
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get nine programs from conda-forge, in .cache. It changes no
+# tests also get nine programs from conda-forge, and everywhere two later HAProxys from Debian, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a required program is missing.
 set -euo pipefail
@@ -159,6 +159,15 @@ if [ $with_test = 1 ] && ! command -v docker >/dev/null 2>&1 && [ ! -x .cache/do
   else
     fail "missing: the docker client program, which the tests drive skepd with"
   fi
+fi
+
+# The proxy's tests also run with the HAProxy of Debian 13, and with that of Debian's unstable release.
+if [ $with_test = 1 ] && command -v apt-get >/dev/null 2>&1; then
+  for pair in trixie:haproxy-3.0 sid:haproxy-newest; do
+    [ ! -x ".cache/${pair#*:}/bin/haproxy" ] || continue
+    say "unpacking the HAProxy of Debian ${pair%:*} into .cache/${pair#*:}"
+    bash scripts/fetch-haproxy.sh "${pair%:*}" ".cache/${pair#*:}" || say "it could not be unpacked"
+  done
 fi
 
 # Scanners and cosign, which Debian lacks. Their tests are skipped without them.

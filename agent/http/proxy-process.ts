@@ -3,13 +3,13 @@ import { join } from 'node:path'
 import { constants } from 'node:os'
 import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
-import { internal, unavailable } from '#base/errors.js'
+import { internal } from '#base/errors.js'
 import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
 import { childrenOf, identify, isAlive, isStopped, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { spawnWithFds, type SpawnedProcess } from '#engine/kernel/spawn.js'
 import { readIfPresent } from '#sys/files.js'
 import { accessLogFile } from './access-log.js'
-import { masterSocket, readMasterState, type MasterState } from './master-socket.js'
+import { masterSocket, readMasterState, reloadMaster, waitForStart, type Master } from './master-socket.js'
 import { mountProxyDirectory, removeProxyDirectory } from './proxy-directory.js'
 import { configArguments } from './proxy-files.js'
 import { requireFreePorts, type ProxyPorts } from './proxy-ports.js'
@@ -40,8 +40,6 @@ interface ProxyRecord {
 const launcher = 'read -r _ && exec "$@" </dev/null'
 const haproxyArgs = ['-W', ...configArguments, '-S', `unix@${masterSocket},mode,600`]
 const systemPath = '/usr/sbin:/usr/bin:/sbin:/bin'
-/** Reading 1,000 certificates takes seconds of CPU time. */
-const loadTimeoutMs = 60_000
 const killTimeoutMs = 5_000
 const pollMs = 10
 const outputBytesMax = 1024 * 1024
@@ -154,7 +152,7 @@ export class ProxyProcess {
     } finally {
       child.writer(0).end()
     }
-    await this.waitForMaster(() => true)
+    await waitForStart(this.master, () => readIfPresent(this.outputPath) ?? '')
   }
 
   private spawnLauncher(program: string): SpawnedProcess {
@@ -176,25 +174,17 @@ export class ProxyProcess {
 
   private async reload(ports: ProxyPorts): Promise<void> {
     const { master } = must(this.record, 'a running proxy has a record')
-    // The last daemon may have ended in a reload, during which the master ignores the signal.
-    const before = await this.waitForMaster(() => true)
     truncateSync(this.outputPath)
-    sendSignal(master, constants.signals.SIGUSR2)
-    const after = await this.waitForMaster(({ reloads }) => reloads > before.reloads)
-    if (after.hasLastReloadFailed) throw internal(`HAProxy rejects its new configuration: ${this.readAlerts()}`)
+    if (!(await reloadMaster(this.master)))
+      throw internal(`HAProxy rejects its new configuration: ${this.readAlerts()}`)
     this.save({ master, ports })
   }
 
-  private async waitForMaster(isDone: (state: MasterState) => boolean): Promise<MasterState> {
-    const { clock, directory } = this.deps
-    const untilMs = clock.monotonicMs() + loadTimeoutMs
-    while (clock.monotonicMs() < untilMs) {
+  private get master(): Master {
+    const requireRunning = (): void => {
       if (!this.isRunning) throw internal(this.describeEnd())
-      const state = await readMasterState(directory, clock)
-      if (state && isDone(state)) return state
-      await delay(clock, pollMs)
     }
-    throw unavailable(`HAProxy has not read its configuration within ${loadTimeoutMs / 1000} s`)
+    return { directory: this.directory, clock: this.deps.clock, requireRunning }
   }
 
   /** Resolves when the ports are free. */

@@ -16,6 +16,7 @@ import { RequestMeter } from '#agent/http/request-meter.js'
 import { ProxyProcess } from '#agent/http/proxy-process.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { proxyUid } from '#agent/http/proxy-user.js'
+import { sampleWorkers } from '#agent/http/worker-samples.js'
 import { nullLogger } from '#base/log.js'
 import { bindMount } from '#engine/kernel/mount.js'
 import { inNetns } from '#engine/kernel/netns.js'
@@ -25,7 +26,8 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { mountsOf, processesOf } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import { skipBecause } from '../support/skip.js'
+import { copyHaproxy, haproxyDirectory } from '../support/haproxy.js'
+import { skipBecause, skipWithout } from '../support/skip.js'
 
 const ports = { httpPort: 80, httpsPort: 443 }
 const answering = (text: string): string => `global
@@ -44,8 +46,10 @@ describe('the process of the HTTP proxy', function () {
   let lab: Lab
   let host: LabHost
   let directory: string
+  let usualEnvironment = process.env
+  const other = process.env['TEST_HAPROXY']
 
-  const open = (environment = process.env): ProxyProcess =>
+  const open = (environment = usualEnvironment): ProxyProcess =>
     new ProxyProcess({
       directory,
       environment,
@@ -62,11 +66,15 @@ describe('the process of the HTTP proxy', function () {
   const answer = async (): Promise<string> => (await lab.outside.http(`http://${host.ipv4}/`)).body
   const pids = (): number[] => processesOf(host.folder).map(({ pid }) => pid)
 
+  before(function () {
+    if (other && !existsSync(haproxyDirectory(other))) skipWithout(this, other)
+  })
   beforeEach(async () => {
     lab = await Lab.create({ hosts: 1 })
     host = lab.host(1)
     mkdirSync(host.execRoot, { mode: 0o711 })
     directory = join(host.execRoot, 'http')
+    if (other) usualEnvironment = { PATH: copyHaproxy(other, host.folder) }
   })
   afterEach(() => lab.close())
 
@@ -122,6 +130,27 @@ describe('the process of the HTTP proxy', function () {
     await load(next, answering('three'))
     await eventually('the new worker answers', async () => (await answer()) === 'three')
     assert.ok(pids().includes(master ?? 0))
+  })
+
+  it('ends a load only when the new worker has read its files, also while the workers are sampled', async () => {
+    const proxy = open()
+    const backends = Array.from(
+      { length: 500 },
+      (_, at) => `backend b${at}\n  timeout connect 1s\n  timeout server 1s\n`,
+    )
+    const slow = (text: string): string => answering(text) + backends.join('')
+    await load(proxy, slow('one'))
+    assert.equal(await answer(), 'one')
+    const sampling = setInterval(() => void sampleWorkers(directory, systemClock).catch(() => undefined), 20)
+    try {
+      await assert.rejects(load(proxy, `${slow('two')}  nonsense\n`), /'nonsense'/)
+      for (const text of ['three', 'four', 'five']) {
+        await load(proxy, slow(text))
+        await eventually('the new worker answers', async () => (await answer()) === text)
+      }
+    } finally {
+      clearInterval(sampling)
+    }
   })
 
   it('reports the alerts of a start that fails', async () => {

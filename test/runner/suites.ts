@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { delimiter, join, relative, resolve } from 'node:path'
+import { haproxyDirectory, otherHaproxys } from '../support/haproxy.js'
 
 export const root = resolve(import.meta.dirname, '../..')
 
@@ -60,6 +61,14 @@ const suites: Suite[] = [
   { name: 'sim', paths: ['test/sim'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'conformance', paths: ['test/conformance'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'kernel', paths: ['test/kernel'], timeoutMs: 60_000, usualSeconds: 1, needsRoot: true },
+  ...otherHaproxys.map((name) => ({
+    name,
+    paths: ['test/unit/agent/http', 'test/kernel/proxy-process.test.ts'],
+    timeoutMs: 20_000,
+    usualSeconds: 5,
+    needsRoot: true,
+    env: { TEST_HAPROXY: name, PATH: [join(haproxyDirectory(name), 'bin'), process.env['PATH']].join(delimiter) },
+  })),
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 180_000, usualSeconds: 60, needsRoot: true, env: withCurrentDocker },
   {
     name: 'long',
@@ -104,7 +113,7 @@ const findSuite = (file: string): Suite =>
   suites.find(({ paths }) => paths.some((path) => file.startsWith(`${path}/`))) ?? otherFiles
 
 function listJobsOfFile(file: string, suite: Suite): TestJob[] {
-  const job = { name: suite.nodeVersion ? `${file} (${suite.name})` : file, suite, files: [file] }
+  const job = { name: suite === findSuite(file) ? file : `${file} (${suite.name})`, suite, files: [file] }
   if (!readFileSync(resolve(root, file), 'utf8').includes(aloneMark)) return [job]
   return [
     { ...job, marked: false },

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs'
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import * as http from 'node:http'
 import * as https from 'node:https'
 import { type AddressInfo, type Server } from 'node:net'
@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { accessLogDirectory, accessLogFile } from '#agent/http/access-log.js'
-import { readMasterState } from '#agent/http/master-socket.js'
+import { reloadMaster, waitForStart } from '#agent/http/master-socket.js'
 import { ProxyConfigurator } from '#agent/http/proxy-configurator.js'
 import { configArguments } from '#agent/http/proxy-files.js'
 import type { ProxyKeyPair, ProxyRoute, ProxyState, ProxyTask } from '#agent/http/proxy-state.js'
@@ -17,7 +17,6 @@ import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import { parseHttpRoutes } from '#model/http-route.js'
 import { systemClock } from '#sys/system-clock.js'
-import { eventually } from './eventually.js'
 import { freePort } from './free-port.js'
 import { issueCertificate } from './issue-certificate.js'
 import { ManualClock } from './manual-clock.js'
@@ -58,7 +57,6 @@ export class LoopbackProxy {
   /** Ends with `close`. A test that has timed out never reaches its own cleanup, and may go on after that. */
   readonly scope = new Scope()
   private master: ChildProcess | undefined
-  private output = ''
   private serverCount = 0
 
   private constructor(public state: ProxyState) {
@@ -157,29 +155,25 @@ export class LoopbackProxy {
   async load(): Promise<void> {
     this.scope.signal.throwIfAborted()
     this.loads++
-    this.output = ''
-    if (this.master) this.master.kill('SIGUSR2')
-    else {
-      const accessLog = openSync(join(this.directory, accessLogFile), 'a')
-      const master = spawn('haproxy', ['-W', ...configArguments, '-S', 'unix@run/master.sock'], {
-        cwd: this.directory,
-        env: { PATH: `${process.env.PATH}:/usr/sbin` },
-        stdio: ['ignore', accessLog, 'pipe'],
-      })
-      closeSync(accessLog)
-      master.stderr?.setEncoding('utf8').on('data', (chunk: string) => (this.output += chunk))
-      master.once('close', () => (this.master = undefined))
-      this.master = master
+    const outputPath = join(this.directory, 'haproxy.out')
+    writeFileSync(outputPath, '')
+    const readOutput = (): string => readFileSync(outputPath, 'utf8')
+    const requireRunning = (): void => {
+      if (!this.master) throw new Error(readOutput())
     }
-    await eventually('HAProxy loads', () => !this.master || /Loading (success|failure)/.test(this.output), {
-      everyMs: 5,
-    })
-    // The master ignores signals until it answers, also after a failure. Before that, its socket may close without a word.
-    await eventually(
-      'the master answers',
-      async () => !this.master || (await readMasterState(this.directory, systemClock)) !== undefined,
-    )
-    if (!this.output.includes('Loading success')) throw new Error(this.output)
+    const master = { directory: this.directory, clock: systemClock, requireRunning }
+    if (this.master) {
+      if (!(await reloadMaster(master))) throw new Error(readOutput())
+      return
+    }
+    const outputs = [join(this.directory, accessLogFile), outputPath].map((path) => openSync(path, 'a'))
+    this.master = spawn('haproxy', ['-W', ...configArguments, '-S', 'unix@run/master.sock'], {
+      cwd: this.directory,
+      env: { PATH: `${process.env.PATH}:/usr/sbin` },
+      stdio: ['ignore', ...outputs],
+    }).once('close', () => (this.master = undefined))
+    for (const output of outputs) closeSync(output)
+    await waitForStart(master, readOutput)
   }
 
   async stopHaproxy(): Promise<void> {
