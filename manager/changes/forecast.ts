@@ -2,6 +2,8 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/change-plan.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
 import { deepEqual } from '#model/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
@@ -173,9 +175,10 @@ export class Forecast {
     action: PlannedChange['action'],
     counts: Partial<Pick<PlannedChange, 'differences' | 'replaced' | 'started' | 'stopped' | 'problem' | 'waitsFor'>>,
   ): PlannedChange {
-    const { name, task } = service.spec
+    const { name } = service.spec
     const { parallelism, order } = rolloutConfigOf(service)
     const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
+    const users = [volumeUserOf(service, 1), ...this.before.tasksByService(service.id).filter(isLive)]
     return {
       kind: 'service',
       name,
@@ -189,7 +192,7 @@ export class Forecast {
       warnings: action === 'remove' ? [] : volumeRisksOf(this.after, service),
       parallelism,
       startFirst: order === UpdateOrder.startFirst,
-      hasVolumes: replaced + stopped > 0 && (task.container?.mounts ?? []).some(({ type }) => type === 'volume'),
+      hasVolumes: replaced + stopped > 0 && users.flatMap(dataOf).some(({ kind }) => kind !== 'path'),
     }
   }
 }

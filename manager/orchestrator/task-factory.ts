@@ -1,6 +1,7 @@
 import type { IdSource } from '#base/id.js'
 import { obstacleTo } from '#model/activity.js'
 import type { Cluster } from '#model/cluster.js'
+import { dataOf } from '#model/data/task-data.js'
 import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { canJoinHttpNetwork, httpAddressOf } from '#model/http-network.js'
 import { httpLabel, httpRoutesOf } from '#model/http-route.js'
@@ -10,7 +11,7 @@ import type { Annotations } from '#model/object.js'
 import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { routeLabelsOf } from '#model/task-routes.js'
 import { TaskState, isFailure } from '#model/task-state.js'
-import { clusterMounts, pendingScheduling, writtenSources, type Task } from '#model/task.js'
+import { pendingScheduling, type Task } from '#model/task.js'
 import { findFallback } from '../specs/worked.js'
 import type { ReadTx } from '../store/store.js'
 import { matchesPlacement } from './placement.js'
@@ -104,7 +105,7 @@ function needsAllocation({ spec, endpoint }: Service): boolean {
 export function serviceForReplacement(tx: ReadTx, service: Service, task: Task): Service {
   if (!obstacleTo('update', service)) return service
   // The older program may not understand what the newer one has written. Whether to risk that is for a rollback to say.
-  const hasData = writtenSources(task).length > 0 || clusterMounts(task).length > 0
+  const hasData = dataOf(task).some(({ kind, source, readOnly }) => kind === 'cluster' || (source !== '' && !readOnly))
   const fallback =
     isFailure(task.status.state) && !hasData && !service.canary ? inFallback(tx, service, task.nodeId) : undefined
   return fallback ?? serviceInVersionOf(service, task)

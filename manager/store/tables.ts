@@ -1,6 +1,7 @@
 import type { Alert, AlertChannel, AlertSilence } from '#model/alert.js'
 import type { Cluster } from '#model/cluster.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
+import type { DirectoryLocation } from '#model/data/directory-location.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import type { VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
@@ -173,6 +174,7 @@ const tables = {
     },
   }),
   volumeLocation: table<VolumeLocation>(),
+  directoryLocation: table<DirectoryLocation>(),
   volumeMove: table<VolumeMove>({
     indexes: {
       volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },

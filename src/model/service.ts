@@ -342,6 +342,8 @@ export interface Service {
   moveFailures?: MoveFailures
   /** Absent while the service is simply awake or asleep. */
   sleep?: SleepPhase
+  /** The services whose place on their data this one takes, as after a rename. It never runs beside one of them. */
+  replaces?: { names: string[] }
 }
 
 /**

@@ -82,22 +82,18 @@ export interface ContainerStatus {
   containerId: string
   pid: number
   exitCode: number
-  /**
-   * The path of a `VOLUME` of the image that no mount covers, so that its data ends with the task. Empty without one.
-   * Absent if the node has not said it, which nodes of 0.1.0 cannot.
-   */
+  /** The first of `data.imageVolumes`, or empty. Nodes and managers of 0.2.0 have only this, and those of 0.1.0 neither. */
   imageVolume?: string
+  /** Absent if the node has not examined the mounts, or there is nothing to examine. Read it with `dataOf`. */
+  data?: ContainerData
 }
 
-/** The path of a volume that one of the tasks has only because its image declares it. */
-export function findImageVolume(tasks: readonly Pick<Task, 'status'>[]): string | undefined {
-  return tasks.find(({ status }) => status.container?.imageVolume)?.status.container?.imageVolume
-}
-
-/** Whether the task has a volume of its image, or has run without its node saying so. */
-export function mayHaveImageVolume({ status }: Pick<Task, 'status'>): boolean {
-  const path = status.container?.imageVolume
-  return path === undefined ? status.state >= TaskState.running : path !== ''
+/** The facts about a task's data that only its node knows. */
+export interface ContainerData {
+  /** The paths of the image's `VOLUME`s that no mount covers. */
+  imageVolumes: string[]
+  /** The indexes of the spec's mounts that write to a directory on the node's own disk. */
+  directoryMounts: number[]
 }
 
 /** A task's attachment to a network. */

@@ -22,6 +22,10 @@ export class HostFiles implements UserFiles, VolumeFiles {
     return this.run({ path }, 'find', path)
   }
 
+  isOnOwnDisk(path: string): Promise<boolean> {
+    return this.run({ path }, 'isOnOwnDisk', path)
+  }
+
   findBelow(folder: string, path: string, part = ''): ReturnType<UserFiles['findBelow']> {
     return this.run({ path: join(folder, path, part) }, 'findBelow', folder, path, part)
   }

@@ -1,8 +1,9 @@
 import { hasActivity, obstacleTo } from '#model/activity.js'
 import { autoscaleOf, awakeReplicasMin, type Autoscale } from '#model/autoscale.js'
 import { replicasBesideCanary } from '#model/canary.js'
+import { imageVolumePathsOf } from '#model/data/task-data.js'
 import type { Service } from '#model/service.js'
-import { findImageVolume, waitsForStartOrder, type Task } from '#model/task.js'
+import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { decideScaling, type Peaks, type ScalingInput, type ScalingStep } from './decide.js'
 import type { RunningTask } from './recommend.js'
@@ -149,7 +150,7 @@ class Autoscaler implements LoopHandler {
   /** A service that was written since the decision gets a new one in the next pass. */
   private apply(tx: WriteTx, { service, step: { kind, replicas, reason } }: Change): void {
     if (tx.get('service', service.id)?.meta.version !== service.meta.version) return
-    const path = kind === 'scale-down' ? findImageVolume(tx.tasksByService(service.id).filter(isWanted)) : undefined
+    const [path] = kind === 'scale-down' ? imageVolumePathsOf(tx.tasksByService(service.id).filter(isWanted)) : []
     const loss = path === undefined ? '' : `; the data in the image's volume at ${path} is deleted with each task`
     const decision = { timeMs: this.deps.clock.nowMs(), kind, reason: reason + loss }
     if (kind === 'scale-held') recordDecision(tx, service.id, decision)

@@ -1,10 +1,10 @@
 import { obstacleTo } from '#model/activity.js'
-import type { MountSpec } from '#model/container-spec.js'
-import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { dataOf, mayHaveUnknownData, type TaskData } from '#model/data/task-data.js'
 import { rebalanceLabel, rebalanceModeOf, type MoveFailures } from '#model/rebalance.js'
-import { RestartCondition, type Service, type TaskSpec } from '#model/service.js'
+import { RestartCondition, type Service } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
-import { findImageVolume, mayHaveImageVolume, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { isTaskDirty } from '../../orchestrator/task-factory.js'
 import type { ReadTx } from '../../store/store.js'
@@ -38,23 +38,19 @@ export function findObstacle(
   wanted: readonly Task[],
   occasion: Occasion,
 ): Obstacle | undefined {
-  const reason = findLastingObstacle(service)
+  const reason = findLastingObstacle(service) ?? findDataObstacle(wanted.flatMap(dataOf))
   if (reason !== undefined) return { reason, isTemporary: false }
-  const path = findImageVolume(wanted)
-  if (path !== undefined) return { reason: `its image declares a volume at ${path}`, isTemporary: false }
   const passing = findTemporaryObstacle(tx, service, wanted, occasion)
   return passing === undefined ? undefined : { reason: passing, isTemporary: true }
 }
 
-export function findLastingObstacle({ spec, runs }: Service): string | undefined {
+export function findLastingObstacle({ id, spec, runs }: Service): string | undefined {
   if (rebalanceModeOf(spec.labels) === 'off') return `it has the label ${rebalanceLabel}=off`
   if (runs) return 'it runs on a schedule'
   if (spec.mode.kind !== 'replicated') return spec.mode.kind === 'global' ? 'it is global' : 'it is a job'
   const { task } = spec
-  for (const mount of task.container?.mounts ?? []) {
-    const reason = findMountObstacle(task, mount)
-    if (reason !== undefined) return reason
-  }
+  const ofData = findDataObstacle(dataOf(volumeUserOf({ id, spec }, 1)))
+  if (ofData !== undefined) return ofData
   if (stopOnDisconnectMs(task) !== undefined) return 'with --stop-on-disconnect, two tasks of a slot must never run'
   if (task.networks.some(({ addresses, macAddress }) => addresses.length > 0 || macAddress !== undefined))
     return 'it has a fixed address, which two tasks cannot share'
@@ -62,14 +58,19 @@ export function findLastingObstacle({ spec, runs }: Service): string | undefined
   return undefined
 }
 
-function findMountObstacle(task: TaskSpec, mount: MountSpec): string | undefined {
-  const { type, source, target, readOnly } = mount
-  if (type === 'cluster') return `it uses the cluster volume ${source}`
-  if (type === 'volume' && source === '') return `it has a local volume at ${target}`
-  if (localVolumeMounts(task).includes(mount)) return `it has the local volume ${source}`
-  if (readOnly) return undefined
-  if (type === 'bind') return `it writes to ${source} on its node`
-  return type === 'volume' ? `a second task would write to the volume ${source}` : undefined
+function findDataObstacle(all: readonly TaskData[]): string | undefined {
+  const data = all.find(({ kind, readOnly }) => kind !== 'remote' || !readOnly)
+  if (!data) return undefined
+  const { kind, source, target } = data
+  return {
+    volume: `it has the local volume ${source}`,
+    directory: `it writes to ${source} on its node`,
+    path: `it writes to ${source} on its node`,
+    imageVolume: `its image declares a volume at ${target}`,
+    anonymous: `it has a local volume at ${target}`,
+    remote: `a second task would write to the volume ${source}`,
+    cluster: `it uses the cluster volume ${source}`,
+  }[kind]
 }
 
 /** Whether an update, a canary or a rollback has begun and not ended, or a task awaits one. */
@@ -92,7 +93,7 @@ function findTemporaryObstacle(
     new Set(wanted.map(({ slot }) => slot)).size === wanted.length &&
     wanted.every(({ status, rejection }) => status.state === TaskState.running && !rejection)
   if (!isSettled) return 'some of its tasks are starting or cannot start'
-  if (wanted.some(mayHaveImageVolume)) return 'a node of 0.1.0 cannot say whether its image declares a volume'
+  if (wanted.some(mayHaveUnknownData)) return 'a node of 0.1.0 cannot say whether its image declares a volume'
   const failures = service.moveFailures
   if (!failures) return undefined
   const rests = request === undefined ? nowMs < failures.lastAtMs + restMsAfter(failures) : request === failures.request

@@ -1,12 +1,13 @@
 import { goDuration } from '#base/human-duration.js'
 import { hasActivity, obstacleTo } from '#model/activity.js'
 import { autoscaleOf } from '#model/autoscale.js'
+import { imageVolumePathsOf } from '#model/data/task-data.js'
 import { defaults } from '#model/defaults.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import { FailureAction, isUpdateOver, type Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
-import { findImageVolume, type Task, type TaskStatus } from '#model/task.js'
+import type { Task, TaskStatus } from '#model/task.js'
 import { workedOf, type ServiceVersion } from '#model/worked.js'
 
 export interface SleepInput {
@@ -70,7 +71,7 @@ export function decideSleep(input: SleepInput): SleepStep {
   if (obstacleTo('sleep', service) || !wakesAsItIs(input)) return rest
   if (hasCompleted(tasks)) return { kind: 'sleep', reason: 'went to sleep because its program has ended' }
   if (!isServed) return rest
-  const volumePath = findImageVolume(tasks.filter(isServing))
+  const [volumePath] = imageVolumePathsOf(tasks.filter(isServing))
   if (volumePath !== undefined)
     return holdSleep(
       service,

@@ -1,8 +1,9 @@
+import { dataOf, mayHaveUnknownData, type DataUser } from '#model/data/task-data.js'
 import { defaults } from '#model/defaults.js'
 import { nodeName } from '#model/node.js'
 import { conditionAllows, restartDelayMs } from '#model/restart-policy.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
-import { isPlaced, mayHaveImageVolume, type Task } from '#model/task.js'
+import { isPlaced, type Task } from '#model/task.js'
 import { isUnreachable } from '#model/unreachable-host.js'
 import { recordDecision } from '../../activities/rules/decisions.js'
 import { NodeInfo } from '../../scheduler/node-info.js'
@@ -13,13 +14,12 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 const sameDecisionMs = 5_000
 
 /** Whether the task need not wait until its node is down: it has no data, and may run twice for a moment. */
-export function mayLeaveEarly(task: Pick<Task, 'spec' | 'status' | 'slot' | 'jobIteration'>): boolean {
-  const mounts = task.spec.container?.mounts ?? []
+export function mayLeaveEarly(task: DataUser & Pick<Task, 'status' | 'jobIteration'>): boolean {
   return (
     task.slot > 0 &&
     task.jobIteration === undefined &&
-    mounts.every(({ type, readOnly }) => type === 'tmpfs' || (type === 'bind' && readOnly)) &&
-    !mayHaveImageVolume(task) &&
+    dataOf(task).length === 0 &&
+    !mayHaveUnknownData(task) &&
     task.spec.networks.every(({ addresses, macAddress }) => addresses.length === 0 && macAddress === undefined) &&
     stopOnDisconnectMs(task.spec) === undefined &&
     conditionAllows(task, false) &&

@@ -18,19 +18,28 @@ export interface LocalVolume {
 
 /** The mounts of named volumes that neither a plugin provides nor options mount from elsewhere. */
 export function localVolumeMounts({ container }: TaskSpec): MountSpec[] {
-  return (container?.mounts ?? []).filter(({ type, source, volume }) => {
-    const { name = '', options = {} } = volume?.driver ?? {}
-    return type === 'volume' && source !== '' && ['', 'local'].includes(name) && !options['type'] && !options['device']
-  })
+  return (container?.mounts ?? []).filter(isLocalVolumeMount)
+}
+
+export function isLocalVolumeMount({ type, source, volume }: MountSpec): boolean {
+  const { name = '', options = {} } = volume?.driver ?? {}
+  return type === 'volume' && source !== '' && ['', 'local'].includes(name) && !options['type'] && !options['device']
+}
+
+/** A mount's source with its templates filled in. Undefined if it is empty, or depends on the task's id or node. */
+export function lastingSourceOf(task: VolumeUser, source: string): Omit<LocalVolume, 'readOnly'> | undefined {
+  const name = volumeName(source, task, 'a')
+  if (name === '' || name !== volumeName(source, task, 'b')) return undefined
+  return { name, isPerSlot: name !== volumeName(source, { ...task, slot: task.slot + 1 }, 'a') }
 }
 
 /** The local volumes of a task that its successor needs too. A name with the task's id or its node is not among them. */
 export function localVolumesOf(task: VolumeUser): LocalVolume[] {
   const volumes = new Map<string, LocalVolume>()
   for (const { source, readOnly } of localVolumeMounts(task.spec)) {
-    const name = volumeName(source, task, 'a')
-    if (name === '' || name !== volumeName(source, task, 'b')) continue
-    const isPerSlot = name !== volumeName(source, { ...task, slot: task.slot + 1 }, 'a')
+    const lasting = lastingSourceOf(task, source)
+    if (!lasting) continue
+    const { name, isPerSlot } = lasting
     volumes.set(name, { name, isPerSlot, readOnly: readOnly && (volumes.get(name)?.readOnly ?? true) })
   }
   return [...volumes.values()]

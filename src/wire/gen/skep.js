@@ -678,6 +678,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.sleep = null;
             Service.prototype.worked = null;
             Service.prototype.specChangedAtMs = null;
+            Service.prototype.replaces = null;
 
             let $oneOfFields;
 
@@ -748,6 +749,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Worked.encode(message.worked, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.specChangedAtMs != null)
                     writer.uint32(321).double(message.specChangedAtMs);
+                if (message.replaces != null)
+                    $root.skep.v1.ReplacedServices.encode(message.replaces, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -904,6 +907,12 @@ export const skep = $root.skep = (() => {
                             message._specChangedAtMs = "specChangedAtMs";
                             continue;
                         }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.replaces = $root.skep.v1.ReplacedServices.decode(reader, reader.size(), $undefined, _depth + 1, message.replaces);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -922,6 +931,260 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.ReplacedServices = (function() {
+
+            const ReplacedServices = function (properties) {
+                this.names = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ReplacedServices.prototype.names = $util.emptyArray;
+
+            ReplacedServices.create = function(properties) {
+                return new ReplacedServices(properties);
+            };
+
+            ReplacedServices.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.names != null && message.names.length)
+                    for (let i = 0; i < message.names.length; ++i)
+                        writer.uint32(10).string(message.names[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ReplacedServices.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ReplacedServices();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.names && message.names.length))
+                                message.names = [];
+                            message.names.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReplacedServices;
+        })();
+
+        v1.DirectoryLocation = (function() {
+
+            const DirectoryLocation = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DirectoryLocation.prototype.id = "";
+            DirectoryLocation.prototype.meta = null;
+            DirectoryLocation.prototype.source = "";
+            DirectoryLocation.prototype.target = "";
+            DirectoryLocation.prototype.serviceName = "";
+            DirectoryLocation.prototype.nodeId = "";
+            DirectoryLocation.prototype.nodeName = "";
+            DirectoryLocation.prototype.role = "";
+
+            DirectoryLocation.create = function(properties) {
+                return new DirectoryLocation(properties);
+            };
+
+            DirectoryLocation.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.source != null && message.source !== "")
+                    writer.uint32(26).string(message.source);
+                if (message.target != null && message.target !== "")
+                    writer.uint32(34).string(message.target);
+                if (message.serviceName != null && message.serviceName !== "")
+                    writer.uint32(42).string(message.serviceName);
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(50).string(message.nodeId);
+                if (message.nodeName != null && message.nodeName !== "")
+                    writer.uint32(58).string(message.nodeName);
+                if (message.role != null && message.role !== "")
+                    writer.uint32(66).string(message.role);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DirectoryLocation.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DirectoryLocation();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.source = value;
+                            else
+                                delete message.source;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.target = value;
+                            else
+                                delete message.target;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.serviceName = value;
+                            else
+                                delete message.serviceName;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeName = value;
+                            else
+                                delete message.nodeName;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DirectoryLocation;
         })();
 
         v1.Worked = (function() {
@@ -9674,11 +9937,12 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.alertSilence = null;
             StoreAction.prototype.alert = null;
             StoreAction.prototype.event = null;
+            StoreAction.prototype.directoryLocation = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -9747,6 +10011,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Alert.encode(message.alert, writer.uint32(210).fork(), _depth + 1).ldelim();
                 if (message.event != null)
                     $root.skep.v1.StoredEvent.encode(message.event, writer.uint32(218).fork(), _depth + 1).ldelim();
+                if (message.directoryLocation != null)
+                    $root.skep.v1.DirectoryLocation.encode(message.directoryLocation, writer.uint32(234).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9973,6 +10239,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.event = $root.skep.v1.StoredEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.event);
                             message.object = "event";
+                            continue;
+                        }
+                    case 29: {
+                            if (wireType !== 2)
+                                break;
+                            message.directoryLocation = $root.skep.v1.DirectoryLocation.decode(reader, reader.size(), $undefined, _depth + 1, message.directoryLocation);
+                            message.object = "directoryLocation";
                             continue;
                         }
                     }
@@ -13901,6 +14174,7 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.pid = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             ContainerStatus.prototype.exitCode = 0;
             ContainerStatus.prototype.imageVolume = null;
+            ContainerStatus.prototype.data = null;
 
             let $oneOfFields;
 
@@ -13929,6 +14203,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(24).int32(message.exitCode);
                 if (message.imageVolume != null)
                     writer.uint32(34).string(message.imageVolume);
+                if (message.data != null)
+                    $root.skep.v1.ContainerData.encode(message.data, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13996,6 +14272,12 @@ export const skep = $root.skep = (() => {
                             message._imageVolume = "imageVolume";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.data = $root.skep.v1.ContainerData.decode(reader, reader.size(), $undefined, _depth + 1, message.data);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14014,6 +14296,111 @@ export const skep = $root.skep = (() => {
             };
 
             return ContainerStatus;
+        })();
+
+        v1.ContainerData = (function() {
+
+            const ContainerData = function (properties) {
+                this.imageVolumes = [];
+                this.directoryMounts = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ContainerData.prototype.imageVolumes = $util.emptyArray;
+            ContainerData.prototype.directoryMounts = $util.emptyArray;
+
+            ContainerData.create = function(properties) {
+                return new ContainerData(properties);
+            };
+
+            ContainerData.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.imageVolumes != null && message.imageVolumes.length)
+                    for (let i = 0; i < message.imageVolumes.length; ++i)
+                        writer.uint32(10).string(message.imageVolumes[i]);
+                if (message.directoryMounts != null && message.directoryMounts.length)
+                    writer.uint32(18).uint32s(message.directoryMounts);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ContainerData.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ContainerData();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.imageVolumes && message.imageVolumes.length))
+                                message.imageVolumes = [];
+                            message.imageVolumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.directoryMounts && message.directoryMounts.length))
+                                    message.directoryMounts = [];
+                                reader.uint32s(message.directoryMounts);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.directoryMounts && message.directoryMounts.length))
+                                message.directoryMounts = [];
+                            message.directoryMounts.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ContainerData;
         })();
 
         v1.TaskStatus = (function() {

@@ -6,6 +6,7 @@ import { diskUsage } from '../../snapshot/disk-usage.js'
 import { resolveBelow } from '../../snapshot/held-folder.js'
 import { textOf } from '../../snapshot/paths.js'
 import { parseCdiSpec, type CdiSpec } from '../cdi/spec-file.js'
+import { isDirectoryOnOwnDisk } from './own-disk.js'
 import { readInRoot } from './rootfs-path.js'
 import { readTree, statPath, writeTree, type TreePlan, type UnpackOptions } from './tree-files.js'
 
@@ -18,6 +19,8 @@ const never = new AbortController().signal
 export interface UserFiles extends TreeFiles {
   /** The file at a path of the host. Undefined if there is none. */
   find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
+  /** Whether the path is a directory on a disk of this host, and not on a share or in memory. */
+  isOnOwnDisk(path: string): Promise<boolean>
   /**
    * Resolves a path below a directory of the host, with the directory as `/` for links. Returns the path without links,
    * and an identity that no other file ever has (`inode`). `part` is looked up below that. Throws `notFound`, and
@@ -76,6 +79,7 @@ export const userFilesHere: UserFiles = {
     if (stat?.isDirectory()) touch(path)
     return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid })
   },
+  isOnOwnDisk: async (path) => isDirectoryOnOwnDisk(path),
   findBelow: async (folder, path, part) => {
     using resolved = await Promise.resolve(resolveBelow(folder, path, part))
     const { dev, ino, birthtimeNs } = resolved.stat
