@@ -15,6 +15,7 @@ import type { SystemBackend } from './system/backend.js'
 import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
 import type { BackupsBackend } from './volumes/backups-backend.js'
+import type { CopiesBackend } from './volumes/copies-backend.js'
 import type { StandbysBackend } from './volumes/standbys-backend.js'
 
 /** Everything that the API needs. The daemon adapts its engine and manager to these interfaces. */
@@ -29,6 +30,7 @@ export interface Backends {
   volumeArchives: VolumeArchivesBackend
   backups: BackupsBackend
   standbys: StandbysBackend
+  copies: CopiesBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
   swarmBackups: SwarmBackupsBackend

@@ -4,16 +4,19 @@ import type { ClusterVolumeSpec, Volume, VolumeCreateOptions, VolumeListResponse
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 import { VolumeBackupsClient } from './volume-backups.js'
+import { VolumeCopiesClient } from './volume-copies.js'
 import { VolumeMovesClient } from './volume-moves.js'
 
 /** Volumes, by name. */
 export class VolumesClient {
   readonly moves: VolumeMovesClient
   readonly backups: VolumeBackupsClient
+  readonly copies: VolumeCopiesClient
 
   constructor(private readonly client: Client) {
     this.moves = new VolumeMovesClient(client)
     this.backups = new VolumeBackupsClient(client)
+    this.copies = new VolumeCopiesClient(client)
   }
 
   async list(filters: FilterValues = {}): Promise<Volume[]> {

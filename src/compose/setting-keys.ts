@@ -1,7 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import { guessSetting, labelInFile } from '#model/settings/advice.js'
 import type { Setting } from '#model/settings/setting.js'
-import { findSetting, labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
+import { labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
 import { limited } from '#model/settings/warnings.js'
 import type { ComposeFile, Service } from './specification.js'
 
@@ -54,14 +54,8 @@ export function ignoredSettingKeys({ services = {}, volumes = {} }: ComposeFile)
       ...strayKeys(`services.${name}`, service, true),
       ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
       ...overriddenLabels(`services.${name}`, service),
-      ...(service.volumes ?? []).flatMap(({ source = '', volume }) =>
-        volumes[source]?.external ? externalLabels(source, volume?.labels) : [],
-      ),
     ]),
-    ...Object.entries(volumes).flatMap(([name, volume]) => [
-      ...strayKeys(`volumes.${name}`, volume ?? {}, false),
-      ...(volume?.external ? externalLabels(name, volume.labels) : []),
-    ]),
+    ...Object.entries(volumes).flatMap(([name, volume]) => strayKeys(`volumes.${name}`, volume ?? {}, false)),
   ]
   return limited(found, 'settings have no effect')
 }
@@ -93,13 +87,4 @@ function overriddenLabels(path: string, service: Service): string[] {
       ? `${path}.deploy.labels: ${label} has no effect, because ${key} has another value: keep one of them`
       : [],
   )
-}
-
-function externalLabels(volume: string, labels: Readonly<Record<string, string>> = {}): string[] {
-  return Object.keys(labels)
-    .filter((label) => findSetting(label)?.on === 'volume')
-    .map(
-      (label) =>
-        `volumes.${volume}: the label ${label} has no effect on an external volume: remove "external", and keep its name with "name"`,
-    )
 }

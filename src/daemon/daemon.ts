@@ -30,6 +30,7 @@ import { DaemonBackupSchedules } from './backends/backup-schedules.js'
 import { backupsBackend, openBackups } from './backends/backups.js'
 import { buildBackend, buildKitBackend } from './backends/build.js'
 import { ClusterView } from './backends/cluster-view.js'
+import { DaemonCopies } from './backends/copies.js'
 import { eventsBackend } from './backends/events.js'
 import { httpBackend } from './backends/http.js'
 import { imagesBackend } from './backends/images.js'
@@ -186,6 +187,7 @@ export async function startDaemon(
     )
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
 
+    const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, clock })
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
     const swarmBackups = swarmBackupsBackend(swarm, clock)
     const swarmSchedule = scope.use(
@@ -286,6 +288,7 @@ export async function startDaemon(
       http: httpBackend(swarm, agent.proxy, clock),
       volumes: parts.volumes,
       standbys,
+      copies,
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),

@@ -545,6 +545,7 @@ export function fakeDeps(): FakeDeps {
       },
       cluster: () => undefined,
     },
+    copies: { list: noContent },
     standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     http: {
       listRoutes: async () => [],

@@ -11,7 +11,7 @@ import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
-import { suggestStandbyPromotion } from '../rules/promotion-hint.js'
+import { suggestCopies } from '../rules/promotion-hint.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
@@ -86,7 +86,7 @@ export class MovePlanner {
     if (older.length > 0)
       return `moving volumes needs skep ${volumeMovesSince} on all managers: first upgrade ${listWithReleases(older)}`
     if (source.status.state === NodeState.down)
-      return `${name} is down. Bring it back${suggestStandbyPromotion(tx, source.id, volumes[0] ?? '')}`
+      return `${name} is down. Bring it back${suggestCopies(tx, source.id, volumes[0] ?? '')}`
     if (!runsAtLeast(source, volumeMovesSince)) return `${name} needs skep ${volumeMovesSince}. Upgrade it`
     const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)

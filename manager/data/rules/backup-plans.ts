@@ -30,11 +30,17 @@ export interface BackupPlan {
 type Described = Pick<Service, 'id' | 'spec'>
 
 /** The settings of a mount, with the full name of its secret: a stack's own comes first. Throws `invalid`. */
-function backupSettingsOf(tx: ReadTx, { source, volume }: MountSpec): BackupSettings | undefined {
+function backupSettingsOf(
+  tx: ReadTx,
+  { source, volume }: MountSpec,
+  stackOfService: string | undefined,
+): BackupSettings | undefined {
   const labels = volume?.labels ?? {}
   const settings = parseBackupLabels(source, labels, 'service')
-  if (!settings || labels[stackLabel] === undefined) return settings
-  const ofStack = `${labels[stackLabel]}_${settings.credentialsFrom}`
+  // The mount of an external volume lacks the stack's label.
+  const stack = labels[stackLabel] ?? stackOfService
+  if (!settings || stack === undefined) return settings
+  const ofStack = `${stack}_${settings.credentialsFrom}`
   return tx.byName('secret', ofStack) ? { ...settings, credentialsFrom: ofStack } : settings
 }
 
@@ -68,7 +74,7 @@ export function volumeOfMount(service: Described, mount: MountSpec, slot: number
 export function scheduledMountsOf(tx: ReadTx, { spec }: Described): { mount: MountSpec; settings: BackupSettings }[] {
   return mountsWithBackups(spec.task).flatMap((mount) => {
     try {
-      const settings = backupSettingsOf(tx, mount)
+      const settings = backupSettingsOf(tx, mount, spec.labels[stackLabel])
       return settings ? { mount, settings } : []
     } catch {
       return []

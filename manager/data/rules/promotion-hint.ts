@@ -1,15 +1,37 @@
+import type { BackupRecord } from '#model/data/backup-record.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
-import { nodeName } from '#model/node.js'
+import { NodeState, nodeName } from '#model/node.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** Continues the remedy for a volume whose node is down or removed. Empty if the volume has no standby copy. */
-export function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
+/** Continues the remedy for a volume that its node has lost, or that is lost with its node. Empty if the store knows no copy. */
+export function suggestCopies(tx: ReadTx, nodeId: string, volume: string): string {
+  const ways = `${suggestStandbyPromotion(tx, nodeId, volume)}${suggestRestore(tx, nodeId, volume)}`
+  return ways === '' ? '' : `${ways}. "skep volume copies ${volume}" lists all copies`
+}
+
+/** The records of the backups of the volume on that node, the one with the newest backup first. */
+export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): BackupRecord[] {
+  return tx
+    .byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity)
+    .filter((record) => (tx.get('volumeLocation', record.id) ?? record).nodeId === nodeId)
+    .sort((a, b) => (b.last?.timeMs ?? 0) - (a.last?.timeMs ?? 0))
+}
+
+function suggestRestore(tx: ReadTx, nodeId: string, volume: string): string {
+  const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
+  if (!last) return ''
+  const elsewhere = tx.get('node', nodeId)?.status.state === NodeState.ready ? '' : ' --node NODE'
+  return `. Or run "skep volume restore ${volume}${elsewhere}", which goes on with the backup of ${new Date(last.timeMs).toISOString()}`
+}
+
+function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
   const standby = tx.standbysOfVolume(volume).find(({ primaryId }) => primaryId === nodeId)
   const copy = standby && goodCopyOf(standby)
   if (!copy || !tx.get('node', copy.nodeId)) return ''
   const node = tx.get('node', nodeId)
   // A node's record changes when it is found down, and perhaps later.
-  const seconds = node ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
+  const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${seconds} s, or more if ${nodeName(node)} is only cut off)` : ''
   return `. Or run "skep volume promote ${volume}", which goes on with the standby copy on ${copy.nodeName}, and loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
 }

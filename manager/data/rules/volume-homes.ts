@@ -16,7 +16,7 @@ import { oneOffServiceId } from '#model/one-off.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { suggestStandbyPromotion } from './promotion-hint.js'
+import { suggestCopies } from './promotion-hint.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -27,7 +27,7 @@ export interface VolumeHome {
   nodeName: string
   /** Set if the node is down or removed, and a newer node has its hostname. */
   rejoinedHostname?: string
-  /** Set if the node is down or removed: see `suggestStandbyPromotion`. */
+  /** Set if the node is down or removed: see `suggestCopies`. */
   promotionHint?: string
   /** Set if the node is drained, and the volume could not move away from it. */
   moveError?: string
@@ -176,7 +176,7 @@ export class VolumeHomes {
     if (node && node.status.state !== NodeState.down) return { ...home, ...this.describeDrain(volume, node) }
     const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
     const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
-    const promotionHint = suggestStandbyPromotion(this.view, nodeId, volume)
+    const promotionHint = suggestCopies(this.view, nodeId, volume)
     const lost = { ...home, ...(promotionHint !== '' && { promotionHint }) }
     return isNewer && only.description ? { ...lost, rejoinedHostname: only.description.hostname } : lost
   }

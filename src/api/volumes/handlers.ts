@@ -19,14 +19,16 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
+import { volumeCopyRoutes } from './copies.js'
 
 export function volumeRoutes({
   volumes,
   swarm,
   backups,
   standbys,
+  copies,
   clock,
-}: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups' | 'standbys' | 'clock'>): Route[] {
+}: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups' | 'standbys' | 'copies' | 'clock'>): Route[] {
   const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
@@ -36,6 +38,7 @@ export function volumeRoutes({
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: handlers.remove },
     ...volumeMoveRoutes({ swarm, clock }),
+    ...volumeCopyRoutes(copies),
     volumeStatusRoute({ backups, standbys }),
   ]
 }

@@ -120,7 +120,14 @@ function namedVolume(
   const volume = volumes.get(key)
   if (volume === undefined) throw invalid(`undefined volume "${key}"`)
   const external = externalName(volume, key)
-  if (external !== undefined) return { Source: external, ...defined({ VolumeOptions: options }) }
+  if (external !== undefined) {
+    // The volume is not the stack's to label. Settings such as its backups belong to the service, and so they apply.
+    const settings = Object.entries({ ...volume?.labels, ...mountLabels }).filter(([label]) =>
+      /^skep[._-]/i.test(label),
+    )
+    const given = settings.length > 0 ? { ...options, Labels: Object.fromEntries(settings) } : options
+    return { Source: external, ...defined({ VolumeOptions: given }) }
+  }
   const { name, driver, driver_opts: driverOptions = {}, labels } = volume ?? {}
   return {
     Source: name ?? scopedName(stack, key),

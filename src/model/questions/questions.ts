@@ -1,4 +1,5 @@
 import { backupSchedulesSince } from '../data/backup-labels.js'
+import { volumeCopiesSince } from '../data/volume-copy.js'
 import { volumeLocationsSince } from '../data/volume-location.js'
 import { volumeMovesSince } from '../data/volume-move.js'
 import { volumeRestoresSince } from '../data/volume-restore.js'
@@ -6,6 +7,7 @@ import { volumeStandbysSince } from '../data/volume-standby.js'
 import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../json-check.js'
 import { pinnedImagesSince, type KeepImageRequest } from '../pinned-image.js'
 import { firstRelease } from '../release.js'
+import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
 import { json, nothing, plainText, type Question } from './question.js'
@@ -105,6 +107,21 @@ export const questions = {
     since: volumeRestoresSince,
     body: json(data.restoreOrder),
     answer: json(data.restoreReport),
+  }),
+  /** What the node has of the volume with this name. */
+  volumeCopies: question({
+    kind: 'volume-copies',
+    since: volumeCopiesSince,
+    timeoutMs: 15_000,
+    body: json(text),
+    answer: json(copies.heldCopies, 256 * 1024),
+  }),
+  volumeBackups: question({
+    kind: 'volume-backups',
+    since: volumeCopiesSince,
+    timeoutMs: 35_000,
+    body: json(copies.backupsQuestion),
+    answer: json(listOf(copies.listedBackup), 4 * 1024 * 1024),
   }),
   /** Gives the node all the volumes that it is to back up. */
   backupSchedules: question({

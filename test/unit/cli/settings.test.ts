@@ -94,7 +94,6 @@ describe('settings on the command line', () => {
       'services.web.x-HTTP has no effect. Did you mean x-http?',
       'services.web.x-schedule has no effect. Did you mean the label skep.schedule in "deploy.labels"?',
       `volumes.data.x-copies has no effect. Did you mean the label skep.copies in the volume's "labels"?`,
-      'volumes.old: the label skep.copies has no effect on an external volume: remove "external", and keep its name with "name"',
     ])
   })
 

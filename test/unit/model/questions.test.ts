@@ -13,7 +13,7 @@ const settings = '"settings":{"schedule":"@daily","repository":"/r","keep":0,"cr
 const progress = '"endedMs":1.5,"goodMs":1,"tookMs":0,"tries":0,"error":""'
 const check = '{"Address":"10.0.0.3","Port":80,"Protocol":"tcp","Result":"answers","Milliseconds":0.4}'
 
-/** A kind, a body and an answer for each question, as release 0.2.0 has them on the wire. */
+/** A kind, a body and an answer for each question, as its first release has them on the wire. */
 const released: Record<keyof typeof questions, [kind: string, body: string, answer: string]> = {
   clock: ['clock', '', '1700000000000.5'],
   doctor: [
@@ -47,6 +47,8 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '{"info":{"capacityBytes":0,"volumeContext":{},"volumeId":"v","accessibleTopology":[{"segments":{"zone":"a"}}]}}',
   ],
   volumeDriver: ['volume-driver', 'data', 'null'],
+  volumeCopies: ['volume-copies', '"data"', '{"copies":[{"kind":"kept","id":"data.old-1","timeMs":5}],"movedTo":"h3"}'],
+  volumeBackups: ['volume-backups', '{"volume":"data","access":{"repository":"/r","credentials":"c"}}', '[]'],
   volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],
   volumeMove: [
     'volume-move',

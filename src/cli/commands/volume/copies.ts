@@ -1,47 +1,56 @@
-import { invalid, kindOf } from '#base/errors.js'
-import type { EngineApi } from '#client/engine.js'
-import { copyEveryMsOf, copyLabelsOf, parseCopyLabels } from '#model/data/copy-labels.js'
-import type { Volume } from '#model/engine-api/volume.js'
-import { askMembers, listMembers } from '../../all-nodes.js'
-import type { Context } from '../../context.js'
+import { humanSize } from '#base/byte-size.js'
+import { notFound } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { describeUnasked, shortCopyId, type VolumeCopy } from '#model/data/volume-copy.js'
+import { verb } from '../../command.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { escapeInLines } from '../../terminal-text.js'
 
-/** Changes the labels of a local volume, which a daemon does when it is asked to create one that exists. */
-export async function updateCopies(context: Context, name: string, changed: Record<string, string>): Promise<void> {
-  await checkNotSetByService(context, name)
-  const { api, volume } = await locateVolume(context, name)
-  if (volume.ClusterVolume) throw invalid(`${name} is a cluster volume: only local volumes can have a standby copy`)
-  const labels = { ...copyLabelsOf(volume.Labels), ...changed }
-  parseCopyLabels(name, labels)
-  await api.volumes.create({ Name: name, Driver: volume.Driver ?? 'local', Labels: labels })
+const placeOf = ({ Repository, NodeName }: VolumeCopy): string => Repository ?? NodeName
+
+const copyListing: Listing<VolumeCopy> = {
+  columns: {
+    Kind: {
+      header: 'KIND',
+      value: ({ Kind }) => Kind,
+      cell: ({ Kind, Foreign }) => (Foreign ? `foreign ${Kind}` : Kind),
+    },
+    ID: { header: 'ID', value: ({ ID }) => ID, cell: shortCopyId },
+    Place: {
+      header: 'PLACE',
+      value: placeOf,
+      cell: (copy) => `${placeOf(copy)}${copy.InReach ? '' : ' (out of reach)'}`,
+    },
+    Node: { header: 'NODE', value: ({ NodeName }) => NodeName },
+    Path: { header: 'PATH', value: ({ Path = '' }) => Path },
+    Time: {
+      header: 'AS OF',
+      value: ({ Time = '' }) => Time,
+      cell: ({ Time, Bytes }) => Time ?? (Bytes === 0 ? 'empty' : 'unknown'),
+    },
+    Size: { header: 'SIZE', value: ({ Bytes }) => (Bytes === undefined ? 'unknown' : humanSize(Bytes, 3)) },
+    Bytes: { header: 'BYTES', value: ({ Bytes }) => String(Bytes ?? '') },
+    InReach: { header: 'IN REACH', value: ({ InReach }) => InReach },
+  },
+  table: ['Kind', 'ID', 'Place', 'Time', 'Size'],
 }
 
-/** Only a manager knows the services. The volume's own labels could not end the copies that a service asks for. */
-async function checkNotSetByService({ api }: Context, name: string): Promise<void> {
-  for (const { Spec: spec } of await api.services.list().catch(() => []))
-    for (const { Source: source, VolumeOptions: options } of spec?.TaskTemplate?.ContainerSpec?.Mounts ?? [])
-      if (source === name && copyEveryMsOf(options?.Labels) !== undefined)
-        throw invalid(
-          `service ${spec?.Name} asks for the copies of volume ${name}: change its mount with "skep service update --mount-add", or its stack file`,
-        )
-}
-
-/** This host's volume, or else on a manager the only one of that name in the swarm. */
-async function locateVolume(context: Context, name: string): Promise<{ api: EngineApi; volume: Volume }> {
-  const inspect = async (api: EngineApi): Promise<{ api: EngineApi; volume: Volume }> => ({
-    api,
-    volume: await api.volumes.inspect(name),
-  })
-  try {
-    return await inspect(context.api)
-  } catch (thrown) {
-    if (kindOf(thrown) !== 'notFound') throw thrown
-    const members = await listMembers(context).catch(() => Promise.reject(thrown))
-    const { answers } = await askMembers(context, members, ({ api }) => inspect(api))
-    if (answers.length > 1)
-      throw invalid(
-        `${answers.map(({ node }) => node).join(', ')} each have a volume ${name}: choose one with "skep --node"`,
-      )
-    if (!answers[0]) throw thrown
-    return answers[0].value
-  }
-}
+export const copies = verb({
+  name: 'copies',
+  summary: 'List all copies of a volume',
+  details: [
+    'Lists the live volume, its standby copy, copies that were kept aside, and its backups.',
+    'Warns of each node and repository that cannot be asked.',
+  ].join('\n'),
+  usage: 'VOLUME',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: { format: flag.string(listFormatHelp) },
+  async run({ context, args: [volume = ''], flags }) {
+    const { Copies: found, Unasked: unasked } = await context.api.volumes.copies.list(volume)
+    for (const place of unasked) context.stderr.write(escapeInLines(`WARNING: ${describeUnasked(place)}\n`))
+    if (found.length === 0)
+      throw notFound(`no copy of volume ${volume} was found: check its name with "skep volume ls"`)
+    printListing(context, found, copyListing, flags)
+  },
+})

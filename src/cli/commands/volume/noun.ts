@@ -16,7 +16,8 @@ import { backup, backups, restore } from './backup.js'
 import { exportVerb, importVerb } from './archive.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
 import { settingFlags, withSettingFlags } from '../../options/setting-flags.js'
-import { updateCopies } from './copies.js'
+import { copies } from './copies.js'
+import { updateCopies } from './update-copies.js'
 import { move, moves } from './move.js'
 import { promote } from './promote.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -205,6 +206,7 @@ const prune = verb({
 export const volume = noun('volume', 'Manage volumes', [
   backup,
   backups,
+  copies,
   create,
   exportVerb,
   importVerb,

@@ -1,0 +1,119 @@
+import { messageOf } from '#base/errors.js'
+import type { BackupRecord } from '#model/data/backup-record.js'
+import {
+  copyOfBackup,
+  volumeCopiesSince,
+  type BackupsQuestion,
+  type UnaskedPlace,
+  type VolumeCopies,
+  type VolumeCopy,
+} from '#model/data/volume-copy.js'
+import { nodeName, type Node } from '#model/node.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { Lineage } from './lineage.js'
+import { findBackupSecret } from '../rules/backup-plans.js'
+
+/** The texts come from nodes. */
+export const reasonLengthMax = 500
+
+/** A repository, and the nodes that have written to it. Without a secret, the node has the credentials in a file. */
+interface Source {
+  repository: string
+  secret?: string
+  writerIds: string[]
+}
+
+/** The backups of a volume, in all repositories that the swarm's records or the volume's labels name. */
+export async function listBackupCopies(deps: AskDeps, lineage: Lineage, signal: AbortSignal): Promise<VolumeCopies> {
+  const copies = new Map<string, VolumeCopy>()
+  const unasked: UnaskedPlace[] = []
+  const read = async (source: Source): Promise<void> => {
+    const { repository } = source
+    const { found, errors } = await readRepository(deps, lineage, source, signal)
+    for (const copy of found) copies.set(copy.ID, copy)
+    if (errors.length === 0) return
+    unasked.push({ Place: repository, Reason: errors.join('; ').slice(0, reasonLengthMax) })
+    for (const copy of lineage.backupRecords.flatMap((record) => recordedCopy(lineage, record)))
+      if (copy.Repository === repository && !copies.has(copy.ID)) copies.set(copy.ID, copy)
+  }
+  await Promise.all(listSources(lineage).map(read))
+  signal.throwIfAborted()
+  return { Copies: [...copies.values()], Unasked: unasked }
+}
+
+function listSources(lineage: Lineage): Source[] {
+  const sources = new Map<string, Source>()
+  for (const record of lineage.backupRecords) {
+    const add = (repository: string, secret: string): void => {
+      const earlier = sources.get(repository)?.writerIds ?? []
+      const writerIds = [...new Set([...earlier, lineage.homeOfRecord(record), record.nodeId])]
+      sources.set(repository, { repository, secret, writerIds })
+    }
+    if (record.last) add(record.last.repository, record.last.secret)
+    if (record.schedule) add(record.schedule.settings.repository, record.schedule.settings.credentialsFrom)
+  }
+  const labelled = [...lineage.answers].flatMap(([nodeId, { repository }]) =>
+    repository === undefined || sources.get(repository)?.writerIds.includes(nodeId)
+      ? []
+      : { repository, writerIds: [nodeId] },
+  )
+  return [...sources.values(), ...labelled]
+}
+
+async function readRepository(
+  deps: AskDeps,
+  lineage: Lineage,
+  source: Source,
+  signal: AbortSignal,
+): Promise<{ found: VolumeCopy[]; errors: string[] }> {
+  const { tx, volume } = lineage
+  const { repository, secret } = source
+  const question: BackupsQuestion = { volume }
+  try {
+    const stored = secret === undefined ? undefined : findBackupSecret(tx, { repository, credentialsFrom: secret })
+    if (stored) question.access = { repository, credentials: Buffer.from(stored.spec.data).toString() }
+  } catch (thrown) {
+    return { found: [], errors: [messageOf(thrown)] }
+  }
+  const readers = chooseReaders(lineage, source)
+  const found: VolumeCopy[] = []
+  const errors = readers.length > 0 ? [] : [`no node with skep ${volumeCopiesSince} or later is there to read it`]
+  for (const node of readers) {
+    try {
+      for (const backup of await ask(deps, node.id, questions.volumeBackups, question, signal))
+        found.push(
+          copyOfBackup(backup, { Volume: volume, Repository: repository, HomeID: lineage.homeOfBackup(backup) }),
+        )
+    } catch (thrown) {
+      errors.push(`on ${nodeName(node)}: ${messageOf(thrown)}`)
+    }
+  }
+  return { found, errors }
+}
+
+/** Credentials go only to nodes that the store names. A directory may be a different one on each of them. */
+function chooseReaders({ tx, answers }: Lineage, { repository, writerIds }: Source): Node[] {
+  const able = [...answers.keys()]
+    .map((id) => tx.get('node', id))
+    .filter((node) => canAnswer(node, questions.volumeBackups))
+  const writers = able.filter(({ id }) => writerIds.includes(id))
+  if (repository.startsWith('/') && writers.length > 0) return writers
+  return [...writers, ...able.filter(({ managerStatus }) => managerStatus)].slice(0, 1)
+}
+
+function recordedCopy(lineage: Lineage, record: BackupRecord): VolumeCopy[] {
+  const { last, volume, nodeId, nodeName: name } = record
+  if (!last) return []
+  const place = { NodeID: nodeId, NodeName: name, HomeID: lineage.homeOfRecord(record), Repository: last.repository }
+  return [
+    {
+      Kind: 'backup',
+      Volume: volume,
+      ID: last.id,
+      ...place,
+      Time: new Date(last.timeMs).toISOString(),
+      InReach: false,
+    },
+  ]
+}

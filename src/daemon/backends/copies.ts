@@ -1,0 +1,74 @@
+import { hostname } from 'node:os'
+import { HostCopies } from '#agent/data/copies/host-copies.js'
+import type { HostBackups } from '#agent/data/backups/host-backups.js'
+import type { BackupSchedules } from '#api/volumes/backups-backend.js'
+import type { CopiesBackend } from '#api/volumes/copies-backend.js'
+import type { Clock } from '#base/clock.js'
+import { messageOf } from '#base/errors.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { listCopies, type CopiesDeps } from '#manager/data/copies/list-copies.js'
+import { copyOfBackup, copyOfHeld, sortCopies, type VolumeCopies } from '#model/data/volume-copy.js'
+import type { Answers } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { AgentHost } from '#node/agent-host.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+
+interface DaemonCopiesDeps {
+  parts: AgentHost
+  swarm: SwarmNode
+  answers: Answers
+  backups: HostBackups
+  schedules: Pick<BackupSchedules, 'findAccess'>
+  clock: Clock
+}
+
+/** Serves the copies of volumes to the API, and answers the managers' questions about those of this host. */
+export class DaemonCopies implements CopiesBackend {
+  private readonly here: HostCopies
+
+  constructor(private readonly deps: DaemonCopiesDeps) {
+    const { parts, answers, backups, schedules, clock } = deps
+    this.here = new HostCopies({
+      volumes: parts.volumes,
+      standbys: parts.db.bucket('volume-standbys'),
+      moves: parts.db.bucket('volume-moves'),
+      backups,
+      findAccess: (volume) => schedules.findAccess(volume),
+      environment: process.env,
+      clock,
+    })
+    answers.set(questions.volumeCopies, (volume) => this.here.list(volume))
+    answers.set(questions.volumeBackups, (question) => this.here.listBackups(question))
+  }
+
+  async list(volume: string, signal: AbortSignal): Promise<VolumeCopies> {
+    checkVolumeName(volume)
+    const cluster = this.findCluster()
+    return cluster ? listCopies(cluster, volume, signal) : this.listHere(volume)
+  }
+
+  /** Undefined unless this host is a manager. */
+  private findCluster(): CopiesDeps | undefined {
+    const { swarm, clock } = this.deps
+    const store = swarm.membership?.manager?.store
+    return store && { store, clock, askNode: (...question) => swarm.control().askNode(...question) }
+  }
+
+  private async listHere(volume: string): Promise<VolumeCopies> {
+    const { copies: held, repository } = await this.here.list(volume)
+    const place = { Volume: volume, HomeID: '' }
+    const copies = held.map((copy) => copyOfHeld(copy, { ...place, NodeID: '', NodeName: hostname() }))
+    const unasked = (await this.deps.swarm.isInSwarm())
+      ? [{ Place: 'the rest of the swarm', Reason: 'run the command on a manager' }]
+      : []
+    if (repository !== undefined) {
+      try {
+        for (const backup of await this.here.listBackups({ volume }))
+          copies.push(copyOfBackup(backup, { ...place, Repository: repository }))
+      } catch (thrown) {
+        unasked.push({ Place: repository, Reason: messageOf(thrown) })
+      }
+    }
+    return { Copies: sortCopies(copies), Unasked: unasked }
+  }
+}

@@ -1,0 +1,136 @@
+import type { RepositoryAccess, VolumeBackup } from './volume-backup.js'
+
+/** The first release whose nodes list their copies of a volume. */
+export const volumeCopiesSince = '0.3.0'
+
+/** A place that has data of a volume. The API shows it as it is. */
+export interface VolumeCopy {
+  /** `kept` was set aside. `unused` has the volume's name, on a node where no service looks for it. */
+  Kind: 'live' | 'standby' | 'kept' | 'unused' | 'backup'
+  Volume: string
+  /** The id of a backup or standby copy. For the other kinds, the name of the volume on its node. */
+  ID: string
+  /** The node that has the copy, or that has made the backup. */
+  NodeID: string
+  NodeName: string
+  /** The node whose live volume this is a copy of. Empty if it may only share that volume's name. */
+  HomeID: string
+  /** Of a backup. `Foreign` is set if another swarm or host has made it. */
+  Repository?: string
+  Foreign?: boolean
+  /** The directory with the files, on its node. */
+  Path?: string
+  /** The moment of a backup or standby copy, or the last change of a volume. Absent if it is empty or unknown. */
+  Time?: string
+  Bytes?: number
+  /** False if it is only known from records, because its node or repository could not be asked. */
+  InReach: boolean
+}
+
+/** A node or repository that may have more copies. */
+export interface UnaskedPlace {
+  Place: string
+  Reason: string
+}
+
+export interface VolumeCopies {
+  /** Live volumes first, then the newest first. */
+  Copies: VolumeCopy[]
+  Unasked: UnaskedPlace[]
+}
+
+/** A copy as its node reports it. Only managers know whether a `volume` is the live one. */
+export interface HeldCopy {
+  kind: 'volume' | 'standby' | 'kept'
+  id: string
+  path?: string
+  timeMs?: number
+  bytes?: number
+  /** These two tell the volume from others of its name. */
+  createdMs?: number
+  series?: string
+}
+
+/** What a node has of a volume. */
+export interface HeldCopies {
+  copies: HeldCopy[]
+  /** The name of the node to which the volume has moved from here. */
+  movedTo?: string
+  /** Where the volume's own labels send its backups. */
+  repository?: string
+}
+
+/** Has a node read a repository. Without `access`, it is the one in the labels of the node's volume. */
+export interface BackupsQuestion {
+  volume: string
+  access?: RepositoryAccess
+}
+
+export type ListedBackup = Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes' | 'Bytes' | 'Foreign' | 'Hostname' | 'NodeID'>
+
+export function copyOfHeld(
+  { kind, id, path, timeMs, bytes }: HeldCopy,
+  place: Pick<VolumeCopy, 'Volume' | 'NodeID' | 'NodeName' | 'HomeID'>,
+): VolumeCopy {
+  const volumeKind = place.NodeID === place.HomeID ? 'live' : 'unused'
+  const time = new Date(timeMs ?? NaN)
+  return {
+    Kind: kind === 'volume' ? volumeKind : kind,
+    ID: id,
+    ...place,
+    ...(path !== undefined && { Path: path }),
+    ...(!Number.isNaN(time.getTime()) && { Time: time.toISOString() }),
+    ...(bytes !== undefined && { Bytes: bytes }),
+    InReach: true,
+  }
+}
+
+export function copyOfBackup(
+  { ID, Time, Bytes, Foreign, Hostname, NodeID }: ListedBackup,
+  place: Required<Pick<VolumeCopy, 'Volume' | 'Repository' | 'HomeID'>>,
+): VolumeCopy {
+  return { Kind: 'backup', ID, NodeID, NodeName: Hostname, ...place, Foreign, Time, Bytes, InReach: true }
+}
+
+/** 0 for a copy that is empty, or whose moment is unknown. */
+export function momentMsOf({ Time: time = '' }: Pick<VolumeCopy, 'Time'>): number {
+  return Date.parse(time) || 0
+}
+
+export function sortCopies(copies: readonly VolumeCopy[]): VolumeCopy[] {
+  return copies.toSorted(
+    (a, b) => Number(b.Kind === 'live') - Number(a.Kind === 'live') || momentMsOf(b) - momentMsOf(a),
+  )
+}
+
+/** The copies in reach that could take the place of the volume on `homeId`, with data from after `afterMs`. The newest is first. */
+export function findNewerCopies(copies: readonly VolumeCopy[], homeId: string, afterMs: number): VolumeCopy[] {
+  return sortCopies(copies)
+    .filter(
+      ({ Kind, InReach, Foreign, HomeID }) => Kind !== 'live' && InReach && !Foreign && [homeId, ''].includes(HomeID),
+    )
+    .filter((copy) => momentMsOf(copy) > afterMs)
+}
+
+/** The id as users type it. */
+export function shortCopyId({ Kind, ID }: VolumeCopy): string {
+  return Kind === 'backup' || Kind === 'standby' ? ID.slice(0, 8) : ID
+}
+
+/** `the standby copy on h3, as of 2026-03-01T14:00:02.118Z`. */
+export function describeCopy(copy: VolumeCopy): string {
+  const { Kind, ID, NodeName, Repository, Time } = copy
+  const onNode = `${Kind === 'standby' ? 'the standby copy' : `the volume ${ID}`} on ${NodeName}`
+  return `${Kind === 'backup' ? `backup ${shortCopyId(copy)} in ${Repository}` : onNode}${Time ? `, as of ${Time}` : ''}`
+}
+
+/** The command that goes on with the copy, in quotes. */
+export function commandForCopy(copy: VolumeCopy): string {
+  if (copy.Kind === 'standby') return `"skep volume promote ${copy.Volume}"`
+  const node = copy.NodeID === '' ? '' : ` --node ${copy.Kind === 'backup' ? 'NODE' : copy.NodeName}`
+  return `"skep volume restore ${copy.Volume} --id ${shortCopyId(copy)}${node}"`
+}
+
+export function describeUnasked({ Place, Reason }: UnaskedPlace): string {
+  return `${Place} could not be asked for its copies: ${Reason}`
+}

@@ -1,0 +1,36 @@
+import type { RepositoryAccess } from '../data/volume-backup.js'
+import type { BackupsQuestion, HeldCopies, HeldCopy, ListedBackup } from '../data/volume-copy.js'
+import { complete, flag, fraction, listOf, maybe, oneOf, text } from '../json-check.js'
+
+/* The checks of the questions about the copies of a volume. The types explain the fields. */
+
+export const heldCopies = complete<HeldCopies>({
+  copies: listOf(
+    complete<HeldCopy>({
+      kind: oneOf('volume', 'standby', 'kept'),
+      id: text,
+      path: maybe(text),
+      timeMs: maybe(fraction),
+      bytes: maybe(fraction),
+      createdMs: maybe(fraction),
+      series: maybe(text),
+    }),
+  ),
+  movedTo: maybe(text),
+  repository: maybe(text),
+})
+
+export const backupsQuestion = complete<BackupsQuestion>({
+  volume: text,
+  access: maybe(complete<RepositoryAccess>({ repository: text, credentials: text })),
+})
+
+export const listedBackup = complete<ListedBackup>({
+  ID: text,
+  Time: text,
+  Volumes: listOf(complete<ListedBackup['Volumes'][number]>({ Name: text, Series: text })),
+  Bytes: fraction,
+  Foreign: flag,
+  Hostname: text,
+  NodeID: text,
+})
