@@ -35,7 +35,8 @@ export function parseRequest(text: string, offset: number): LoggedRequest | unde
   const fields = head.exec(text) as string[] | null
   if (!fields) return undefined
   const server = fields[3] ?? ''
-  const status = Number(fields[4])
+  // A request over HTTP/2 that HAProxy cannot parse is reset without a status.
+  const status = fields[7] === 'PR' && Number(fields[4]) < 100 ? 400 : Number(fields[4])
   const durationMs = Math.max(0, Number(fields[5]))
   const bodyMs = Number(fields[6])
   const termination = fields[7] ?? ''

@@ -1,7 +1,8 @@
 import { idleTimeoutDefaultMs } from '#model/http-route.js'
+import { headerBytesDefault } from '#model/http-settings.js'
 import { frontend, type FrontendInput } from './proxy-frontend.js'
 import { holdRule, holdScript, holdScriptFile } from './proxy-hold.js'
-import { loginSections } from './proxy-logins.js'
+import { loginScript, loginScriptFile, withLoginSections } from './proxy-logins.js'
 import { idOf } from './proxy-maps.js'
 import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
 import { page, section } from './proxy-syntax.js'
@@ -12,6 +13,9 @@ export const adminSocket = 'run/admin.sock'
 
 /** An old worker that still has connections after this many reloads is ended. */
 const reloadsSurvivedMax = 50
+/** The headers of a message share one buffer with those that the proxy adds, and with HAProxy's index of them. */
+const addedHeaderBytes = 6144
+const headerIndexBytes = 2048
 
 /** Everything that only a reload can change. */
 export interface MainConfigInput extends FrontendInput {
@@ -27,22 +31,24 @@ export interface MainConfig {
 
 /** The main file. It has nothing of any route: routes are entries of maps, which its rules interpret. */
 export function renderMainConfig(input: MainConfigInput): MainConfig {
-  const body = [
+  const sections = [
     section('global', [
       `stats socket unix@${adminSocket} mode 600 level admin`,
       'log stdout len 2048 format raw local0 info info',
       `mworker-max-reloads ${reloadsSurvivedMax}`,
       'fd-hard-limit 131072',
+      `tune.bufsize ${(input.settings.headerBytesMax ?? headerBytesDefault) + addedHeaderBytes + headerIndexBytes}`,
+      `tune.maxrewrite ${addedHeaderBytes}`,
       'ssl-default-bind-options ssl-min-ver TLSv1.2',
       'ssl-load-extra-files none',
       // The default of 64 kB limits an upload over HTTP/2 to 1.3 MB/s at a round trip of 50 ms.
       'tune.h2.initial-window-size 524288',
       `lua-load ${holdScriptFile}`,
       `lua-load ${wakeScriptFile}`,
+      `lua-load ${loginScriptFile}`,
     ]),
     section('defaults proxy', commonSettings(input.clientTimeoutMs)),
     frontend(input),
-    ...loginSections(input.users),
     ...['http', 'https'].map((scheme) =>
       section(`backend handover-${scheme} from proxy`, [
         'option http-server-close',
@@ -52,8 +58,9 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
     ),
     section('defaults kept', [...backendSettings(), 'http-reuse always']),
     section('defaults fresh', [...backendSettings(), 'http-reuse never', 'option http-server-close']),
-  ].join('\n')
-  const id = idOf(body + holdScript + wakeScript)
+  ]
+  const body = withLoginSections(sections, input.users).join('\n')
+  const id = idOf(body + loginScript + holdScript + wakeScript)
   return { id, text: `${section('global', [`description ${id}`])}\n${body}` }
 }
 

@@ -9,6 +9,7 @@ import {
   type CertificateFiles,
 } from './proxy-certificates.js'
 import { holdScript, holdScriptFile } from './proxy-hold.js'
+import { loginScript, loginScriptFile } from './proxy-logins.js'
 import { mapFiles, mapNames } from './proxy-maps.js'
 import type { ProxyPlan } from './proxy-plan.js'
 import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
@@ -43,6 +44,7 @@ export class ProxyFiles {
     if (slotCount !== this.slotCount) this.prune(backendDirectory, (name) => Number.parseInt(name, 10) < slotCount)
     this.slotCount = slotCount
     this.update(holdScriptFile, holdScript, () => holdScript)
+    this.update(loginScriptFile, loginScript, () => loginScript)
     this.update(wakeScriptFile, wakeScript, () => wakeScript)
     for (const name of mapNames) {
       const entries = maps[name]

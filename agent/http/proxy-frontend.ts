@@ -1,16 +1,16 @@
-import { parseSubnet, prefixText } from '#model/subnet.js'
 import { accessLogFormat } from './access-log-format.js'
 import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
+import { clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
 import { accessRules } from './proxy-logins.js'
 import { mapFiles, routeField, routeFlags } from './proxy-maps.js'
+import { redirectRules } from './proxy-redirects.js'
 import { wakeRules } from './proxy-sleep.js'
 import type { ProxySettings } from './proxy-state.js'
 import { hasFlag, page, section } from './proxy-syntax.js'
 import type { UserLists } from './proxy-users.js'
 
-/** The most trusted proxies in a row between a client and this proxy. */
-const trustedHopsMax = 4
+const healthPath = '/.well-known/skep/health'
 const stickyCookie = 'skep_task'
 
 export interface FrontendInput extends ChallengeInput {
@@ -22,14 +22,12 @@ export interface FrontendInput extends ChallengeInput {
 
 export function frontend(input: FrontendInput): string {
   const { settings } = input
-  const scope = settings.trustedProxies.length > 0 ? 'txn' : 'sess'
-  const client = `var(${scope}.client)`
+  const client = clientOf(settings)
   const bind = (port: number): string =>
     `bind ${input.listenAddresses.map((address) => `${address}:${port}`).join(',')} v6only`
   const requestRules = [
     // An old worker knows neither today's tasks nor today's routes. It passes requests on to the current one.
     'allow if { stopping }',
-    ...trustedProxyRules(settings),
     ...forwardingRules(settings),
     // RFC 9113, section 3.1 retires this upgrade. After it, a client's requests would reach the task unseen by any rule.
     'del-header upgrade if { req.hdr(upgrade) -i -m beg h2 }',
@@ -39,12 +37,13 @@ export function frontend(input: FrontendInput): string {
     // Each rule costs CPU, so the common request leaves here: an exact name, a plain path, and a route without options.
     `allow if https { var(txn.route) -m beg ${routeFlags.httpsOnly}| } plain_path !bad_host || { var(txn.route) -m beg -- -| } plain_path !bad_host`,
     ...challengeRules(input),
+    ...healthRules,
     ...routeRules(),
     ...ambiguousPathRules(),
     `return ${page(404)} if https ${hasFlag('httpOnly')}`,
     `set-var(txn.hsts) ${routeField('hstsSeconds')} if https ${hasFlag('hsts')}`,
     ...redirectRules(settings),
-    ...accessRules(input.users, scope === 'txn' ? client : 'src'),
+    ...accessRules(input.users, client),
     ...wakeRules(),
     ...optionRules(),
   ]
@@ -62,18 +61,13 @@ export function frontend(input: FrontendInput): string {
     'timeout http-request 30s',
     // Longer than the idle timeout of common load balancers.
     'timeout http-keep-alive 2m',
-    'acl tls ssl_fc',
-    'acl tls so_name https',
-    `acl https var(${scope}.scheme) -m str https`,
+    ...connectionLines(settings),
     `acl plain_path path -m reg '^(?:/[^/.%;#A-Z\\x5c][^/%;#A-Z\\x5c]*+)*+/?$'`,
     // A slash in the name would pass for a part of the path.
     'acl bad_host var(txn.host) -m sub /',
     'acl routed var(txn.route) -m found',
     // No rule uses it: it only loads the map.
     `acl slots str(-),map_str(${mapFiles.slots}) -m found`,
-    ...(settings.trustedProxies.length > 0 ? ['acl trusted var(txn.trusted) -m found'] : []),
-    ...settings.trustedProxies.map((subnet) => `acl trusted_client ${client} -m ip ${prefixText(parseSubnet(subnet))}`),
-    ...connectionRules.map((rule) => `tcp-request session ${rule}`),
     ...requestRules.map((rule) => `http-request ${rule}`),
     // In later versions, the task's timeout no longer runs while a request arrives.
     '.if version_atleast(2.9)',
@@ -88,32 +82,16 @@ export function frontend(input: FrontendInput): string {
   ])
 }
 
-/** The values of the forwarding headers, made once for each connection. */
-const connectionRules = [
-  'set-var(sess.scheme) str(http)',
-  'set-var(sess.scheme) str(https) if tls',
-  'set-var-fmt(sess.client) %[src]',
-  'set-var-fmt(sess.port) %[dst_port]',
-  // RFC 7239, section 6.
-  'set-var-fmt(sess.forwarded) for=%[src];proto=%[var(sess.scheme)]',
-  `set-var-fmt(sess.forwarded) 'for="[%[src]]";proto=%[var(sess.scheme)]' if { src -m sub : }`,
-]
+const asksForHealth = `{ var(txn.path) -m str ${healthPath} }`
+const healthAnswer = (status: number, text: string): string =>
+  `return status ${status} content-type text/plain string "${text}\\n" hdr cache-control no-store if ${asksForHealth}`
 
-/** The scheme and the client. Behind trusted proxies, the client is the last address in the chain that is not trusted. */
-function trustedProxyRules({ trustedProxies }: ProxySettings): string[] {
-  if (trustedProxies.length === 0) return []
-  return [
-    'set-var(txn.scheme) var(sess.scheme)',
-    'set-var(txn.client) src',
-    'set-var(txn.trusted) bool(1) if trusted_client',
-    'set-var(txn.scheme) req.hdr(x-forwarded-proto),lower if trusted { req.hdr(x-forwarded-proto,-1) -i -m str http https }',
-    // The walk ends at an entry that is not an address: the client may have written all before it.
-    ...Array.from({ length: trustedHopsMax }, (_, hop) => [
-      `set-var(txn.hop) int(${hop + 1}) if trusted_client ${hop === 0 ? '' : `{ var(txn.hop) -m int ${hop} } `}{ req.hdr_ip(x-forwarded-for,-${hop + 1}) -m found }`,
-      `set-var(txn.client) req.hdr_ip(x-forwarded-for,-${hop + 1}) if { var(txn.hop) -m int ${hop + 1} }`,
-    ]).flat(),
-  ]
-}
+/** Load balancers ask under any name, and so often that their checks would fill the log. */
+const healthRules = [
+  `set-log-level silent if ${asksForHealth}`,
+  `${healthAnswer(503, 'drained')} { str(drained),map_str(${mapFiles.node}) -m found }`,
+  healthAnswer(200, 'ok'),
+]
 
 const wildcardOfHost = `var(txn.host),regsub("^[^.]+","*")`
 const lookUpRoute = `concat(,txn.path,/),map_beg(${mapFiles.routes})`
@@ -152,46 +130,6 @@ function ambiguousPathRules(): string[] {
     ...checkReading(`${decode},${dropParameters}`, '{ var(txn.unusual) -m found }'),
     // Servlet containers drop parameters before they decode.
     ...checkReading(`${dropParameters},${decode}`, '{ var(txn.path) -m sub ; }'),
-  ]
-}
-
-/** A trusted proxy's headers stay, and its address joins the chain. Any other client's are replaced. */
-function forwardingRules({ trustedProxies }: ProxySettings): string[] {
-  const hasTrusted = trustedProxies.length > 0
-  const scope = hasTrusted ? 'txn' : 'sess'
-  const values = {
-    'x-forwarded-proto': `var(${scope}.scheme)`,
-    'x-forwarded-host': 'req.fhdr(host)',
-    'x-forwarded-port': 'var(sess.port)',
-    'x-real-ip': `var(${scope}.client)`,
-    forwarded: 'var(sess.forwarded)',
-  }
-  // CGI, PHP and WSGI read an underscore in a name as a hyphen.
-  const removal = "del-header '^(x[-_]forwarded[-_]|x[-_]real[-_]ip$|forwarded$)' -m reg"
-  const addPeer = 'add-header x-forwarded-for %[var(sess.client)]'
-  if (!hasTrusted)
-    return [removal, addPeer, ...Object.entries(values).map(([name, value]) => `add-header ${name} %[${value}]`)]
-  const hasOneChain = '{ req.fhdr_cnt(x-forwarded-for) eq 1 }'
-  return [
-    `${removal} unless trusted`,
-    `set-header x-forwarded-for "%[req.fhdr(x-forwarded-for)], %[var(sess.client)]" if ${hasOneChain}`,
-    `${addPeer} unless ${hasOneChain}`,
-    ...Object.entries(values).map(
-      ([name, value]) => `add-header ${name} %[${value}] unless { req.fhdr(${name}) -m found }`,
-    ),
-  ]
-}
-
-function redirectRules({ httpPort, httpsPort }: ProxySettings): string[] {
-  const redirect = (scheme: 'http' | 'https', host: string): string => {
-    const [port, usualPort] = scheme === 'http' ? [httpPort, 80] : [httpsPort, 443]
-    return `redirect code 308 location ${scheme}://%[${host}]${port === usualPort ? '' : `:${port}`}%[pathq]`
-  }
-  const withoutWww = 'var(txn.host),bytes(4)'
-  return [
-    `${redirect('https', withoutWww)} if ${hasFlag('www')} https || ${hasFlag('www')} ${hasFlag('httpsOnly')}`,
-    `${redirect('http', withoutWww)} if ${hasFlag('www')}`,
-    `${redirect('https', 'var(txn.host)')} if !https ${hasFlag('httpsOnly')}`,
   ]
 }
 

@@ -17,6 +17,8 @@ export const mapFiles = {
   routes: 'routes.map',
   /** The backends whose requests wait for a server, with the end of the wait. */
   held: 'held.map',
+  /** It has the key `drained` while this node is drained. */
+  node: 'node.map',
   /** The slot of each pool, kept in HAProxy for the next start of the daemon. */
   slots: 'slots.map',
 } as const
@@ -24,7 +26,7 @@ export const mapFiles = {
 export type MapName = keyof typeof mapFiles
 export const mapNames = Object.keys(mapFiles) as MapName[]
 export type ProxyMaps = Record<MapName, ReadonlyMap<string, string>>
-export type RouteMaps = Omit<ProxyMaps, 'held' | 'sleepers'>
+export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'sleepers'>
 
 /** The fields of an entry of the map of routes, separated by `|`. */
 const routeFields = [

@@ -72,7 +72,8 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
     clientTimeoutMs: routing.clientTimeoutMs,
   })
   const holds = planHolds({ pools: routing.pools, servers }, state.tasks, context, previous)
-  const maps = { ...routing.maps, held: holds.entries, sleepers: sleeperEntries(state, previous?.maps.sleepers) }
+  const node = unchanged('isDrained')?.maps.node ?? new Map(state.isDrained ? [['drained', '1']] : [])
+  const maps = { ...routing.maps, node, held: holds.entries, sleepers: sleeperEntries(state, previous?.maps.sleepers) }
   return { state, main, routing, servers, holds, maps, certificates, users }
 }
 

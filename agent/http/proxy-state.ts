@@ -7,6 +7,8 @@ import type { OwnPorts, SleepState } from '#model/network-table.js'
  */
 export interface ProxyState {
   settings: ProxySettings
+  /** Whether the health path tells load balancers to avoid this node. */
+  isDrained?: boolean
   /** Of two routes with one name and path, the earlier one is served. */
   routes: readonly ProxyRoute[]
   /** By the ID of the service. */
@@ -28,6 +30,9 @@ export interface ProxySettings {
   httpsPort: number
   /** The subnets of proxies whose `X-Forwarded-*` headers are believed. */
   trustedProxies: readonly string[]
+  /** The subnets of load balancers whose connections begin with the PROXY protocol. */
+  proxyProtocolSources?: readonly string[]
+  headerBytesMax?: number
 }
 
 export interface ProxyRoute {

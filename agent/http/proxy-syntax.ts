@@ -11,7 +11,8 @@ const pages = {
   401: 'This page needs a user name and a password.',
   403: 'This page is not open to your address.',
   404: 'No service has a route for this name and path.',
-  502: 'The service ended the connection without a valid answer.',
+  429: 'Too many passwords were tried. Try again in a minute.',
+  502: 'The service ended the connection without a valid answer, or its headers are too large.',
   503: 'The service has no task that can answer. Try again in a moment.',
   504: 'The service did not answer in time.',
 }

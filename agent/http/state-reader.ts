@@ -1,7 +1,13 @@
 import { must } from '#base/assert.js'
 import { canaryRowKey, type CanaryRow } from '#model/canary.js'
 import { httpLabel, httpRoutesOf } from '#model/http-route.js'
-import { httpSettingsKey, type NetworkEndpoint, type NetworkService, type SleepState } from '#model/network-table.js'
+import {
+  drainedRowKey,
+  httpSettingsKey,
+  type NetworkEndpoint,
+  type NetworkService,
+  type SleepState,
+} from '#model/network-table.js'
 import { preferReachable, type ClusterNetwork } from '#agent/network/tables/cluster-tables.js'
 import type { ProxyRoute, ProxySettings, ProxyState, ProxyTask } from './proxy-state.js'
 import { SecretRowReader } from './secret-row-reader.js'
@@ -38,6 +44,7 @@ export class ProxyStateReader {
     this.services = new Map([...table.services].map(([id, service]) => [id, this.readTasks(table, service)]))
     const state: ProxyState = {
       settings: JSON.parse(must(table.httpRows.get(httpSettingsKey), 'settings come with routes')) as ProxySettings,
+      ...(table.httpRows.has(drainedRowKey(this.nodeId)) && { isDrained: true }),
       routes,
       tasks: new Map([...this.services].map(([id, { tasks }]) => [id, tasks])),
       sleepers: this.readSleepers(),

@@ -11,7 +11,7 @@ import { rebalanceSince } from '#model/rebalance.js'
 import { stacksFeature, stacksSince } from '#model/stack-record.js'
 import type { ControlDeps } from './deps.js'
 import { httpSettingsFeature } from './features.js'
-import { checkProxyPorts } from './http-routes.js'
+import { checkProxyPorts, useNewerHttpSettings } from './http-routes.js'
 import { nextRootCa, withoutSigningKey } from './root-rotation.js'
 import { rebalanceSetting } from '../activities/balance/requests.js'
 import { checkCronjobSetting } from '../activities/schedules/cronjob-setting.js'
@@ -61,6 +61,7 @@ export class ClusterControl {
       }
       tx.update('cluster', madeFrom(changed, version))
       if (spec.http) useRelease(tx, httpRoutesSince, httpSettingsFeature)
+      useNewerHttpSettings(tx, cluster.spec.http, spec.http)
       if (spec.rebalance === 'auto') useRelease(tx, rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) useRelease(tx, stacksSince, stacksFeature)
       if (spec.cleanup !== cluster.spec.cleanup) useRelease(tx, cleanupSince, cleanupSetting)

@@ -1,6 +1,7 @@
 import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { Control } from '#model/control.js'
-import { httpRoutesSince } from '#model/http-route.js'
+import { httpOptionsSince, httpRoutesSince } from '#model/http-route.js'
+import { newerSettingOf } from '#model/http-settings.js'
 import { schedulesSince } from '#model/job-runs.js'
 import { oneOffFeature, oneOffsSince } from '#model/one-off.js'
 import { rebalanceSince } from '#model/rebalance.js'
@@ -27,6 +28,8 @@ export function withFeatureChecks(control: Control, store: Store): Control {
     ...control,
     async updateCluster(version, spec, rotate) {
       if (spec.http) checkManagersHave(store.view(), httpRoutesSince, httpSettingsFeature)
+      const httpSetting = newerSettingOf(spec.http)
+      if (httpSetting) checkManagersHave(store.view(), httpOptionsSince, httpSetting)
       if (spec.swarmCronjob) checkManagersHave(store.view(), schedulesSince, cronjobFeature)
       if (spec.rebalance === 'auto') checkManagersHave(store.view(), rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) checkManagersHave(store.view(), stacksSince, stacksFeature)

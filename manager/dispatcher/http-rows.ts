@@ -1,5 +1,6 @@
 import { httpSettingsOf } from '#model/http-settings.js'
-import { httpSettingsKey } from '#model/network-table.js'
+import { drainedRowKey, httpSettingsKey } from '#model/network-table.js'
+import { Availability, type Node } from '#model/node.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import { canaryRows } from './http-canary-rows.js'
 import { certificateRows, thumbprintRows, userRows } from './http-secret-rows.js'
@@ -19,14 +20,33 @@ export interface HttpRowSource {
 const settingsRows: HttpRowSource = {
   all: (tx) =>
     tx.list('cluster').map(({ spec }) => {
-      const { httpPort, httpsPort, trustedProxies } = httpSettingsOf(spec)
-      return [httpSettingsKey, JSON.stringify({ httpPort, httpsPort, trustedProxies })]
+      const { httpPort, httpsPort, trustedProxies, proxyProtocolSources, headerBytesMax } = httpSettingsOf(spec)
+      return [
+        httpSettingsKey,
+        JSON.stringify({ httpPort, httpsPort, trustedProxies, proxyProtocolSources, headerBytesMax }),
+      ]
     }),
   changed: (tx, event) => (event.table === 'cluster' ? settingsRows.all(tx) : []),
 }
 
+const isDrained = (node: Node | undefined): boolean => node?.spec.availability === Availability.drain
+
+const drainedRows: HttpRowSource = {
+  all: (tx) =>
+    tx
+      .list('node')
+      .filter(isDrained)
+      .map(({ id }) => [drainedRowKey(id), 'true']),
+  changed(tx, event) {
+    if (event.table !== 'node') return []
+    const { id } = event.object
+    return [[drainedRowKey(id), isDrained(tx.get('node', id)) ? 'true' : undefined]]
+  },
+}
+
 export const httpRowSources: readonly HttpRowSource[] = [
   settingsRows,
+  drainedRows,
   canaryRows,
   certificateRows,
   thumbprintRows,

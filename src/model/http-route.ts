@@ -10,6 +10,8 @@ import { parseSubnet, prefixText } from './subnet.js'
 export const httpLabel = 'skep.http'
 
 export const httpRoutesSince = '0.2.0'
+/** The release that brought further options of routes and settings of the proxy. */
+export const httpOptionsSince = '0.3.0'
 
 /**
  * A name and path that the proxies send to a port of a service's tasks. No text in it has a space, a quote, a backslash,

@@ -22,15 +22,21 @@ export const httpConfig = message('HttpConfig', {
   acmeEabKey: field(9, 'ACMEEABKey', { ...text, toJson: () => '' }),
   /** Orders without first fetching a token through the name, for nodes that cannot reach their own public address. */
   acmeSkipCheck: field(10, 'ACMESkipCheck', flag),
+  /** The subnets of load balancers whose connections begin with the PROXY protocol. */
+  proxyProtocolSources: field(11, 'ProxyProtocolFrom', texts),
+  /** The size of all headers of a request or response that is sure to fit. */
+  headerBytesMax: field(12, 'MaxHeaderBytes', count32),
 })
 export interface HttpConfig extends ModelOf<typeof httpConfig.fields> {}
 
-/** The settings in force: both ports and the directory are filled in, and the subnets are canonical. */
+/** The settings in force: the ports, the size of headers and the directory are filled in, and the subnets are canonical. */
 export type HttpSettings = Omit<HttpConfig, 'acmeStaging'>
 
 /** From https://letsencrypt.org/docs/staging-environment/ and /getting-started/. */
 const letsEncryptUrl = 'https://acme-v02.api.letsencrypt.org/directory'
 export const letsEncryptStagingUrl = 'https://acme-staging-v02.api.letsencrypt.org/directory'
+
+export const headerBytesDefault = 32 * 1024
 
 const trustedProxiesMax = 256
 const rootLengthMax = 64 * 1024
@@ -44,16 +50,26 @@ export function httpSettingsOf(spec: { http?: HttpConfig } | undefined): HttpSet
     httpPort: config.httpPort || 80,
     httpsPort: config.httpsPort || 443,
     trustedProxies: config.trustedProxies.map(parseClientSubnet),
+    proxyProtocolSources: config.proxyProtocolSources.map(parseClientSubnet),
+    headerBytesMax: config.headerBytesMax || headerBytesDefault,
     acmeDirectoryUrl: config.acmeDirectoryUrl || (acmeStaging ? letsEncryptStagingUrl : letsEncryptUrl),
   }
+}
+
+/** The flag of a setting in use that releases before `httpOptionsSince` ignore. */
+export function newerSettingOf(config: HttpConfig | undefined): string | undefined {
+  if (config?.proxyProtocolSources.length) return '--http-proxy-protocol-from'
+  return config?.headerBytesMax ? '--http-max-header-size' : undefined
 }
 
 /** Throws `invalid` for the first wrong setting. */
 export function checkHttpConfig(config: HttpConfig): void {
   const { acmeDirectoryUrl, acmeRootPem, acmeEmail, acmeEabKeyId, acmeEabKey } = config
-  if (config.trustedProxies.length > trustedProxiesMax)
+  if (Math.max(config.trustedProxies.length, config.proxyProtocolSources.length) > trustedProxiesMax)
     throw invalid(`a swarm can have at most ${trustedProxiesMax} trusted proxies: use subnets`)
-  const { httpPort, httpsPort } = httpSettingsOf({ http: config })
+  const { httpPort, httpsPort, headerBytesMax } = httpSettingsOf({ http: config })
+  if (headerBytesMax < 16 * 1024 || headerBytesMax > 256 * 1024)
+    throw invalid(`invalid size of headers, ${headerBytesMax} bytes: set --http-max-header-size from 16k to 256k`)
   for (const port of [httpPort, httpsPort])
     if (port > 65535) throw invalid(`invalid port ${port} for the proxy: use a number from 1 to 65535`)
   const { dynamicPortFirst: first, dynamicPortLast: last } = defaults

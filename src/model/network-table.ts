@@ -81,6 +81,9 @@ export interface HttpRow {
 /** The key of the row with the swarm's settings for its proxies. */
 export const httpSettingsKey = 'settings'
 
+/** The key of a row that exists while the node is drained. */
+export const drainedRowKey = (nodeId: string): string => `drained/${nodeId}`
+
 /** A node of the cluster, as the data path needs it. */
 export interface NetworkPeer {
   nodeId: NodeId

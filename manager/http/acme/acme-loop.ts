@@ -111,7 +111,13 @@ class AcmeLoop implements LoopHandler {
 
   private async ensureSession(settings: HttpSettings): Promise<Session> {
     const { network, clock } = this.deps
-    const { trustedProxies: _proxies, httpsPort: _port, ...relevant } = settings
+    const {
+      trustedProxies: _proxies,
+      httpsPort: _port,
+      proxyProtocolSources: _sources,
+      headerBytesMax: _bytes,
+      ...relevant
+    } = settings
     const settingsDigest = digestOf(JSON.stringify(relevant, Object.keys(relevant).sort()))
     if (this.session?.authority.settingsDigest === settingsDigest) return this.session
     this.endSession()

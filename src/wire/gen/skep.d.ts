@@ -14204,6 +14204,12 @@ export namespace skep {
             /** HttpConfig acmeSkipCheck. */
             acmeSkipCheck: boolean;
 
+            /** HttpConfig proxyProtocolSources. */
+            proxyProtocolSources: string[];
+
+            /** HttpConfig headerBytesMax. */
+            headerBytesMax: number;
+
             /**
              * Creates a new HttpConfig instance using the specified properties.
              * @param [properties] Properties to set
@@ -14265,6 +14271,12 @@ export namespace skep {
 
                 /** HttpConfig acmeSkipCheck */
                 acmeSkipCheck?: (boolean|null);
+
+                /** HttpConfig proxyProtocolSources */
+                proxyProtocolSources?: (string[]|null);
+
+                /** HttpConfig headerBytesMax */
+                headerBytesMax?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

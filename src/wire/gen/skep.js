@@ -22056,6 +22056,7 @@ export const skep = $root.skep = (() => {
 
             const HttpConfig = function (properties) {
                 this.trustedProxies = [];
+                this.proxyProtocolSources = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -22072,6 +22073,8 @@ export const skep = $root.skep = (() => {
             HttpConfig.prototype.acmeEabKeyId = "";
             HttpConfig.prototype.acmeEabKey = "";
             HttpConfig.prototype.acmeSkipCheck = false;
+            HttpConfig.prototype.proxyProtocolSources = $util.emptyArray;
+            HttpConfig.prototype.headerBytesMax = 0;
 
             HttpConfig.create = function(properties) {
                 return new HttpConfig(properties);
@@ -22105,6 +22108,11 @@ export const skep = $root.skep = (() => {
                     writer.uint32(74).string(message.acmeEabKey);
                 if (message.acmeSkipCheck != null && message.acmeSkipCheck !== false)
                     writer.uint32(80).bool(message.acmeSkipCheck);
+                if (message.proxyProtocolSources != null && message.proxyProtocolSources.length)
+                    for (let i = 0; i < message.proxyProtocolSources.length; ++i)
+                        writer.uint32(90).string(message.proxyProtocolSources[i]);
+                if (message.headerBytesMax != null && message.headerBytesMax !== 0)
+                    writer.uint32(96).uint32(message.headerBytesMax);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22225,6 +22233,23 @@ export const skep = $root.skep = (() => {
                                 message.acmeSkipCheck = value;
                             else
                                 delete message.acmeSkipCheck;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.proxyProtocolSources && message.proxyProtocolSources.length))
+                                message.proxyProtocolSources = [];
+                            message.proxyProtocolSources.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.headerBytesMax = value;
+                            else
+                                delete message.headerBytesMax;
                             continue;
                         }
                     }

@@ -474,7 +474,9 @@ export const anyCluster = record<Cluster>({
       http: record<HttpConfig>({
         httpPort: small,
         httpsPort: small,
+        headerBytesMax: small,
         trustedProxies: list(text),
+        proxyProtocolSources: list(text),
         acmeDirectoryUrl: text,
         acmeRootPem: text,
         acmeEmail: text,

@@ -68,6 +68,13 @@ function select(ref: string, routes: readonly HttpRouteStatus[]): Pick<HttpLogQu
   throw invalid(`"${ref}" is neither a service with a route nor a route's name: "skep http ls" lists them`)
 }
 
+/** HAProxy does not say which of the two causes it was. */
+function explainRefusal({ Termination, Method, Status }: NodeLogEntry): string[] {
+  const causes = 'is malformed, or its headers exceed --http-max-header-size'
+  if (Termination === 'PR' && Method === '<BADREQ>') return [`(the request ${causes})`]
+  return Termination === 'PH' && Status === 502 ? [`(the response ${causes})`] : []
+}
+
 function formatLine(entry: NodeLogEntry & { ServiceName: string }): string {
   const service = entry.ServiceName || shortId(entry.ServiceID) || '-'
   const fields = [
@@ -81,6 +88,7 @@ function formatLine(entry: NodeLogEntry & { ServiceName: string }): string {
     `${entry.SentBytes}B`,
     `${entry.LatencyMs}ms`,
     entry.TaskID === '' ? service : `${service}.${shortId(entry.TaskID)}`,
+    ...explainRefusal(entry),
   ]
   return `${fields.join(' ')}\n`
 }

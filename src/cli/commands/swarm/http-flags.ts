@@ -15,7 +15,9 @@ export const httpFlags = {
   'acme-email': flag.string('Contact address of the ACME account'),
   'acme-skip-check': flag.bool('Order certificates without first fetching a token through the name'),
   'acme-staging': flag.bool("Order test certificates from the staging directory of Let's Encrypt"),
+  'http-max-header-size': flag.bytes('Size of all headers of a request or response, from 16k to 256k (default 32k)'),
   'http-port': flag.int('Port on which HTTP routes answer plain HTTP (default 80)', { valueName: 'port' }),
+  'http-proxy-protocol-from': flag.list('Addresses or subnets of load balancers that send the PROXY protocol'),
   'http-trusted-proxy': flag.list('Addresses or subnets of proxies whose X-Forwarded-* headers are believed'),
   'https-port': flag.int('Port on which HTTP routes answer HTTPS (default 443)', { valueName: 'port' }),
 } as const
@@ -34,13 +36,17 @@ export function applyHttpFlags(
   const keyId = flags['acme-eab-kid']
   if (keyId && !given.has('acme-eab-key-file')) throw invalid('--acme-eab-kid needs --acme-eab-key-file')
   const ifGiven = <T>(name: keyof typeof httpFlags, value: T): T | undefined => (given.has(name) ? value : undefined)
+  const subnetsOf = (name: 'http-trusted-proxy' | 'http-proxy-protocol-from'): string[] | undefined =>
+    ifGiven(
+      name,
+      flags[name]?.flatMap((list) => list.split(/[,\s]+/)).filter((one) => one !== ''),
+    )
   const changes = defined({
     HTTPPort: flags['http-port'],
     HTTPSPort: flags['https-port'],
-    TrustedProxies: ifGiven(
-      'http-trusted-proxy',
-      flags['http-trusted-proxy']?.flatMap((list) => list.split(/[,\s]+/)).filter((one) => one !== ''),
-    ),
+    TrustedProxies: subnetsOf('http-trusted-proxy'),
+    ProxyProtocolFrom: subnetsOf('http-proxy-protocol-from'),
+    MaxHeaderBytes: flags['http-max-header-size'],
     ACMEDirectory: flags['acme-directory'],
     ACMECACert: readIfNamed('acme-ca-cert', flags['acme-ca-cert']),
     ACMEEmail: flags['acme-email'],

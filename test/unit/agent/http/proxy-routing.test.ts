@@ -78,15 +78,17 @@ describe('the rules of the proxy', () => {
     assert.equal((await proxy.echo('a.test/v1.0+x', { tls: true })).headers['x-forwarded-prefix'], '/v1.0+x')
   })
 
-  it('redirects to https and from www, with the ports of the swarm', async () => {
+  it('redirects to https and from www, with a port only for a client that named one', async () => {
     await proxy.serve('a.test=PORT redirect-www, b.test=PORT https=off redirect-www, c.test=PORT https=optional', [one])
-    const { httpPort, httpsPort } = proxy.state.settings
+    const { httpsPort } = proxy.state.settings
     const locationOf = async (address: string, tls = false) => (await proxy.request(address, { tls })).headers.location
     assert.equal(await proxy.status('a.test', { method: 'POST' }), 308)
     assert.equal(await locationOf('a.test:1/x?y=%20'), `https://a.test:${httpsPort}/x?y=%20`)
-    assert.equal(await locationOf('www.a.test/x'), `https://a.test:${httpsPort}/x`)
-    assert.equal(await locationOf('www.a.test/x', true), `https://a.test:${httpsPort}/x`)
-    assert.equal(await locationOf('www.b.test/x'), `http://b.test:${httpPort}/x`)
+    assert.equal(await locationOf('a.test/x'), 'https://a.test/x')
+    assert.equal(await locationOf('www.a.test/x'), 'https://a.test/x')
+    assert.equal(await locationOf('www.a.test:9443/x', true), 'https://a.test:9443/x')
+    assert.equal(await locationOf('www.b.test/x'), 'http://b.test/x')
+    assert.equal(await locationOf('www.b.test:81/x'), 'http://b.test:81/x')
     assert.deepEqual([await proxy.status('b.test'), await proxy.status('b.test', { tls: true })], [200, 404])
     assert.deepEqual([await proxy.status('c.test'), await proxy.status('c.test', { tls: true })], [200, 200])
   })
@@ -214,7 +216,7 @@ describe('the rules of the proxy', () => {
           'x-forwarded-for': '127.0.0.1',
           'x-forwarded-proto': 'http',
           'x-forwarded-host': 'a.test',
-          'x-forwarded-port': String(proxy.state.settings.httpPort),
+          'x-forwarded-port': '80',
           'x-forwarded-prefix': undefined,
           'x-real-ip': '127.0.0.1',
           forwarded: 'for=127.0.0.1;proto=http',
@@ -240,6 +242,7 @@ describe('the rules of the proxy', () => {
       const options = { localAddress: '127.0.0.10', headers: claims }
       assert.deepEqual(forwardingOf(await proxy.echo('a.test', options)), {
         ...claims,
+        forwarded: 'for=192.0.2.7;proto=https;host="outer.test"',
         'x-forwarded-for': `${claims['x-forwarded-for']}, 127.0.0.10`,
       })
       assert.equal(await proxy.status('b.test', options), 403)

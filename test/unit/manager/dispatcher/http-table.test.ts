@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { ProxyStateReader } from '#agent/http/state-reader.js'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { must } from '#base/assert.js'
 import { httpConfig } from '#model/http-settings.js'
@@ -79,10 +80,28 @@ describe("the table of the HTTP proxies' network", () => {
         httpPort: 80,
         httpsPort: 443,
         trustedProxies: [],
+        proxyProtocolSources: [],
+        headerBytesMax: 32_768,
       })
     }
     await old.read()
     assert.equal(old.tables.networks.size, 0)
+  })
+
+  it('tells the proxy of a node that it is drained, until it is active again', async () => {
+    const { tables, read } = await follow('n1')
+    await setRoutes('app.test=80')
+    await createNetwork()
+    const isDrained = (id: string) =>
+      new ProxyStateReader(id, () => []).read(must(tables.http, 'it has routes')).isDrained
+    for (const availability of ['drain', 'active', 'pause'] as const) {
+      await fixture.store.update((tx) => {
+        const node = must(tx.get('node', 'n1'), 'the node is there')
+        tx.update('node', { ...node, spec: { ...node.spec, availability } })
+      })
+      await read()
+      assert.deepEqual([isDrained('n1'), isDrained('n2')], [availability === 'drain' || undefined, undefined])
+    }
   })
 
   it('names the own port of a task while its service has a newer container with another port', async () => {

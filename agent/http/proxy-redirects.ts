@@ -1,0 +1,24 @@
+import { withoutPort } from './proxy-forwarding.js'
+import type { ProxySettings } from './proxy-state.js'
+import { hasFlag } from './proxy-syntax.js'
+
+/** The frontend's redirects. They read the forwarding headers, which by now say where the client sent its request. */
+export function redirectRules({ httpsPort }: ProxySettings): string[] {
+  const redirects = '{ var(txn.to_name) -m found }'
+  const needsHttps = `!https ${hasFlag('httpsOnly')}`
+  const hasOwnPort = `{ req.fhdr(x-forwarded-port) -m reg '^(?!80$|443$)[0-9]+$' }`
+  // A CDN may pass on a client's own `X-Forwarded-Host`, so it must not keep the answer for other clients.
+  const redirect = (scheme: string): string =>
+    `return status 308 hdr location ${scheme}://%[var(txn.to_name)]%[pathq] hdr cache-control private`
+  return [
+    `set-var(txn.to_name) 'req.fhdr(x-forwarded-host),${withoutPort},lower,rtrim(.)' if ${needsHttps}`,
+    `set-var(txn.to_name) var(txn.host),bytes(4) if ${hasFlag('www')}`,
+    // A client that names a port for plain HTTP is taken to reach the swarm's own ports.
+    ...(httpsPort === 443
+      ? []
+      : [`set-var(txn.to_name) var(txn.to_name),concat(:${httpsPort}) if ${redirects} ${needsHttps} ${hasOwnPort}`]),
+    `${redirect('https')} if ${needsHttps}`,
+    `set-var-fmt(txn.to_name) %[var(txn.to_name)]:%[req.fhdr(x-forwarded-port)] if ${redirects} ${hasOwnPort}`,
+    `${redirect('%[req.fhdr(x-forwarded-proto)]')} if ${redirects}`,
+  ]
+}
