@@ -1,5 +1,8 @@
 import { X509Certificate, createPrivateKey } from 'node:crypto'
 import { invalid, messageOf } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
+import { listSome } from '#base/list-some.js'
+import { wildcardOf } from '#model/http-certificate.js'
 import { idOf } from './proxy-maps.js'
 import type { ProxyKeyPair, ProxyState } from './proxy-state.js'
 
@@ -8,6 +11,10 @@ export const certificateDirectory = 'certificates'
 
 /** HAProxy cannot remove its default certificate at run time, so that file keeps its name. */
 export const defaultCertificateFile = `${certificateDirectory}/default.pem`
+
+/** A line of the list holds 2,048 words and 64 kB (MAX_CRT_ARGS and CRT_LINESIZE in HAProxy's defaults.h). */
+const exclusionsMax = 2_000
+const exclusionBytesMax = 64_000
 
 export interface CertificateFile {
   /** The chain and the key. */
@@ -49,12 +56,39 @@ export function buildCertificateFiles(
     }
   }
   if (defaultCertificate) addFile(defaultCertificate, '!*', defaultCertificateFile)
-  const served = new Set<string>()
+  const served = new Map<string, ProxyKeyPair>()
   for (const certificate of certificates) {
-    const names = certificate.names.filter((name) => /^(\*\.)?[a-z0-9.:-]+$/.test(name) && !served.has(name))
-    if (names.length > 0 && addFile(certificate, names.join(' '))) for (const name of names) served.add(name)
+    const names = certificate.names.filter((name) => /^[a-z0-9.:-]+$/.test(name) && !served.has(name))
+    if (names.length > 0 && addFile(certificate, names.join(' ')))
+      for (const name of names) served.set(name, certificate)
+  }
+  // HAProxy prefers a wildcard with ECDSA to an exact name with RSA, unless the wildcard's line excludes the name
+  // (configuration.txt, "crt-list").
+  const byWildcard = groupBy([...served], ([name]) => wildcardOf(name))
+  for (const certificate of certificates) {
+    for (const wildcard of certificate.names) {
+      if (!/^\*\.[a-z0-9.-]+$/.test(wildcard) || served.has(wildcard)) continue
+      const rivals = byWildcard.get(wildcard)?.filter(([, own]) => usesRsa(own) && own !== certificate) ?? []
+      const excluded = rivals.map(([name]) => name).sort()
+      const tooMany = excluded.splice(countFittingNames(excluded))
+      if (addFile(certificate, [wildcard, ...excluded].join(' !'))) served.set(wildcard, certificate)
+      if (tooMany.length > 0)
+        problems.push(`too many names below ${wildcard} have RSA certificates: use ECDSA for ${listSome(tooMany)}`)
+    }
   }
   return { files, problems }
+}
+
+function countFittingNames(names: readonly string[]): number {
+  let bytes = 0
+  return names.slice(0, exclusionsMax).filter((name) => (bytes += name.length + 2) <= exclusionBytesMax).length
+}
+
+const knownKeyTypes = new WeakMap<ProxyKeyPair, string | undefined>()
+
+function usesRsa(pair: ProxyKeyPair): boolean {
+  if (!knownKeyTypes.has(pair)) knownKeyTypes.set(pair, createPrivateKey(pair.keyPem).asymmetricKeyType)
+  return knownKeyTypes.get(pair) === 'rsa'
 }
 
 const knownIds = new WeakMap<ProxyKeyPair, { names: string; id: string }>()

@@ -11,6 +11,8 @@ export const mapFiles = {
   allowed: 'allowed.map',
   /** `name/path/` in lower case to the rank of the route, for routes with allowed addresses or authentication. */
   guarded: 'guarded.map',
+  /** The names for which the swarm orders certificates. */
+  ordered: 'ordered.map',
   /** The IDs of the services whose requests wait for the daemon's answer. */
   sleepers: 'sleepers.map',
   /** `name/path/` to the fields of the route. The longest prefix wins. */
@@ -26,7 +28,7 @@ export const mapFiles = {
 export type MapName = keyof typeof mapFiles
 export const mapNames = Object.keys(mapFiles) as MapName[]
 export type ProxyMaps = Record<MapName, ReadonlyMap<string, string>>
-export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'sleepers'>
+export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'ordered' | 'sleepers'>
 
 /** The fields of an entry of the map of routes, separated by `|`. */
 const routeFields = [

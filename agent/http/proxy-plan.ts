@@ -1,6 +1,7 @@
 import { idleTimeoutDefaultMs, routeAddress } from '#model/http-route.js'
 import { assignPools, serversOf, type Pool, type Servers } from './proxy-backends.js'
 import { buildCertificateFiles, defaultCertificateFile, type CertificateFiles } from './proxy-certificates.js'
+import { orderedEntries } from './proxy-challenge.js'
 import { renderMainConfig, type MainConfig } from './proxy-config.js'
 import { planHolds, type Holds } from './proxy-hold.js'
 import { buildMaps, isSafeRoute, type ProxyMaps, type RouteMaps } from './proxy-maps.js'
@@ -73,7 +74,14 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
   })
   const holds = planHolds({ pools: routing.pools, servers }, state.tasks, context, previous)
   const node = unchanged('isDrained')?.maps.node ?? new Map(state.isDrained ? [['drained', '1']] : [])
-  const maps = { ...routing.maps, node, held: holds.entries, sleepers: sleeperEntries(state, previous?.maps.sleepers) }
+  const ordered = unchanged('orderedNames')?.maps.ordered ?? orderedEntries(state)
+  const maps = {
+    ...routing.maps,
+    node,
+    ordered,
+    held: holds.entries,
+    sleepers: sleeperEntries(state, previous?.maps.sleepers),
+  }
   return { state, main, routing, servers, holds, maps, certificates, users }
 }
 

@@ -23,6 +23,8 @@ export interface ProxyState {
   users: ReadonlyMap<string, string>
   /** The thumbprint of the ACME account's key (RFC 7638), or empty. */
   acmeThumbprint: string
+  /** The names whose HTTP-01 challenges the proxy answers. Those of other names go to their tasks. */
+  orderedNames?: readonly string[]
 }
 
 export interface ProxySettings {

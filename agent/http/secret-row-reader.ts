@@ -1,22 +1,27 @@
 import { deepEqual } from '#model/equality.js'
-import { isAddressName } from '#model/http-route.js'
+import { isAddressName, isWildcardName, namesOf } from '#model/http-route.js'
 import {
   acmeThumbprintKey,
   certificateKeyPrefix,
   fallbackCertificateName,
+  notOrderedKeyPrefix,
   usersKeyPrefix,
   type CertificateRow,
 } from '#model/http-secret-rows.js'
 import type { ProxyCertificate, ProxyRoute, ProxyState } from './proxy-state.js'
 
-export type ProxySecrets = Pick<ProxyState, 'certificates' | 'defaultCertificate' | 'users' | 'acmeThumbprint'>
+export type ProxySecrets = Pick<
+  ProxyState,
+  'certificates' | 'defaultCertificate' | 'users' | 'acmeThumbprint' | 'orderedNames'
+>
 
-/** Reads certificates, users and the ACME thumbprint from the rows of the proxies' network. */
+/** Reads certificates, users and what ACME challenges need from the rows of the proxies' network. */
 export class SecretRowReader {
   /** The names that share each value. One certificate from a secret may serve a thousand. */
   private namesByValue = new Map<string, string[]>()
   private certificates: readonly ProxyCertificate[] = []
   private users: ReadonlyMap<string, string> = new Map()
+  private orderedNames: readonly string[] = []
 
   /** Lists and maps that have not changed are the objects of the last call. */
   read(
@@ -26,11 +31,13 @@ export class SecretRowReader {
   ): ProxySecrets {
     this.readCertificates(rows)
     this.readUsers(rows, routes)
+    this.readOrderedNames(rows, routes)
     const defaultCertificate = this.chooseDefault(listHostAddresses)
     return {
       certificates: this.certificates,
       ...(defaultCertificate && { defaultCertificate }),
       users: this.users,
+      orderedNames: this.orderedNames,
       acmeThumbprint: JSON.parse(rows.get(acmeThumbprintKey) ?? '""') as string,
     }
   }
@@ -52,6 +59,13 @@ export class SecretRowReader {
       return same ?? { ...(JSON.parse(value) as CertificateRow), names }
     })
     this.namesByValue = namesByValue
+  }
+
+  private readOrderedNames(rows: ReadonlyMap<string, string>, routes: readonly ProxyRoute[]): void {
+    const names = routes
+      .flatMap(({ route }) => (route.https === 'off' ? [] : namesOf(route)))
+      .filter((name) => !isWildcardName(name) && !rows.has(notOrderedKeyPrefix + name))
+    if (!deepEqual(names, this.orderedNames)) this.orderedNames = names
   }
 
   private readUsers(rows: ReadonlyMap<string, string>, routes: readonly ProxyRoute[]): void {

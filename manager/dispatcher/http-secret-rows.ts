@@ -3,6 +3,7 @@ import { httpRoutesOf } from '#model/http-route.js'
 import {
   acmeThumbprintKey,
   certificateKeyPrefix,
+  notOrderedKeyPrefix,
   usersKeyPrefix,
   type CertificateRow,
 } from '#model/http-secret-rows.js'
@@ -17,13 +18,18 @@ type Row = readonly [key: string, value: string | undefined]
 const withoutAbsentRows = (rows: Row[]): (readonly [string, string])[] =>
   rows.flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const]))
 
-/** The certificates that routes use. Orders and errors stay on the managers. */
+/** The certificates that routes use, and what nodes need for challenges. Orders and errors stay on the managers. */
 export const certificateRows: HttpRowSource = {
-  all: (tx) => withoutAbsentRows(tx.list('httpCertificate').map((record) => certificateRow(record.id, record))),
-  changed: (tx, event) =>
-    event.table === 'httpCertificate'
-      ? [certificateRow(event.object.id, tx.get('httpCertificate', event.object.id))]
-      : [],
+  all: (tx) => withoutAbsentRows(tx.list('httpCertificate').flatMap(({ id }) => rowsOfName(tx, id))),
+  changed: (tx, event) => (event.table === 'httpCertificate' ? rowsOfName(tx, event.object.id) : []),
+}
+
+function rowsOfName(tx: ReadTx, name: string): Row[] {
+  const record = tx.get('httpCertificate', name)
+  return [
+    certificateRow(name, record),
+    [notOrderedKeyPrefix + name, record && record.source !== 'acme' ? 'true' : undefined],
+  ]
 }
 
 function certificateRow(name: string, record: HttpCertificate | undefined): Row {

@@ -219,7 +219,7 @@ function readSecret(tx: ReadTx, secretName: string, name: string): Pick<Content,
   try {
     const secret = tx.byName('secret', secretName)
     if (!secret) throw invalid('it does not exist')
-    const { leaf, ...certificate } = certificateIn(secret.spec)
+    const { leaf, lacksIssuer: _lacksIssuer, ...certificate } = certificateIn(secret.spec)
     const issued = tx.get('httpCertificate', name)?.issued
     if (issued?.origin === secret.id) return { issued, error: '' }
     checkCoversName(leaf, name)

@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import { keptUntilMs, type AcmeAccount, type HttpCertificate } from '#model/http-certificate.js'
+import { keptUntilMs, wildcardOf, type AcmeAccount, type HttpCertificate } from '#model/http-certificate.js'
 import { httpRoutesOf, httpRoutesSince, namesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { letsEncryptStagingUrl, routeUrl } from '#model/http-settings.js'
@@ -14,7 +14,7 @@ import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import { httpSettingsIn } from './rules/http-settings.js'
-import { usersIn } from './rules/route-secrets.js'
+import { findChainGap, usersIn } from './rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
 
 export interface ServiceRoute {
@@ -58,10 +58,29 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
 export function certificateStatuses(tx: ReadTx, nowMs: number): HttpCertificateStatus[] {
   const { acmeDirectoryUrl } = httpSettingsIn(tx)
   const account: AcmeAccount | undefined = tx.get('acmeAccount', acmeDirectoryUrl)
+  const statusOf = (record: HttpCertificate): HttpCertificateStatus => ({
+    ...stagingFault(record, acmeDirectoryUrl),
+    ...chainFault(tx, record),
+    ...certificateStatusOf(record, account, nowMs),
+  })
   return tx
     .list('httpCertificate')
     .filter(({ id, unusedSinceMs }) => unusedSinceMs === 0 && id !== fallbackCertificateName)
-    .map((record) => ({ ...stagingFault(record, acmeDirectoryUrl), ...certificateStatusOf(record, account, nowMs) }))
+    .map((record) => {
+      const own = statusOf(record)
+      const wildcard = record.issued ? undefined : tx.get('httpCertificate', wildcardOf(record.id))
+      // Browsers refuse a wildcard of the swarm's authority, so a name below one is still pending.
+      if (!wildcard?.issued || wildcard.unusedSinceMs > 0 || wildcard.issued.source === 'swarm') return own
+      const { Source, State, NotAfter } = statusOf(wildcard)
+      const error = own.Error && `it uses the certificate of ${wildcard.id}, and cannot get its own: ${own.Error}`
+      return { ...own, Source, State, NotAfter, Wildcard: wildcard.id, ...(error && { Error: error }) }
+    })
+}
+
+function chainFault(tx: ReadTx, { issued }: HttpCertificate): { Error: string } | undefined {
+  const secret = issued?.source === 'secret' ? tx.get('secret', issued.origin) : undefined
+  const gap = secret && findChainGap(secret.spec)
+  return gap?.isLikelyBroken ? { Error: gap.message } : undefined
 }
 
 function stagingFault(record: HttpCertificate, directoryUrl: string): { Error: string } | undefined {

@@ -10,7 +10,7 @@ import { checkCanary } from './canaries.js'
 import type { Check, CheckContext, FormCheck } from './check.js'
 import { checkCopyLabels } from './copies.js'
 import { checkFeatures } from './features.js'
-import { routeFormChecks, routeSecretChecks } from './http-routes.js'
+import { chainWarnings, routeFormChecks, routeSecretChecks } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { routeConflictChecks } from './route-conflicts.js'
 import { checkScheduleLabels, checkScheduleRemoval } from './schedule.js'
@@ -99,7 +99,17 @@ export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): A
     }
   }
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained]
-  return { spec, losses, warnings: [...losses, ...settingWarnings(spec), ...sharedVolumeWarnings(tx, spec), ...kept] }
+  return {
+    spec,
+    losses,
+    warnings: [
+      ...losses,
+      ...settingWarnings(spec),
+      ...sharedVolumeWarnings(tx, spec),
+      ...chainWarnings(tx, spec),
+      ...kept,
+    ],
+  }
 }
 
 /** Whether a spec can be read at all, for work that comes before its admission. */

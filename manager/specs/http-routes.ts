@@ -6,7 +6,8 @@ import type { ServiceSpec } from '#model/service.js'
 import { checkCoversName } from '#pki/own-certificate.js'
 import { backdateMs } from '#pki/root-ca.js'
 import { forEach, once, type Check, type FormCheck } from './check.js'
-import { certificateIn, usersIn } from '../http/rules/route-secrets.js'
+import { certificateIn, findChainGap, usersIn } from '../http/rules/route-secrets.js'
+import type { ReadTx } from '../store/store.js'
 
 const routesOf = ({ labels }: ServiceSpec): readonly HttpRoute[] => httpRoutesOf(labels)
 
@@ -28,6 +29,13 @@ export const routeSecretChecks: readonly Check[] = [
     if (secret) checkValidNow(secret.spec, nowMs)
   }),
 ]
+
+/** A warning for each own certificate whose chain may be incomplete. */
+export function chainWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+  const names = new Set(routesOf(spec).flatMap(({ certificateSecret }) => certificateSecret ?? []))
+  const secrets = [...names].flatMap((name) => tx.byName('secret', name) ?? [])
+  return secrets.flatMap((secret) => findChainGap(secret.spec)?.message ?? [])
+}
 
 /** Browsers and OpenSSL match a wildcard in a certificate only if two labels follow it. */
 function checkWildcard({ name, https }: HttpRoute): void {

@@ -51,6 +51,7 @@ export interface AcmeOrder {
   url: string
   /** The key of the certificate that is ordered. */
   keyPem: string
+  /** When the order was placed, and later when it was finalized. The authority has a day for each step. */
   startedAtMs: number
 }
 
@@ -75,6 +76,8 @@ export interface AcmeAccount {
   url: string
   /** The e-mail address that the authority knows. */
   email: string
+  /** The ID of the external account to which the key is bound, or empty. Absent if an older leader wrote the row. */
+  eabKeyId?: string
   /** Each new order moves this time ahead. It limits how many are placed, also across leaders. */
   ordersPaidUntilMs: number
   /** Why the authority cannot be used. This and the next three fields are as in `HttpCertificate`. */
@@ -100,3 +103,6 @@ export function keptUntilMs({ issued }: HttpCertificate, directoryUrl: string): 
   const isReal = issued?.source === 'acme' && issued.origin !== letsEncryptStagingUrl
   return isReal && directoryUrl === letsEncryptStagingUrl ? issued.notAfterMs : 0
 }
+
+/** The wildcard that covers a name: `*.example.com` for `app.example.com`. */
+export const wildcardOf = (name: string): string => name.replace(/^[^.]+/, '*')

@@ -37,6 +37,8 @@ export interface HttpCertificateStatus {
   /** Why the last attempt to get or renew it failed. */
   Error?: string
   NextAttempt?: string
+  /** The wildcard whose certificate serves the name until it has its own. */
+  Wildcard?: string
 }
 
 /** The root of the swarm's authority, as `GET /skep/v1/http/ca` gives it. */
@@ -129,9 +131,13 @@ export function certificateFinding(status: HttpCertificateStatus): Finding {
   }[state]
   const isBroken = state === 'expired' || (state === 'pending' && error !== undefined)
   const level = isBroken ? 'problem' : state === 'valid' && error === undefined ? 'ok' : 'warning'
+  const ofSecret =
+    status.Wildcard !== undefined && state === 'valid'
+      ? `remove the cause, or give the route the same cert=SECRET as ${status.Wildcard}`
+      : 'store a new certificate with "skep secret update SECRET FILE"'
   const remedy =
     source === 'secret'
-      ? 'store a new certificate with "skep secret update SECRET FILE"'
+      ? ofSecret
       : next && `remove the cause: the next attempt is at ${next.slice(0, 16).replace('T', ' ')} UTC`
   return {
     Check: 'certificate',

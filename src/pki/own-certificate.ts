@@ -11,6 +11,8 @@ export interface OwnCertificate {
   keyPem: string
   notBeforeMs: number
   notAfterMs: number
+  /** The secret lacks the certificate that signed the leaf. That is harmless only if it is a root. */
+  lacksIssuer: boolean
 }
 
 const blocksMax = 20
@@ -35,7 +37,8 @@ export function readOwnCertificate(data: Uint8Array): OwnCertificate {
   const chainPem = chainOf(leaf, certificates).join('')
   if (chainPem.length > chainLengthMax) throw invalid(`its certificates have more than ${chainLengthMax} bytes`)
   const keyPem = key.export({ format: 'pem', type: 'pkcs8' }).toString()
-  return { leaf, chainPem, keyPem, notBeforeMs: Date.parse(leaf.validFrom), notAfterMs: endOf(leaf) }
+  const lacksIssuer = !certificates.some(({ subject }) => subject === leaf.issuer)
+  return { leaf, chainPem, keyPem, lacksIssuer, notBeforeMs: Date.parse(leaf.validFrom), notAfterMs: endOf(leaf) }
 }
 
 /** Throws `invalid` unless browsers accept the certificate for the name of a route. They ignore the subject. */

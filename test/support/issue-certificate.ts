@@ -12,7 +12,12 @@ export interface Issued {
 type CryptoKeyPair = webcrypto.CryptoKeyPair
 
 /** Issues a certificate for a name or address, valid since an hour ago. Without an issuer, it is an authority. */
-export async function issueCertificate(name: string, issuer?: Issued, validMs = 3_600_000): Promise<Issued> {
+export async function issueCertificate(
+  name: string,
+  issuer?: Issued,
+  validMs = 3_600_000,
+  extensions: x509.Extension[] = [],
+): Promise<Issued> {
   x509.cryptoProvider.set(webcrypto)
   const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
@@ -26,6 +31,7 @@ export async function issueCertificate(name: string, issuer?: Issued, validMs = 
     publicKey: keys.publicKey,
     signingKey: (issuer ?? { keys }).keys.privateKey,
     extensions: [
+      ...extensions,
       new x509.BasicConstraintsExtension(issuer === undefined, undefined, true),
       ...(issuer
         ? [new x509.SubjectAlternativeNameExtension([{ type: name === '127.0.0.1' ? 'ip' : 'dns', value: name }])]

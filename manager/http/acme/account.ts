@@ -9,6 +9,7 @@ import { AcmeProblem } from './problem.js'
 import { addFailure, noAttempts, type Authority } from './schedule.js'
 import { useRelease } from '../../store/releases.js'
 import type { Store } from '../../store/store.js'
+import { httpSettingsIn } from '../rules/http-settings.js'
 
 export interface StoredAccountDeps {
   store: Store
@@ -50,15 +51,16 @@ export class StoredAccount {
       useRelease(tx, httpCertificatesSince, 'an ACME account')
       const [earlier] = tx.list('acmeAccount')
       if (earlier) tx.remove('acmeAccount', earlier.id)
-      tx.create('acmeAccount', { id, ...unregistered(earlier?.keyPem), ordersPaidUntilMs: 0, ...noAttempts })
+      const key = { ...unregistered(earlier?.keyPem), eabKeyId: earlier?.eabKeyId ?? '' }
+      tx.create('acmeAccount', { id, ...key, ordersPaidUntilMs: 0, ...noAttempts })
     })
     return this.read()
   }
 
-  /** Registers the key and the e-mail address if the authority lacks them. Concurrent calls share the requests. */
+  /** Registers the key, e-mail address and binding if the authority lacks them. Concurrent calls share the requests. */
   async ensureRegistered(): Promise<AcmeAccount> {
     const { url, email } = this.read()
-    if (url === '' || email !== this.deps.settings.acmeEmail) await this.register()
+    if (url === '' || email !== this.deps.settings.acmeEmail || this.hasNewBinding()) await this.register()
     return this.read()
   }
 
@@ -91,6 +93,11 @@ export class StoredAccount {
     return account
   }
 
+  private hasNewBinding(): boolean {
+    const { acmeEabKeyId } = this.deps.settings
+    return acmeEabKeyId !== '' && acmeEabKeyId !== this.read().eabKeyId
+  }
+
   private async findOrCreate(): Promise<void> {
     const { client, settings, authority, log } = this.deps
     const { acmeEmail: email, acmeEabKeyId: keyId, acmeEabKey: hmacKey } = settings
@@ -98,12 +105,19 @@ export class StoredAccount {
     try {
       const found = await client.findAccount(account.keyPem)
       if (found === 'deactivated') return await this.replaceKey(account)
-      const url =
-        found === 'unknown'
-          ? await client.createAccount(account.keyPem, email, keyId === '' ? undefined : { keyId, hmacKey })
-          : found.url
-      if (found !== 'unknown' && email !== account.email) await client.updateContact({ ...account, url }, email)
-      await this.change(() => ({ url, email }))
+      if (found === 'unknown' || this.hasNewBinding()) {
+        // Only a new account can be bound (RFC 8555, 7.3.4). The old key stays until the authority has accepted the
+        // new one, so that a mistyped ID does not cost an account that works.
+        const keyPem = found === 'unknown' ? account.keyPem : createKeyPem()
+        // A leader that follows a crash finds the account of the stored key, and must not use its binding again.
+        if (found === 'unknown' && keyId !== '') await this.change(() => ({ url: '', eabKeyId: keyId }))
+        const url = await client.createAccount(keyPem, email, keyId === '' ? undefined : { keyId, hmacKey })
+        await this.change(() => ({ ...unregistered(keyPem), url, email, ...(keyId !== '' && { eabKeyId: keyId }) }))
+      } else {
+        if (email !== account.email) await client.updateContact({ ...account, ...found }, email)
+        await this.change(() => ({ ...found, email }))
+      }
+      const { url } = this.read()
       if (url !== account.url) log.info('registered an ACME account', { directory: authority.directoryUrl, url })
     } catch (thrown) {
       if (!(thrown instanceof AcmeProblem)) throw thrown
@@ -128,6 +142,16 @@ export class StoredAccount {
       if (changed && !deepEqual(changed, account)) tx.update('acmeAccount', changed)
     })
   }
+}
+
+/** Assumes that an older leader's account has the binding of the settings: many authorities accept a binding only once. */
+export async function adoptBinding(store: Store): Promise<void> {
+  const [account] = store.view().list('acmeAccount')
+  if (!account || account.eabKeyId !== undefined) return
+  await store.update((tx) => {
+    for (const row of tx.list('acmeAccount'))
+      tx.update('acmeAccount', { eabKeyId: httpSettingsIn(tx).acmeEabKeyId, ...row })
+  })
 }
 
 function remedyFor({ type }: AcmeProblem, hasExternalAccount: boolean): string {

@@ -4,6 +4,7 @@ import { kindOf, unavailable } from '#base/errors.js'
 import { Scope } from '#base/scope.js'
 import type { HttpSettings } from '#model/http-settings.js'
 import { digestOf } from '#sys/digest.js'
+import { adoptBinding } from './account.js'
 import type { AcmeNetwork } from './acme-network.js'
 import { AcmeClient } from './client.js'
 import { Issuer } from './issuer.js'
@@ -96,6 +97,7 @@ class AcmeLoop implements LoopHandler {
   async run(): Promise<void> {
     const { store, clock } = this.deps
     if (!this.isQueueStale && this.queue.length === 0) return
+    await adoptBinding(store)
     if (this.names.size === 0) {
       this.loop.cancelTimer('scan')
       this.isQueueStale = false

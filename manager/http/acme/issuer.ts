@@ -95,7 +95,9 @@ export class Issuer {
     const order = hasOpenOrder(record, before) ? record.order : await this.placeOrder(record, before.thumbprint)
     if (!order) return
     const account = { keyPem: before.keyPem, url: order.accountUrl }
-    const chain = await completeOrder({ client, account, clock, signal }, name, order)
+    const saveOrder = (change: Partial<AcmeOrder>): Promise<void> =>
+      this.change(name, (current) => ({ ...current, order: { ...order, ...current.order, ...change } }))
+    const chain = await completeOrder({ client, account, saveOrder, clock, signal }, name, order)
     const issued: IssuedCertificate = { source: 'acme', origin: authority.directoryUrl, keyPem: order.keyPem, ...chain }
     await this.change(name, ({ order: _order, renewal: _renewal, ...rest }) => ({
       ...rest,
@@ -173,7 +175,8 @@ export class Issuer {
     } else if (thrown instanceof NameUnreachable) {
       await this.change(name, (record) => ({ ...record, error }))
     } else if (thrown instanceof OrderPending) {
-      await this.change(name, (record) => wait(record, thrown.retryAfterMs, outagePauseMs))
+      // Waiting is no failure, and must not lengthen the pause after a later refusal.
+      await this.change(name, (record) => ({ ...wait(record, thrown.pauseMs, () => 0), failures: record.failures }))
     } else if (!(thrown instanceof AcmeProblem)) {
       throw thrown
     } else if (thrown.type === 'rateLimited' || thrown.status === 429) {

@@ -5,6 +5,7 @@ import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { errnoOf, messageOf } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
+import { version } from '#sys/version.js'
 import { printable } from './problem.js'
 
 export interface NameCheckDeps {
@@ -29,7 +30,8 @@ type Outcome = { kind: 'answered' } | { kind: 'closed' | 'noRoute' | 'otherServe
 
 const timeoutMs = 10_000
 const addressesMax = 16
-const redirectsMax = 3
+/** As many as Let's Encrypt follows (va/http.go of Boulder). */
+const redirectsMax = 10
 const answerBytesMax = 4_096
 
 /**
@@ -96,17 +98,18 @@ function describeFailure(
 
 /** The outcome on the first port, unless another port answers. */
 async function checkAddress(
-  { ports, clock, signal }: NameCheckDeps,
+  deps: NameCheckDeps,
   name: string,
   address: string,
   token: string,
   thumbprint: string,
 ): Promise<Outcome> {
+  const { ports, clock, signal } = deps
   let first: Outcome | undefined
   for (const port of ports) {
     using limit = new TimeLimit(clock, timeoutMs, () => new Error('timeout'), signal)
     const url = new URL(`http://${isIP(name) === 6 ? `[${name}]` : name}:${port}/.well-known/acme-challenge/${token}`)
-    const outcome = await fetchToken(url, address, `${token}.${thumbprint}`, limit.signal)
+    const outcome = await fetchToken({ ...deps, signal: limit.signal }, url, address, `${token}.${thumbprint}`)
     signal.throwIfAborted()
     if (outcome.kind === 'answered') return outcome
     first ??= outcome
@@ -114,31 +117,55 @@ async function checkAddress(
   return first ?? { kind: 'answered' }
 }
 
-/** Follows redirects within the name, as a load balancer in front of the swarm sends them for HTTPS. */
-async function fetchToken(start: URL, address: string, expected: string, signal: AbortSignal): Promise<Outcome> {
-  let url = start
-  for (let redirects = 0; ; redirects++) {
-    const port = url.port || (url.protocol === 'https:' ? '443' : '80')
-    let response: IncomingMessage
-    try {
-      response = await get(url, address, signal)
-    } catch (thrown) {
-      return describeConnectionFailure(thrown, port, signal.aborted)
-    }
-    const { statusCode = 0, headers } = response
-    const body = await readAtMost(response, answerBytesMax, () => new Error('too long')).catch(() => '')
-    if (statusCode === 200 && body.toString().trimEnd() === expected) return { kind: 'answered' }
-    const { location, server } = headers
-    const isRedirect =
-      statusCode >= 300 && statusCode < 400 && location !== undefined && URL.canParse(location, url.href)
-    const next = isRedirect ? new URL(location, url) : undefined
-    if (next?.hostname === url.hostname && /^https?:$/.test(next.protocol) && redirects < redirectsMax) {
-      url = next
-      continue
-    }
-    const facts = `status ${statusCode}${server === undefined ? '' : ` from ${printable(String(server), 40)}`}`
-    return { kind: 'otherServer', reason: `another server answers on its port ${port} (${facts})` }
+/** Follows redirects, which a load balancer sends for HTTPS, and a CDN for `www`. */
+async function fetchToken(
+  deps: NameCheckDeps,
+  url: URL,
+  address: string,
+  expected: string,
+  redirects = 0,
+): Promise<Outcome> {
+  const { signal } = deps
+  const port = url.port || (url.protocol === 'https:' ? '443' : '80')
+  let response: IncomingMessage
+  try {
+    response = await get(url, address, signal)
+  } catch (thrown) {
+    return describeConnectionFailure(thrown, port, signal.aborted)
   }
+  const { statusCode = 0, headers } = response
+  const body = await readAtMost(response, answerBytesMax, () => new Error('too long')).catch(() => '')
+  if (statusCode === 200 && body.toString().trimEnd() === expected) return { kind: 'answered' }
+  const { location, server } = headers
+  const isRedirect = statusCode >= 300 && statusCode < 400 && location !== undefined && URL.canParse(location, url.href)
+  const next = isRedirect && redirects < redirectsMax ? new URL(location, url) : undefined
+  if (next && /^https?:$/.test(next.protocol)) {
+    if (next.hostname === url.hostname) return fetchToken(deps, next, address, expected, redirects + 1)
+    // Authorities follow no redirect to an address or to an unusual port.
+    const isName = isIP(next.hostname) === 0 && !next.hostname.startsWith('[')
+    if (isName && (next.port === '' || deps.ports.includes(Number(next.port))))
+      return fetchFromOtherName(deps, next, expected, redirects + 1)
+  }
+  const facts = `status ${statusCode}${server === undefined ? '' : ` from ${printable(String(server), 40)}`}`
+  return { kind: 'otherServer', reason: `another server answers on its port ${port} (${facts})` }
+}
+
+/** The first address of the name that accepts a connection decides. */
+async function fetchFromOtherName(
+  deps: NameCheckDeps,
+  url: URL,
+  expected: string,
+  redirects: number,
+): Promise<Outcome> {
+  const addresses = await unlessAborted(deps.resolve(url.hostname), deps.signal).catch((): string[] => [])
+  let reason = 'no address is found'
+  for (const address of addresses.toSorted().slice(0, addressesMax)) {
+    const outcome = await fetchToken(deps, url, address, expected, redirects)
+    if (outcome.kind === 'answered') return outcome
+    reason = outcome.reason
+    if (outcome.kind === 'otherServer') break
+  }
+  return { kind: 'otherServer', reason: printable(`it redirects to ${url.hostname}, where ${reason}`) }
 }
 
 function describeConnectionFailure(thrown: unknown, port: string, isLate: boolean): Outcome {
@@ -153,7 +180,12 @@ function describeConnectionFailure(thrown: unknown, port: string, isLate: boolea
 
 function get(url: URL, address: string, signal: AbortSignal): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const options = { hostname: address, headers: { Host: url.host }, agent: false, signal }
+    const options = {
+      hostname: address,
+      headers: { Host: url.host, 'User-Agent': `skep/${version}` },
+      agent: false,
+      signal,
+    }
     // The name has no valid certificate yet, and the authority does not verify one either.
     const request =
       url.protocol === 'https:'

@@ -7,6 +7,8 @@ import { AcmeProblem, readProblem } from './problem.js'
 export interface OrderDeps {
   client: AcmeClient
   account: Account
+  /** Stores a change of the order for the next leader. */
+  saveOrder: (change: Partial<AcmeOrder>) => Promise<void>
   clock: Clock
   signal: AbortSignal
 }
@@ -16,7 +18,8 @@ export class OrderPending extends Error {
   override readonly name = 'OrderPending'
   constructor(
     status: string,
-    readonly retryAfterMs: number,
+    /** How long to wait before asking again. */
+    readonly pauseMs: number,
   ) {
     super(`the authority has not finished the order, which is ${status}`)
   }
@@ -26,34 +29,40 @@ const firstPollMs = 250
 const pollMaxMs = 5_000
 /** After this time a slow order makes room for others, and is continued later. */
 const pollingMaxMs = 90_000
+const continueMinMs = 10_000
+const continueMaxMs = 3 * 60_000
 const orderAgeMaxMs = 24 * 3_600_000
 
 /**
  * Takes an order from whichever state it has (RFC 8555, 7.1.6) to its certificate, so any leader can continue it.
  * Rejects with `OrderPending`, or as the client does. After an `AcmeProblem` the order is of no more use.
  */
-export async function completeOrder(
-  deps: OrderDeps,
-  name: string,
-  { url, keyPem, startedAtMs }: AcmeOrder,
-): Promise<IssuedChain> {
+export async function completeOrder(deps: OrderDeps, name: string, stored: AcmeOrder): Promise<IssuedChain> {
   const { client, account, clock, signal } = deps
+  const { url, keyPem } = stored
+  let { startedAtMs } = stored
   const deadlineMs = clock.monotonicMs() + pollingMaxMs
   const started = new Set<string>()
   for (let polls = 0; ; polls++) {
     let order = await client.readOrder(account, url)
-    if (order.status === 'ready') order = await client.finalizeOrder(account, order, await createRequest(name, keyPem))
+    if (order.status === 'ready') {
+      startedAtMs = clock.nowMs()
+      await deps.saveOrder({ startedAtMs })
+      order = await client.finalizeOrder(account, order, await createRequest(name, keyPem))
+    }
     if (order.certificateUrl !== undefined)
       return checkChain(await client.downloadChain(account, order.certificateUrl), name, keyPem, clock.nowMs())
     const checks = order.status === 'processing' ? undefined : await advanceChallenges(deps, order, started)
     if (order.status === 'invalid')
       throw new AcmeProblem(`the authority has given up the order: ${readProblem(order.error).text || 'it is invalid'}`)
-    if (clock.nowMs() - startedAtMs > orderAgeMaxMs)
+    const ageMs = clock.nowMs() - startedAtMs
+    if (ageMs > orderAgeMaxMs)
       throw new AcmeProblem(`the authority has not finished the order within a day: it is ${order.status}`)
     const retryAfterMs = Math.max(order.retryAfterMs, checks?.retryAfterMs ?? 0)
     const pauseMs = Math.max(retryAfterMs, Math.min(firstPollMs * 2 ** polls, pollMaxMs))
+    // A long Retry-After is not obeyed: ZeroSSL asks for a day, and often finishes within minutes.
     if (clock.monotonicMs() + pauseMs > deadlineMs)
-      throw checks?.problem ?? new OrderPending(order.status, retryAfterMs)
+      throw checks?.problem ?? new OrderPending(order.status, Math.min(Math.max(ageMs, continueMinMs), continueMaxMs))
     await delay(clock, pauseMs, signal)
   }
 }

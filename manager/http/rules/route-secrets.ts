@@ -11,6 +11,24 @@ export const usersIn: (spec: SecretSpec) => string = cachedReader((data) =>
 /** The certificate and key in the secret of a route's `cert`. Throws `invalid`. */
 export const certificateIn: (spec: SecretSpec) => OwnCertificate = cachedReader(readOwnCertificate)
 
+/**
+ * The warning for a certificate that comes without its issuer. `isLikelyBroken` is set if it says where to download the
+ * issuer (RFC 5280, 4.2.2.1), as those of public authorities do, whose roots never sign for a server.
+ */
+export function findChainGap(spec: SecretSpec): { message: string; isLikelyBroken: boolean } | undefined {
+  try {
+    const { leaf, lacksIssuer } = certificateIn(spec)
+    if (!lacksIssuer) return undefined
+    return {
+      message: `secret ${spec.name} lacks the issuer of its certificate, and clients such as curl refuse an incomplete chain: add the intermediate, or the root if that signed it`,
+      isLikelyBroken: leaf.infoAccess?.includes('CA Issuers') ?? false,
+    }
+  } catch {
+    // A secret without a usable certificate has its own error.
+    return undefined
+  }
+}
+
 /** Reads each secret once, because a thousand routes may share it. */
 function cachedReader<T>(read: (data: Uint8Array) => T): (spec: SecretSpec) => T {
   const results = new WeakMap<SecretSpec, { value: T } | { fault: string }>()

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import type { ReadTx } from '#manager/store/store.js'
+import { wildcardOf } from '#model/http-certificate.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { nodeName } from '#model/node.js'
 import { isAddressOfThisHost } from './route-probes.js'
@@ -21,7 +22,7 @@ export function isCertificateOf(tx: ReadTx, name: string, served: X509Certificat
 
 /** Whether a server is one of the swarm's proxies, by the certificate that it has for the name. */
 export function isOfSwarm(tx: ReadTx, name: string, served: X509Certificate | undefined): boolean {
-  const names = [name, name.replace(/^[^.]+/, '*'), fallbackCertificateName]
+  const names = [name, wildcardOf(name), fallbackCertificateName]
   return names.some((one) => isCertificateOf(tx, one, served))
 }
 

@@ -5145,6 +5145,9 @@ export namespace skep {
             /** AcmeAccount ordersPaidUntilMs. */
             ordersPaidUntilMs: number;
 
+            /** AcmeAccount eabKeyId. */
+            eabKeyId?: (string|null);
+
             /**
              * Creates a new AcmeAccount instance using the specified properties.
              * @param [properties] Properties to set
@@ -5209,6 +5212,9 @@ export namespace skep {
 
                 /** AcmeAccount ordersPaidUntilMs */
                 ordersPaidUntilMs?: (number|null);
+
+                /** AcmeAccount eabKeyId */
+                eabKeyId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

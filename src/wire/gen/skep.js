@@ -7814,6 +7814,15 @@ export const skep = $root.skep = (() => {
             AcmeAccount.prototype.nextAttemptAtMs = 0;
             AcmeAccount.prototype.failedSettings = "";
             AcmeAccount.prototype.ordersPaidUntilMs = 0;
+            AcmeAccount.prototype.eabKeyId = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AcmeAccount.prototype, "_eabKeyId", {
+                get: $util.oneOfGetter($oneOfFields = ["eabKeyId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AcmeAccount.create = function(properties) {
                 return new AcmeAccount(properties);
@@ -7848,6 +7857,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.failedSettings);
                 if (message.ordersPaidUntilMs != null && !$Object.is(message.ordersPaidUntilMs, 0))
                     writer.uint32(89).double(message.ordersPaidUntilMs);
+                if (message.eabKeyId != null)
+                    writer.uint32(98).string(message.eabKeyId);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7975,6 +7986,13 @@ export const skep = $root.skep = (() => {
                                 message.ordersPaidUntilMs = value;
                             else
                                 delete message.ordersPaidUntilMs;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.eabKeyId = reader.stringVerify();
+                            message._eabKeyId = "eabKeyId";
                             continue;
                         }
                     }

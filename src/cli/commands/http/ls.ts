@@ -64,6 +64,9 @@ function describeEnd({ certificate, nowMs }: Row): string {
 }
 
 function errorOf({ route }: Row): string {
-  const errors = [route, ...route.Certificates].flatMap(({ Error: error }) => error ?? [])
+  const ofCertificates = route.Certificates.map(({ Error: error, NextAttempt: next }) =>
+    error && next ? `${error} (next attempt at ${next.slice(0, 16).replace('T', ' ')} UTC)` : error,
+  )
+  const errors = [route.Error, ...ofCertificates].filter((error) => error !== undefined)
   return [...new Set(errors)].join('; ')
 }

@@ -209,6 +209,26 @@ describe('the configurator of the proxy', () => {
     assert.deepEqual(named, ['garbage.test', 'mixed.test', 'weak.test'])
   })
 
+  it("prefers a name's own RSA certificate to a wildcard, for as long as it has a usable one", async () => {
+    const pem = await execOk('openssl', 'req -x509 -newkey rsa:2048 -nodes -subj /CN=shop -keyout -'.split(' '))
+    const own = { names: ['shop.b.test'], chainPem: pem, keyPem: pem }
+    const wildcard = await certificateFor('*.b.test')
+    await proxy.apply({ certificates: [wildcard] })
+    await proxy.apply({ certificates: [wildcard, own, { ...own, names: ['bad.b.test'], chainPem: 'x' }] })
+    await assertServed('shop.b.test', own)
+    for (const name of ['other.b.test', 'bad.b.test']) await assertServed(name, wildcard)
+    await proxy.apply({ certificates: [wildcard] })
+    await assertServed('shop.b.test', wildcard)
+    assert.equal(proxy.loads, 1)
+
+    const namesOf = (prefix: string): string[] => Array.from({ length: 700 }, (_, at) => `${prefix}${at}.b.test`)
+    await proxy.apply({
+      certificates: [wildcard, ...['x', 'y', 'z'].map((prefix) => ({ ...own, names: namesOf(prefix) }))],
+    })
+    await assertServed('y1.b.test', own)
+    assert.match(proxy.configurator.problems.join(), /^too many names below \*.b.test have RSA/)
+  })
+
   it('serves certificates by name without a default one', async () => {
     await proxy.apply({ defaultCertificate: undefined })
     const certificate = await certificateFor('a.test')

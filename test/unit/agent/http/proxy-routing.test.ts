@@ -179,11 +179,17 @@ describe('the rules of the proxy', () => {
       assert.equal((await proxy.echo(`a.test${path}`)).url, path)
   })
 
-  it('answers a challenge for any name, before redirects and guards', async () => {
-    await proxy.serve('a.test=PORT allow=192.0.2.1 basic-auth=staff', [one])
-    for (const name of ['a.test', 'unknown.test'])
-      assert.equal((await proxy.request(`${name}/.well-known/acme-challenge/to-K_en1`)).body, 'to-K_en1.thumb-print')
-    assert.equal(await proxy.status('unknown.test/.well-known/acme-challenge/<b>'), 404)
+  it('answers challenges before redirects and guards, but only for names that the swarm orders', async () => {
+    const path = '/.well-known/acme-challenge/to-K_en1'
+    const routes = 'a.test=PORT allow=192.0.2.1 basic-auth=staff, [2001:db8::1]=PORT, mail.test=PORT https=off'
+    await proxy.serve(routes, [one], { orderedNames: ['a.test', '2001:db8::1'] })
+    for (const name of ['a.test', 'A.test.:80', '[2001:db8::1]', '[2001:db8::1]:80'])
+      assert.equal((await proxy.request(name + path)).body, 'to-K_en1.thumb-print', name)
+    assert.equal((await proxy.echo(`mail.test${path}`)).url, path)
+    assert.equal(await proxy.status(`unknown.test${path}`), 404)
+    assert.equal(await proxy.status('a.test/.well-known/acme-challenge/<b>'), 308)
+    await proxy.apply({ orderedNames: [] })
+    assert.equal(await proxy.status(`a.test${path}`), 308)
   })
 
   it('says in a short page that there is no route or no task', async () => {

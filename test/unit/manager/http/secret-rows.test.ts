@@ -5,6 +5,7 @@ import { httpRowSources } from '#manager/dispatcher/http-rows.js'
 import { listRoutes } from '#manager/http/status.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { httpSettingsOf } from '#model/http-settings.js'
+import { eventually } from '#test/support/eventually.js'
 import { acmeAccount, bcrypt, CertificateFixture, fromAcme, ownPem } from './fixture.js'
 
 /** The rows that a node has, kept by their changes alone. */
@@ -64,6 +65,20 @@ describe('the keys and hashes that proxies get', () => {
       node.read().certificates.flatMap((one) => one.names),
       [fallbackCertificateName],
     )
+  })
+
+  it('say for which names the swarm orders certificates', async () => {
+    await using swarm = await CertificateFixture.start()
+    const node = new FollowedRows(swarm)
+    await swarm.setSecret('own', await ownPem('own.com'))
+    await swarm.route(
+      'web',
+      'a.com=80 redirect-www, *.a.com=80, own.com=80 cert=own, a.internal=80, b.com=80 https=off',
+    )
+    assert.deepEqual(node.read().orderedNames, ['a.com', 'www.a.com'])
+    await swarm.route('web', 'a.com=80 https=off, own.com=80')
+    await eventually('own.com is ordered', () => swarm.record('own.com')?.source === 'acme')
+    assert.deepEqual(node.read().orderedNames, ['own.com'])
   })
 
   it("have the certificate of a host's own address as its default", async () => {

@@ -216,6 +216,38 @@ describe('the ACME loop with pebble', () => {
     assert.equal(swarm.account.id, next.directoryUrl)
   })
 
+  it('creates an account for a new binding, but keeps the old one after an upgrade or a wrong ID', async () => {
+    const acmeEabKey = Buffer.alloc(32, 0xfb).toString('base64url')
+    await start({ externalAccounts: { first: acmeEabKey, second: acmeEabKey } })
+    await swarm.configure({ acmeEabKeyId: 'first', acmeEabKey })
+    await swarm.obtain(name)
+    const { eabKeyId: _unknownToOlderLeaders, ...old } = swarm.account
+    await swarm.store.update((tx) => tx.update('acmeAccount', old))
+    await swarm.obtain('upgraded.example.test')
+    await swarm.configure({ acmeEabKeyId: 'mistyped' })
+    await swarm.addName('next.example.test')
+    await swarm.waitForError('next.example.test', /^cannot register an account/)
+    assert.deepEqual([swarm.account.url, swarm.account.keyPem], [old.url, old.keyPem])
+    await swarm.configure({ acmeEabKeyId: 'second' })
+    await swarm.waitForCertificate('next.example.test')
+    assert.notEqual(swarm.account.url, old.url)
+    assert.equal(swarm.calls.filter((call) => payloadOf(call)?.['externalAccountBinding']).length, 3)
+  })
+
+  it('continues an order within a minute although the authority asks to wait for a day', async () => {
+    await start()
+    swarm.intercept = (call) =>
+      call.url.pathname.startsWith('/my-order/')
+        ? answerWith(call, 200, { status: 'pending' }, { 'retry-after': '86400' })
+        : undefined
+    await swarm.addName(name)
+    assert.equal((await swarm.waitForError(name, /has not finished the order/)).failures, 0)
+    swarm.intercept = () => undefined
+    await swarm.skip(minuteMs)
+    await swarm.waitForCertificate(name)
+    assert.equal(swarm.orders.length, 1)
+  })
+
   it('does not trust a directory without its root', async () => {
     await start()
     await swarm.configure({ acmeRootPem: '' })

@@ -98,12 +98,25 @@ describe('the ACME client with an authority that misbehaves', () => {
     await assert.rejects(client.readRenewalInfo('a.b'), /without a valid window/)
   })
 
-  it('leaves a slow order for later as Retry-After says, and gives it up after a day', async () => {
-    answer(200, { status: 'processing' }, { 'retry-after': '600' })
-    const order = { accountUrl: account.url, url: base, keyPem: '', startedAtMs: clock.nowMs() }
-    const complete = (): Promise<unknown> => completeOrder({ client, account, clock, signal }, name, order)
-    await assert.rejects(complete(), { name: 'OrderPending', retryAfterMs: 600_000 })
-    clock.setWall(25 * 3_600_000)
+  it('asks about a slow order within minutes whatever Retry-After says, and gives each step a day', async () => {
+    const order = { accountUrl: account.url, url: base, keyPem: createKeyPem(), startedAtMs: clock.nowMs() }
+    const saveOrder = async (change: object): Promise<void> => void Object.assign(order, change)
+    const complete = (): Promise<unknown> => completeOrder({ client, account, saveOrder, clock, signal }, name, order)
+    const statuses = ['pending', 'pending', 'ready']
+    handle = (_, response) =>
+      void response
+        .setHeader('retry-after', '86400')
+        .end(JSON.stringify({ status: statuses.shift() ?? 'processing', finalize: base }))
+    for (const [hours, pauseMs] of [
+      [0, 10_000],
+      [1, 180_000],
+      [25, 10_000],
+      [1, 180_000],
+    ] as const) {
+      await clock.advance(hours * 3_600_000)
+      await assert.rejects(complete(), { name: 'OrderPending', pauseMs })
+    }
+    await clock.advance(24 * 3_600_000)
     await assert.rejects(complete(), { name: 'AcmeProblem' })
   })
 

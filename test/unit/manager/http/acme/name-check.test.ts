@@ -79,7 +79,22 @@ describe('the check of a name before an order', () => {
     assert.match((await check(['127.0.0.1']))?.message ?? '', /another server answers/)
   })
 
-  it('follows a redirect to HTTPS, but none to another name and none for ever', async () => {
+  it('follows ten redirects, also to another name, and says where they end', async () => {
+    let hops = 9
+    await listen('127.0.0.2', (_, response) => response.writeHead(301, { location: `//www.${name}:${port}/0` }).end())
+    await listen('127.0.0.3', ({ url = '', headers }, response) => {
+      const hop = Number(url.slice(1))
+      if (hop < hops) response.writeHead(302, { location: `/${hop + 1}` }).end()
+      else response.end(headers['user-agent']?.startsWith('skep/') ? 'token.thumbprint' : '')
+    })
+    const resolve = async (asked: string): Promise<string[]> =>
+      asked === name ? ['127.0.0.2'] : ['127.0.0.1', '127.0.0.3']
+    assert.equal(await check([], { resolve }), undefined)
+    hops++
+    assert.match((await check([], { resolve }))?.message ?? '', /redirects to www.app.example.test, where .*status 302/)
+  })
+
+  it('follows a redirect to HTTPS, but none to an address and none for ever', async () => {
     const { pem, keyPem } = await issueCertificate('untrusted')
     const secure = createSecureServer({ cert: pem, key: keyPem }, answerAsProxy).listen(0, '127.0.0.1')
     servers.push(secure)

@@ -1,0 +1,48 @@
+import { strict as assert } from 'node:assert'
+import { certificateStatuses } from '#manager/http/status.js'
+import { chainWarnings } from '#manager/specs/http-routes.js'
+import { httpLabel } from '#model/http-route.js'
+import { certificateFinding, type HttpCertificateStatus } from '#model/http-status.js'
+import { issueCertificate } from '#test/support/issue-certificate.js'
+import { serviceSpec } from '#test/support/objects.js'
+import { x509 } from '#pki/x509.js'
+import { CertificateFixture, fromAcme, ownPem } from './fixture.js'
+
+const statusOf = ({ store, clock }: CertificateFixture, name: string): HttpCertificateStatus =>
+  certificateStatuses(store.view(), clock.nowMs()).find(({ Name }) => Name === name) ?? assert.fail(name)
+
+describe("the state of a user's own certificate", () => {
+  it('stands for a name below its wildcard, until that name has its own', async () => {
+    await using swarm = await CertificateFixture.start()
+    await swarm.setSecret('own', await ownPem('*.a.com'))
+    await swarm.route('web', '*.a.com=80 cert=own, x.a.com=80, *.b.com=80, x.b.com=80')
+    assert.deepEqual(statusOf(swarm, 'x.a.com'), {
+      ...statusOf(swarm, '*.a.com'),
+      Name: 'x.a.com',
+      Wildcard: '*.a.com',
+    })
+    assert.equal(statusOf(swarm, 'x.b.com').State, 'pending')
+    await swarm.changeRecord('x.a.com', { error: 'no DNS record' })
+    const { Level, Message, Remedy } = certificateFinding(statusOf(swarm, 'x.a.com'))
+    assert.match(`${Level} ${Message} ${Remedy}`, /^warning .*cannot get its own: no DNS record .*same cert=SECRET/)
+    await swarm.changeRecord('x.a.com', { issued: fromAcme(swarm.clock.nowMs(), 90) })
+    assert.equal(statusOf(swarm, 'x.a.com').Source, 'acme')
+  })
+
+  it('warns of a missing intermediate', async () => {
+    await using swarm = await CertificateFixture.start()
+    const { AuthorityInfoAccessExtension } = await x509()
+    const issuer = await issueCertificate('intermediate')
+    const link = new AuthorityInfoAccessExtension({ caIssuers: 'http://ca.invalid/' })
+    const { pem, keyPem } = await issueCertificate('a.com', issuer, undefined, [link])
+    const label = 'a.com=80 cert=own'
+    const warnings = (): string[] =>
+      chainWarnings(swarm.store.view(), serviceSpec('web', { labels: { [httpLabel]: label } }))
+    await swarm.setSecret('own', pem + keyPem)
+    await swarm.route('web', label)
+    assert.match(warnings().join(), /^secret own lacks the issuer/)
+    assert.deepEqual([statusOf(swarm, 'a.com').Error], warnings())
+    await swarm.setSecret('own', pem + keyPem + issuer.pem)
+    assert.deepEqual([statusOf(swarm, 'a.com').Error, warnings()], [undefined, []])
+  })
+})
