@@ -123,10 +123,18 @@ say_what_stays() {
     echo "Until \"$1\", containers, images and volumes stay in /var/lib/skep, and settings in /etc/skep"
 }
 
+# On btrfs, volumes and their snapshots are subvolumes, which "rm --one-file-system" leaves. Each has the inode 256.
+remove_subvolumes() {
+  [ "$(stat -f -c %T "$1" 2>/dev/null)" = btrfs ] || return 0
+  find "$1" -xdev -mindepth 3 -maxdepth 6 -path "$1/volumes/*" -type d -inum 256 -prune \
+    ! -exec mountpoint -q {} \; -exec btrfs -q subvolume delete {} \; || true
+}
+
 # Removes the data too: containers, images, volumes, settings, and the node's identity.
 purge_host() {
   clean_kernel
   rm -rf /etc/skep
+  remove_subvolumes /var/lib/skep
   # A volume may still be mounted there, with files of another host.
   rm -rf --one-file-system /var/lib/skep || mountpoint -q /var/lib/skep
   # Docker uses the same group.

@@ -29,6 +29,7 @@ export class VolumeTransfers {
     const runningUsers = (volume: string): RunningUser[] => findRunningUsers(deps.parts, volume, deps.isTask)
     this.moves = new NodeMoves({
       volumes: deps.parts.volumes,
+      moments: deps.moments,
       records: deps.parts.db.bucket('volume-moves'),
       peers: deps.peers,
       runningUsers,
@@ -46,6 +47,7 @@ export class VolumeTransfers {
       peers: deps.peers,
       environment: process.env,
       clock: deps.clock,
+      log: deps.log.child({ part: 'volumes' }),
     })
     this.copiedVolumes = new CopiedVolumes(deps.parts)
   }

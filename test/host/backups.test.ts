@@ -21,7 +21,8 @@ describe('a backup with cgroup v2', function () {
     const pid = await first.inspect('db', '.State.Pid')
     isFrozen = `grep -q "frozen 1" /sys/fs/cgroup${await first.output(`cut -d: -f3 /proc/${pid}/cgroup`)}/cgroup.events`
     countLines = `wc -l < /proc/${pid}/root/orders/lines`
-    // The copy under the freeze waits for the test, which could miss it otherwise.
+    // The copy under the freeze waits for the test, which could miss it otherwise. So deep a tree is copied by rsync.
+    await first.output(`mkdir -p /var/lib/skep/volumes/journal/_data/${`${'n'.repeat(200)}/`.repeat(11)}`)
     const rsync = `#!/bin/sh\nwhile [ ! -e /run/go ] && ${isFrozen}; do sleep 1; done\nexec /usr/bin/rsync "$@"`
     await first.output(`echo RESTIC_PASSWORD=password > /root/restic.env
       echo '${rsync}' > /usr/local/bin/rsync && chmod +x /usr/local/bin/rsync`)

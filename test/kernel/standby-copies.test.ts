@@ -133,9 +133,9 @@ describe('a standby copy on its nodes', function () {
     await copy()
     writeAll('three')
     const receive = await capture()
-    const spare = join(standby.root, '.standby', standbyId, 'a/data/_data/file')
-    standby.onReceived = () => existsSync(spare) && readFileSync(spare, 'utf8') === 'three' && swarm.delete('primary')
+    standby.onReceived = () => swarm.delete('primary')
     await assert.rejects(receive(), /primary is down/)
+    assert.equal(readFileSync(join(standby.root, '.standby', standbyId, 'a/data/_data/file'), 'utf8'), 'three')
     swarm.set('primary', primary)
     await standby.start()
     await assertPromotes('two')
@@ -260,8 +260,7 @@ describe('a standby copy on its nodes', function () {
     assert.deepEqual((await listNames()).map(read), ['one', 'one'])
   })
 
-  it('offers a moment only to the standby, and removes it when the round ends', async () => {
-    const listMoments = (): string[] => readdirSync(join(primary.root, '.moments'))
+  it('offers a moment only to the standby, until the round ends, and keeps its copy until it is told', async () => {
     const other = await new MoveNode('other', join(root, 'other'), swarm, clock).start()
     await capture()
     const request = { standbyId, roundId: 'round1', volume: 'data' }
@@ -269,10 +268,14 @@ describe('a standby copy on its nodes', function () {
       other.peers.open({ nodeId: 'primary', service: momentService, request }, new AbortController().signal),
       /not offered/,
     )
-    await capture()
+    const receive = await capture()
     await primary.finishStandbyStep({ standbyId, step: 'release', roundId: 'round1' })
-    assert.equal(listMoments().length, 1)
-    await primary.finishStandbyStep({ standbyId, step: 'release', roundId: 'round2' })
-    assert.deepEqual(listMoments(), [])
+    await receive()
+    const receiveLate = await capture()
+    await primary.finishStandbyStep({ standbyId, step: 'release', roundId: 'round3' })
+    await assert.rejects(receiveLate(), /no longer has the moment/)
+    assert.deepEqual(readdirSync(join(primary.root, '.captures')), [standbyId])
+    await primary.finishStandbyStep({ standbyId, step: 'forget' })
+    assert.deepEqual(readdirSync(join(primary.root, '.captures')), [])
   })
 })

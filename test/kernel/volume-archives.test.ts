@@ -9,11 +9,13 @@ import { nullLogger } from '#base/log.js'
 import { tarOf } from '#base/tar/writer.js'
 import { userFilesHere } from '#engine/containers/files/user-files.js'
 import { StateDb } from '#engine/containers/state-db.js'
+import { isSubvolume } from '#engine/kernel/btrfs.js'
 import { mount, mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { VolumeArchives } from '#engine/containers/files/volume-archives.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
+import { mountDisk } from '../lab/lab-disk.js'
 import { eventually } from '../support/eventually.js'
 import { describeTree, runShell, writeVariedTree } from '../support/tree-facts.js'
 
@@ -67,6 +69,16 @@ describe('export and import of a volume', function () {
     await importInto('empty', gzipSync(archive))
     assert.equal(describeTree(volumes.folder('empty')), describeTree(volumes.folder('full')))
     assert.deepEqual(leftovers(), [])
+  })
+
+  it('imports into a btrfs subvolume, which stays one', async () => {
+    const [archive, expected] = [await exportVolume('full'), describeTree(volumes.folder('full'))]
+    mountDisk(join(root, 'disk'), volumes.root, { fileSystem: 'btrfs', bytes: 2 ** 28 })
+    const { mountpoint } = await volumes.ensure({ name: 'subvolume' })
+    await importInto('subvolume', archive)
+    runShell(root, 'tar -cf nothing.tar -T /dev/null')
+    await importInto('subvolume', readFileSync(join(root, 'nothing.tar')))
+    assert.deepEqual([describeTree(mountpoint), isSubvolume(mountpoint), leftovers()], [expected, true, []])
   })
 
   it('writes what GNU tar reads, and reads what it writes', async () => {

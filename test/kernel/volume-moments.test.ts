@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Clock } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { cgroupPath } from '#engine/containers/life/set-up.js'
@@ -14,6 +15,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { mountDisk, type LabDisk } from '../lab/lab-disk.js'
 import { collect, dataName, endEngine, makeEngineFolder, openEngine, type EngineHost } from '../support/engine-host.js'
 import { eventually } from '../support/eventually.js'
+import { settleFiles } from '../support/settled-files.js'
 import { describeTree, runShell, writeVariedTree } from '../support/tree-facts.js'
 
 const never = new AbortController().signal
@@ -50,12 +52,14 @@ describe('a moment of volumes', function () {
     after(() => endEngine(folder, host))
   }
 
-  /** `beforePause` runs between the passes, and `inPause` before the last. */
-  function openMoments(hooks: { beforePause?: () => unknown; inPause?: () => unknown } = {}): VolumeMoments {
+  /** `beforePause` runs before each freeze, and `inPause` at its start. */
+  function openMoments(
+    hooks: { beforePause?: () => unknown; inPause?: () => unknown; clock?: Clock } = {},
+  ): VolumeMoments {
     return new VolumeMoments({
       volumes,
       environment: process.env,
-      clock: systemClock,
+      clock: hooks.clock ?? systemClock,
       ids: engine.context.ids,
       log: nullLogger,
       engine: {
@@ -86,15 +90,11 @@ describe('a moment of volumes', function () {
   const switchOf = (name: string) => engine.context.cgroups.thawSwitch(cgroupPath(engine.context, engine.find(name)))
   const isFrozen = (name: string): boolean => readFileSync(switchOf(name).file, 'utf8').trim() !== switchOf(name).value
   const leftovers = (): string[] => readdirSync(join(volumes.root, '.moments'))
-  const awaitSettled = (): Promise<unknown> => {
-    const untilMs = Date.now() + 300
-    return eventually('the files count as unchanged', () => Date.now() > untilMs)
-  }
 
   for (const [fileSystem, method] of [
     ['ext4', 'copy'],
     ['xfs', 'reflink'],
-    ['btrfs', 'reflink'],
+    ['btrfs', 'snapshot'],
   ] as const)
     describe(`on ${fileSystem}`, () => {
       useDisk(fileSystem)
@@ -128,12 +128,14 @@ describe('a moment of volumes', function () {
         }
         try {
           await writeMapped('one')
-          await awaitSettled()
+          let freezes = 0
           const beforePause = async (): Promise<void> => {
+            // The first pass of a copy begins with a freeze for an instant.
+            if (++freezes === 1 && method !== 'snapshot') return
             await writeMapped('two')
             runShell(source, 'mv a c; mv b a; mv c b; rm sub/plain q; echo 2 > q; ln holes third; chmod 600 only-hole')
           }
-          await using moment = await openMoments({ beforePause }).capture('data', never)
+          await using moment = await openMoments({ beforePause, clock: await settleFiles() }).capture('data', never)
           assert.deepEqual([moment.method, moment.pauseMs], [method, 0])
           assert.equal(describeTree(moment.volumes[0]?.folder ?? ''), describeTree(source))
           await writeMapped('new')
@@ -145,11 +147,11 @@ describe('a moment of volumes', function () {
       })
 
       if (fileSystem === 'btrfs')
-        it('copies files that cannot be reflinked', async () => {
+        it('copies a nested subvolume, and files that cannot be reflinked', async () => {
           await volumes.ensure({ name: 'data' })
-          runShell(volumes.folder('data'), 'chattr +C .; seq 10000 > file')
+          runShell(volumes.folder('data'), 'btrfs subvolume create nested; chattr +C nested; seq 300000 > nested/file')
           await using moment = await openMoments().capture('data', never)
-          assert.equal(moment.method, 'copy')
+          assert.equal(moment.method, 'reflink')
           assert.equal(describeTree(moment.volumes[0]?.folder ?? ''), describeTree(volumes.folder('data')))
         })
     })
@@ -225,7 +227,8 @@ describe('a moment of volumes', function () {
         openMoments({ inPause: () => cancel.abort(new Error('cancelled')) }).capture('data', cancel.signal),
         /cancelled/,
       )
-      await assert.rejects(openMoments().capture('brief', never), /given up after a pause of 1ms/)
+      const inPause = (): void => writeFileSync(join(volumes.folder('brief'), 'file'), Buffer.alloc(20 * 2 ** 20, 1))
+      await assert.rejects(openMoments({ inPause }).capture('brief', never), /given up after a pause of 1ms/)
       await volumes.ensure({ name: 'brief', labels: { 'skep.max-pause-seconds': '60', other: 'ignored' } })
       assert.deepEqual(volumes.labelsOf('brief'), { 'skep.max-pause-seconds': '60' })
       const beforePause = (): Promise<void> => volumes.lock('brief', { owner: 'move', reason: 'is being moved' })

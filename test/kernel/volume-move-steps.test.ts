@@ -209,12 +209,12 @@ describe('the steps of a move on its nodes', () => {
   })
 
   it('stop a running pass when the copy is discarded', async () => {
-    execFileSync('truncate', ['-s', '1T', join(source.volumes.folder('data'), 'endless')])
+    write(source, 'data', randomBytes(8 << 20))
     await run('measure', 'offer')
-    const refused = assert.rejects(steps.first(), { kind: 'cancelled' })
-    await eventually('the copy has begun', () => existsSync(join(target.root, '.incoming/move1/data/_data/endless')))
-    await steps.discard()
-    await refused
+    let discarded: Promise<unknown> | undefined
+    target.onReceived = () => void (discarded ??= steps.discard())
+    await assert.rejects(steps.first(), { kind: 'cancelled' })
+    await discarded
     assert.deepEqual(incoming(), [])
   })
 

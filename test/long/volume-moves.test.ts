@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { MovePhase } from '#model/data/volume-move.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
@@ -180,7 +181,19 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
     /** The last pass has to send what was written after the first, so a slow link makes it last too. */
     const startMove = async (): Promise<void> => {
       await slowDown(home, '80mbit')
+      const writeBallast = (name: string): void =>
+        writeFileSync(join(home.dataRoot, 'volumes/pgdata/_data', name), randomBytes(30 * 2 ** 20))
+      rmSync(join(home.dataRoot, 'volumes/pgdata/_data/for-last-pass'), { force: true })
+      writeBallast('for-first-pass')
       await manager.skep('volume', 'move', '--detach', 'pgdata', other.name)
+      if (phase === 'finishing') {
+        const findArrived = (): Promise<string> =>
+          other.runOk('find', [join(other.dataRoot, 'volumes/.incoming'), '-type', 'f', '-print', '-quit'])
+        await eventually('the first pass has listed the files', async () => (await findArrived()) !== '', {
+          timeoutMs: 120_000,
+        })
+        writeBallast('for-last-pass')
+      }
       await waitForPhase(phase)
       await slowDown(home, '1mbit')
     }

@@ -16,6 +16,7 @@ import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-step
 import type { Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { systemClock } from '#sys/system-clock.js'
+import { systemRng } from '#sys/system-rng.js'
 import { HostPeers, type PeerRequest } from '#wire/peer/peers.js'
 import { noAnswers } from './asked-nodes.js'
 import { MemoryKeyValue } from './memory-key-value.js'
@@ -79,6 +80,11 @@ export class MoveNode {
   keepMs = 3600_000
   /** Called with the size of each chunk that this node gets from another. */
   onReceived: (bytes: number) => void = () => undefined
+  /** Each fall back to rsync logs one. */
+  readonly warnings: unknown[] = []
+  /** The forms in which copies have been sent to this node. */
+  readonly forms: string[] = []
+  moments!: VolumeMoments
   volumes!: VolumeStore
   moves!: NodeMoves
   standbys!: NodeStandbys
@@ -103,32 +109,36 @@ export class MoveNode {
     await this.volumes.recover()
     this.peers = new HostPeers()
     this.peers.useClient({ open: (request) => this.open(request) })
+    const log = { ...nullLogger, warn: (...line: unknown[]) => void this.warnings.push(line) }
+    const moments = new VolumeMoments({
+      volumes: this.volumes,
+      environment,
+      clock,
+      ids: idSource(systemRng),
+      log,
+      engine: { findVolumesBeside: (name) => [name], whileWritersFrozen: (_names, _signal, work) => work(0) },
+    })
+    await moments.recover()
+    this.moments = moments
     this.moves = new NodeMoves({
+      moments,
       volumes: this.volumes,
       peers: this.peers,
       keepMs,
       environment,
       clock,
-      log: nullLogger,
+      log,
       records: store.bucket('volume-moves'),
       runningUsers: (volume) => this.running.get(volume) ?? [],
     })
     this.moves.begin()
-    const moments = new VolumeMoments({
-      volumes: this.volumes,
-      environment,
-      clock,
-      ids: idSource(seededRng(2)),
-      log: nullLogger,
-      engine: { findVolumesBeside: (name) => [name], whileWritersFrozen: (_names, _signal, work) => work(0) },
-    })
-    await moments.recover()
     this.standbys = new NodeStandbys({
       volumes: this.volumes,
       moments,
       peers: this.peers,
       environment,
       clock,
+      log,
       records: store.bucket('volume-standbys'),
       runningUsers: (volume) => this.running.get(volume) ?? [],
       onAdopted: (volumes) => this.moves.departures.forget(volumes),
@@ -177,6 +187,7 @@ export class MoveNode {
     if (!handler) return Promise.reject(unavailable(`node ${nodeId} is down`))
     return new Promise((resolve, reject) => {
       const accept = (): Duplex => {
+        this.forms.push((request as { form?: string }).form ?? 'rsync')
         resolve(ours)
         return theirs
       }

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs'
-import { lstat, mkdir, rename } from 'node:fs/promises'
+import { lstat, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { conflict, internal, invalid } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { checkRoom } from '#engine/volume/room.js'
+import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { isCapture } from '#engine/volume/volume-moments.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
@@ -120,7 +121,7 @@ export class Restorer {
       if (!(await lstat(join(target, name)).catch(() => undefined))?.isDirectory())
         throw internal(`backup ${snapshotId.slice(0, 8)} lacks volume ${name}: restore an earlier one with --at`)
       await mkdir(join(this.folderOf(id), name), { mode: 0o755 })
-      await rename(join(target, name), join(this.folderOf(id), name, '_data'))
+      await moveToDataFolder(join(target, name), join(this.folderOf(id), name, '_data'), process.env, request.signal)
     }
     await syncFileSystem(target)
   }

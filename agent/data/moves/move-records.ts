@@ -1,7 +1,8 @@
-import type { Clock } from '#base/clock.js'
 import { conflict } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
+import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
+import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { Departure } from '#model/data/volume-move-steps.js'
@@ -19,6 +20,8 @@ export interface VolumeDetails extends TreeSize {
   name: string
   labels: Record<string, string>
   createdMs: number
+  /** Whether the source understands a `WantedCopy`. One of an older release does not. */
+  hasVersions?: boolean
 }
 
 /** What a node stores about a move, by its id. It outlives the move, so that a former leader's step is refused. */
@@ -41,7 +44,7 @@ export function outOfOrder(moveId: string, step: string, record: MoveRecord | un
   return conflict(`the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`)
 }
 
-/** The service of `Peers` that sends a volume. Its request is a `CopyRequest`. */
+/** The service of `Peers` that sends a volume. Its request is a `CopyRequest` and a `WantedCopy`. */
 export const copyService = 'volume-copy'
 
 export interface CopyRequest {
@@ -50,15 +53,14 @@ export interface CopyRequest {
   isLast: boolean
 }
 
-export interface MoveDeps {
+export interface MoveDeps extends CaptureDeps {
+  moments: Pick<VolumeMoments, 'beginMove' | 'newVersion' | 'kept'>
   volumes: VolumeStore
   records: Bucket<MoveRecord>
   peers: Peers
   runningUsers(volume: string): RunningUser[]
   /** How long an old copy is kept. 0 keeps it until it is removed by hand. */
   keepMs: number
-  environment: NodeJS.ProcessEnv
-  clock: Clock
 }
 
 /** When a copy that is set aside now is removed. */

@@ -1,8 +1,9 @@
 import { delay } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { sendTree } from '#engine/volume/tree-copy.js'
 import { measureTree } from '#engine/volume/tree-size.js'
+import type { MovePasses } from '#engine/volume/volume-moments.js'
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
 import type { Departure, MoveStep } from '#model/data/volume-move-steps.js'
 import { flag, shape, text } from '#model/json-check.js'
@@ -30,6 +31,7 @@ interface Offer {
   volumes: readonly string[]
   /** Cuts the streams of the offer. */
   revoked: AbortController
+  passes: MovePasses
 }
 
 /** The steps of a move on the node that has the volumes. See `MoveStep`. */
@@ -47,13 +49,19 @@ export class MoveSource {
       const [labels, createdMs] = [volumes.labelsOf(name), volumes.createdMsOf(name)]
       details.push({ name, labels, createdMs, ...(await measureTree(volumes.folder(name), environment, signal)) })
     }
-    return details
+    return details.map((volume) => ({ ...volume, hasVersions: true }))
   }
 
   offer(moveId: string, volumes: readonly string[], targetId: string): void {
     const record = this.deps.records.get(moveId)
     if (isOver(record)) throw outOfOrder(moveId, 'offer', record)
-    if (!this.offers.has(moveId)) this.offers.set(moveId, { targetId, volumes, revoked: new AbortController() })
+    if (!this.offers.has(moveId))
+      this.offers.set(moveId, {
+        targetId,
+        volumes,
+        revoked: new AbortController(),
+        passes: this.deps.moments.beginMove(),
+      })
   }
 
   /** Sends a volume to the node that it was offered to. */
@@ -66,9 +74,9 @@ export class MoveSource {
       throw new StatusError('forbidden', 'the volume was not offered to this node')
     this.checkMovable(volume)
     if (isLast && !this.isQuiet(moveId, volume)) throw unavailable(`the source does not hold volume ${volume} yet`)
-    const { volumes, environment } = this.deps
+    const wanted = wantedCopy(call.request, 'request')
     const signal = AbortSignal.any([call.signal, offer.revoked.signal])
-    await sendTree(call.accept(), { folder: volumes.folder(volume), isExact: isLast, environment, signal })
+    await offer.passes.send(volume, isLast, { wanted, accept: () => call.accept(), signal })
   }
 
   async hold(moveId: string, names: string[], signal: AbortSignal): Promise<void> {
@@ -93,7 +101,7 @@ export class MoveSource {
     const record = records.get(moveId)
     if (record?.state === 'setAside') return
     if (record?.state !== 'held') throw outOfOrder(moveId, 'setAside', record)
-    this.revoke(moveId)
+    await this.revoke(moveId)
     if (departure?.slots.length) await records.put(moveId, { ...record, departure })
     // Without the lock, a volume of that name is a new one that was created after a crash further down.
     for (const name of names.filter((one) => volumes.lockOf(one)?.owner === moveId))
@@ -133,12 +141,12 @@ export class MoveSource {
     const record = this.deps.records.get(moveId)
     if (record?.state === 'released') return
     if (record && record.state !== 'held') throw outOfOrder(moveId, 'release', record)
-    this.revoke(moveId)
+    await this.revoke(moveId)
     await this.end(moveId, 'released', names)
   }
 
-  revokeAll(): void {
-    for (const moveId of this.offers.keys()) this.revoke(moveId)
+  async revokeAll(): Promise<void> {
+    await Promise.all([...this.offers.keys()].map((moveId) => this.revoke(moveId)))
   }
 
   private async waitForTasks(name: string, signal: AbortSignal): Promise<void> {
@@ -150,16 +158,18 @@ export class MoveSource {
     }
   }
 
-  private revoke(moveId: string): void {
-    this.offers.get(moveId)?.revoked.abort()
+  private async revoke(moveId: string): Promise<void> {
+    const offer = this.offers.get(moveId)
     this.offers.delete(moveId)
+    offer?.revoked.abort()
+    await offer?.passes[Symbol.asyncDispose]()
   }
 
   private async end(moveId: string, state: MoveState, names: string[]): Promise<void> {
     for (const name of names) await this.deps.volumes.unlock(name, moveId)
     await this.save(moveId, state, names)
     // An offer may have arrived meanwhile.
-    this.revoke(moveId)
+    await this.revoke(moveId)
   }
 
   private save(moveId: string, state: MoveState, volumes: string[]): Promise<void> {

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { conflict, internal } from '#base/errors.js'
+import { receiveCopy } from '#engine/volume/capture/receive-copy.js'
+import { removeCopies } from '#engine/volume/capture/subvolumes.js'
 import { checkRoom, NoRoomError } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { receiveTree } from '#engine/volume/tree-copy.js'
 import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
 import { asideName } from '#model/data/kept-volume.js'
-import { removeTree } from '#sys/remove-tree.js'
 import {
   copyService,
   keptUntilMs,
@@ -28,6 +28,9 @@ interface CopyStep {
 
 /** The steps of a move on the node that gets the volumes. See `MoveStep`. */
 export class MoveTarget {
+  /** By move and volume: what the last whole pass has left. Without that, a pass compares everything. */
+  private readonly versions = new Map<string, Map<string, string | undefined>>()
+
   constructor(private readonly deps: MoveDeps) {}
 
   async prepare(moveId: string, details: VolumeDetails[]): Promise<void> {
@@ -59,7 +62,7 @@ export class MoveTarget {
       await this.receiveAll(moveId, record.details ?? [], step)
     } catch (thrown) {
       // Free the disk at once: nothing can be stored on it, not even that the move has failed.
-      if (thrown instanceof NoRoomError) await removeTree(this.folderOf(moveId))
+      if (thrown instanceof NoRoomError) await removeCopies(this.folderOf(moveId), this.deps.environment)
       throw thrown
     }
     await this.save(moveId, { ...record, state: step.isLast ? 'complete' : 'copied' })
@@ -97,21 +100,36 @@ export class MoveTarget {
   }
 
   private async receiveAll(moveId: string, details: readonly VolumeDetails[], step: CopyStep): Promise<void> {
-    const { peers, environment } = this.deps
+    const { peers, moments } = this.deps
     const { sourceId: nodeId, isLast, signal } = step
+    const versions = this.versions.get(moveId) ?? new Map<string, string | undefined>()
+    this.versions.set(moveId, versions)
     let doneBytes = 0
-    for (const { name, bytes } of details) {
+    for (const { name, bytes, hasVersions } of details) {
       await mkdir(this.folderOf(moveId), { recursive: true, mode: 0o700 })
       const folder = join(this.folderOf(moveId), name, '_data')
-      await mkdir(folder, { recursive: true, mode: 0o755 })
       const request: CopyRequest = { moveId, volume: name, isLast }
-      const stream = await peers.open({ nodeId, service: copyService, request }, signal)
+      const version = hasVersions ? moments.newVersion() : undefined
+      const base = (await isEmptyFolder(folder)) ? '' : versions.get(name)
+      versions.delete(name)
       let receivedBytes = 0
-      await receiveTree(stream, { folder, isExact: isLast, environment, signal }, (count) => {
-        receivedBytes += count
-        // Holes arrive as zeros, and the volume may have grown.
-        step.onProgress(doneBytes + Math.min(receivedBytes, bytes))
+      const { form } = await receiveCopy(this.deps, {
+        folder,
+        snapshots: join(this.folderOf(moveId), '.received', name),
+        version,
+        base,
+        wantsWholeSnapshot: base === '',
+        isExact: isLast,
+        open: (wanted) => peers.open({ nodeId, service: copyService, request: { ...request, ...wanted } }, signal),
+        onBytes: (count) => {
+          receivedBytes += count
+          // Holes may arrive as zeros, and the volume may have grown.
+          step.onProgress(doneBytes + Math.min(receivedBytes, bytes))
+        },
+        signal,
       })
+      // rsync has read the volume at another time than the source has noted for this version.
+      if (form !== 'rsync') versions.set(name, version)
       doneBytes += bytes
       step.onProgress(doneBytes)
     }
@@ -135,8 +153,9 @@ export class MoveTarget {
   }
 
   private async cleanUp(moveId: string, names: readonly string[]): Promise<void> {
+    this.versions.delete(moveId)
     for (const name of names) await this.deps.volumes.unlock(name, moveId)
-    await removeTree(this.folderOf(moveId))
+    await removeCopies(this.folderOf(moveId), this.deps.environment)
   }
 
   private folderOf(moveId: string): string {

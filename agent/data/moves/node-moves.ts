@@ -1,10 +1,9 @@
 import { withTimeout, type Timer } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
-import type { Logger } from '#base/log.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { stepAnswerWithinMs, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
-import { count, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
+import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { Departures } from './departures.js'
 import { copyService, isOver, type MoveDeps, type VolumeDetails } from './move-records.js'
 import { MoveSource } from './move-source.js'
@@ -15,7 +14,14 @@ const sweepEveryMs = 60_000
 const rememberMs = 24 * 3600_000
 
 const volumeDetails = listOf(
-  shape<Partial<VolumeDetails>>({ name: text, labels: mapOf(text), createdMs: fraction, bytes: count, inodes: count }),
+  shape<Partial<VolumeDetails>>({
+    name: text,
+    labels: mapOf(text),
+    createdMs: fraction,
+    bytes: count,
+    inodes: count,
+    hasVersions: flag,
+  }),
 )
 
 /** A step that runs, or whose result the leader has not fetched. */
@@ -38,7 +44,7 @@ export class NodeMoves {
   private readonly turns = new KeyedSequencer()
   private timer: Timer | undefined
 
-  constructor(private readonly deps: MoveDeps & { log: Logger }) {
+  constructor(private readonly deps: MoveDeps) {
     this.departures = new Departures(deps)
     this.source = new MoveSource(deps)
     this.target = new MoveTarget(deps)
@@ -58,10 +64,10 @@ export class NodeMoves {
   async end(): Promise<void> {
     this.timer?.cancel()
     this.timer = undefined
-    this.source.revokeAll()
+    const revoked = this.source.revokeAll()
     const jobs = [...this.jobs.values()]
     for (const job of jobs) job.cancel.abort(unavailable('the node is stopping'))
-    await Promise.allSettled(jobs.map((job) => job.done))
+    await Promise.allSettled([revoked, ...jobs.map((job) => job.done)])
   }
 
   /** Ends all moves, for a node that has left its swarm and gets no more steps. */
@@ -158,6 +164,7 @@ export class NodeMoves {
     for (const { key, value } of records.list())
       if (isOver(value) && !value.departure && clock.nowMs() - value.changedMs > rememberMs) await records.delete(key)
     await volumes.removeExpired()
+    await this.deps.moments.kept.sweep()
   }
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { withTimeout } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { versionText } from '#engine/volume/capture/send-copy.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
@@ -19,6 +20,8 @@ const copyDetails = listOf(
     isEmpty: flag,
     bytes: count,
     inodes: count,
+    version: versionText,
+    isFullyCompared: flag,
   }),
 )
 
@@ -64,6 +67,7 @@ export class NodeStandbys {
       await records.delete(id)
     }
     this.copies.clear()
+    await this.deps.moments.kept.forgetAll()
   }
 
   /** Starts the step unless it is running, and reports when it is done, or after a second that it is not. */
@@ -77,6 +81,8 @@ export class NodeStandbys {
       if (!/^\w[\w-]{0,63}$/.test(id)) throw invalid(`invalid id in a step of a standby copy: ${JSON.stringify(id)}`)
     if (step.step === 'inspect') return { ...(await this.source.inspect(step.volumes)), isDone: true }
     if (step.step === 'describe') return { copy: this.copiesOf(step.standbyId).describe(), isDone: true }
+    // It may arrive late, and must not end a step of this node as a standby.
+    if (step.step === 'forget') return this.source.forget(step.standbyId).then(() => ({ isDone: true }))
     const job = this.findJob(step)
     const stillRunning = new Error('the step is still running')
     let isRunning = false
@@ -119,7 +125,8 @@ export class NodeStandbys {
       this.copies.delete(standbyId)
       return { kept }
     } else throw new StatusError('unsupported', 'this node does not know that step of a standby copy: upgrade it')
-    return { kept: copies.listKept() }
+    const mismatch = copies.describeMismatch()
+    return { kept: copies.listKept(), ...(mismatch !== undefined && { mismatch }) }
   }
 
   private copiesOf(standbyId: string): StandbyCopies {

@@ -1,19 +1,17 @@
 import { existsSync } from 'node:fs'
-import { mkdir, readdir } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
-import { programEnvironment } from '#engine/volume/programs.js'
+import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolumes.js'
 import { checkRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
-import { receiveTree } from '#engine/volume/tree-copy.js'
 import { isEmptyFolder, measureTree, type TreeSize } from '#engine/volume/tree-size.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { StandbyReport, VolumeMark } from '#model/data/volume-standby-steps.js'
-import { exec } from '#sys/exec.js'
-import { removeTree } from '#sys/remove-tree.js'
+import { SpareVolume } from './spare-volume.js'
 import {
   momentService,
   type CopyDetails,
@@ -26,6 +24,8 @@ import {
 
 /** Beside the volumes, so that a rename makes a volume of a copy. No volume's name begins with a dot. */
 export const standbyFolder = '.standby'
+/** Beside the generations: the btrfs snapshots of each volume that the next round builds on. */
+const receivedFolder = 'received'
 
 export interface Incoming {
   roundId: string
@@ -39,10 +39,13 @@ export interface Incoming {
  * The steps on the standby, for one record. The caller runs them one after another. See `StandbyStep`.
  *
  * A pass writes in place, into the spare generation. One write of the record then makes that the good one. Where files
- * can share blocks, the spare generation is a new reflink of the good one. Elsewhere it is the good one before that.
+ * can share blocks, the spare generation is a new snapshot or reflink of the good one. Elsewhere it is the good one
+ * before that, which first catches up.
  */
 export class StandbyCopies {
   private prepared: { roundId: string; timeMs: number; canShare: boolean } | undefined
+  /** By volume. */
+  private readonly spares = new Map<string, SpareVolume>()
 
   constructor(
     private readonly deps: StandbyDeps,
@@ -77,7 +80,7 @@ export class StandbyCopies {
     const next = { name: this.spare, volumes: details, momentMs: prepared.timeMs + incoming.afterMs, roundId }
     const others = originals.filter(({ name }) => !details.some((volume) => volume.name === name))
     await this.replaceGood(next, [...details, ...others])
-    if (prepared.canShare) await removeTree(this.pathOf(this.spare))
+    if (prepared.canShare) await this.remove(this.spare)
   }
 
   /** Returns the volumes that were kept aside. */
@@ -85,9 +88,9 @@ export class StandbyCopies {
     this.prepared = undefined
     await this.finishBegun()
     // First, because nothing can be stored on a full disk.
-    await removeTree(this.pathOf(this.spare))
+    await this.remove(this.spare)
     if (this.record.good) await this.replaceGood(undefined, originals)
-    await removeTree(this.pathOf())
+    await this.remove()
     const kept = this.listKept()
     if (kept.length === 0) await this.deps.records.delete(this.id)
     return kept
@@ -105,9 +108,15 @@ export class StandbyCopies {
     if (this.record.adoption?.moveId === moveId) return
     for (const { name } of this.needGood().volumes) this.checkUnused(name)
     // The tasks will need the room.
-    await removeTree(this.pathOf(this.spare))
+    await this.remove(this.spare)
     await this.save({ ...this.record, adoption: { moveId, isDone: false } })
     await this.finishBegun()
+  }
+
+  /** Says which copy the last full comparison has found to be wrong. */
+  describeMismatch(): string | undefined {
+    const found = this.record.good?.volumes.find(({ name }) => this.spares.get(name)?.hasMismatch)
+    return found && `the standby copy of volume ${found.name} differed from the moment that it was made of`
   }
 
   listKept(): string[] {
@@ -136,7 +145,7 @@ export class StandbyCopies {
     }
     await this.deps.onAdopted(good.volumes.map(({ name }) => name))
     await this.save({ kept, adoption: { ...adoption, isDone: true } })
-    await removeTree(this.pathOf())
+    await this.remove()
   }
 
   /** Of the former good generation, the volumes are kept aside that may be the only copy of their data. */
@@ -160,12 +169,12 @@ export class StandbyCopies {
       await fill(AbortSignal.any([signal, room.signal]))
     } catch (thrown) {
       const cause: unknown = room.signal.aborted ? room.signal.reason : thrown
-      if (cause instanceof NoRoomError) await removeTree(this.pathOf(this.spare))
+      if (cause instanceof NoRoomError) for (const folder of [this.spare, receivedFolder]) await this.remove(folder)
       throw cause
     }
   }
 
-  /** Only saves the pass work, so a copy that is cut off or fails does no harm. */
+  /** Makes the spare generation equal to the good one, so that the primary has to send only its changes. */
   private async seedSpare(canShare: boolean, signal: AbortSignal): Promise<void> {
     const { good } = this.record
     await mkdir(this.pathOf(this.spare), { recursive: true })
@@ -174,15 +183,9 @@ export class StandbyCopies {
       ({ name }) => this.has(good, name) && !existsSync(this.pathOf(this.spare, name)),
     )
     if (!canShare) await checkRoom(this.pathOf(), sumOf(missing))
-    for (const { name } of missing) {
-      const paths = [this.pathOf(good.name, name), this.pathOf(this.spare, name)]
-      const env = programEnvironment(this.deps.environment)
-      await exec('setpriv', ['--pdeathsig', 'KILL', 'cp', '-aT', '--reflink=auto', ...paths], {
-        env,
-        outputBytesMax: 2000,
-        signal,
-      })
-      signal.throwIfAborted()
+    for (const { name, version } of good.volumes.filter((volume) => this.has(good, volume.name))) {
+      const [from, to] = [this.pathOf(good.name, name, '_data'), this.pathOf(this.spare, name, '_data')]
+      await this.spareOf(name).catchUp(from, to, version, signal)
     }
   }
 
@@ -193,8 +196,8 @@ export class StandbyCopies {
   ): Promise<void> {
     const { peers, environment } = this.deps
     const { spare } = this
-    for (const name of await readdir(this.pathOf(spare)))
-      if (!details.some((volume) => volume.name === name)) await removeTree(this.pathOf(spare, name))
+    const names = details.map(({ name }) => name)
+    for (const folder of [spare, receivedFolder]) await removeOtherCopies(this.pathOf(folder), names, environment)
     const [wanted, present] = [sumOf(details), await measureTree(this.pathOf(spare), environment, signal)]
     // A first copy is of little use if no second one fits beside it.
     const count = canShare || this.record.good ? 1 : 2
@@ -202,13 +205,32 @@ export class StandbyCopies {
       bytes: count * wanted.bytes - present.bytes,
       inodes: count * wanted.inodes - present.inodes,
     })
-    for (const { name } of details) {
-      const folder = this.pathOf(spare, name, '_data')
-      await mkdir(folder, { recursive: true, mode: 0o755 })
-      const request: MomentRequest = { standbyId: this.id, roundId, volume: name }
-      const stream = await peers.open({ nodeId: primaryId, service: momentService, request }, signal)
-      await receiveTree(stream, { folder, isExact: true, environment, signal }, () => undefined)
+    for (const volume of details) {
+      const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name }
+      await this.spareOf(volume.name).receive(volume, {
+        folder: this.pathOf(spare, volume.name, '_data'),
+        snapshots: this.pathOf(receivedFolder, volume.name),
+        wantsWholeSnapshot: await checkRoom(this.pathOf(), volume).then(
+          () => true,
+          () => false,
+        ),
+        isExact: true,
+        open: (copy) =>
+          peers.open({ nodeId: primaryId, service: momentService, request: { ...request, ...copy } }, signal),
+        onBytes: () => undefined,
+        signal,
+      })
     }
+  }
+
+  private spareOf(name: string): SpareVolume {
+    const spare = this.spares.get(name) ?? new SpareVolume(this.deps)
+    this.spares.set(name, spare)
+    return spare
+  }
+
+  private remove(...parts: string[]): Promise<void> {
+    return removeCopies(this.pathOf(...parts), this.deps.environment)
   }
 
   private needGood(): Generation {

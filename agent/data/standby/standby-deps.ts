@@ -1,5 +1,5 @@
-import type { Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
+import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { RunningUser } from '#engine/volume/volume-record.js'
@@ -10,6 +10,9 @@ import type { Peers } from '#wire/peer/peers.js'
 /** What the primary tells the standby about a volume, as of the moment. */
 export interface CopyDetails extends VolumeMark, TreeSize {
   labels: Record<string, string>
+  /** These two are those of the `Moment`. A primary of an older release gives neither. */
+  version?: string
+  isFullyCompared?: boolean
 }
 
 /** One of the two directories with a copy of each volume. */
@@ -35,7 +38,7 @@ export interface CopyRecord {
   kept: string[]
 }
 
-/** The service of `Peers` that sends a volume of a moment. Its request is a `MomentRequest`. */
+/** The service of `Peers` that sends a volume of a moment. Its request is a `MomentRequest` and a `WantedCopy`. */
 export const momentService = 'volume-moment'
 
 export interface MomentRequest {
@@ -44,14 +47,12 @@ export interface MomentRequest {
   volume: string
 }
 
-export interface StandbyDeps {
+export interface StandbyDeps extends CaptureDeps {
   volumes: VolumeStore
-  moments: Pick<VolumeMoments, 'capture'>
+  moments: Pick<VolumeMoments, 'capture' | 'kept'>
   records: Bucket<CopyRecord>
   peers: Peers
   runningUsers(volume: string): RunningUser[]
   /** Called when copies have become volumes. */
   onAdopted(volumes: readonly string[]): Promise<void>
-  environment: NodeJS.ProcessEnv
-  clock: Clock
 }

@@ -1,7 +1,7 @@
 import type { Timer } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { sendTree } from '#engine/volume/tree-copy.js'
 import { isEmptyFolder, measureTree } from '#engine/volume/tree-size.js'
 import type { Moment } from '#engine/volume/volume-moments.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
@@ -48,7 +48,7 @@ export class StandbySource {
   async capture(
     { standbyId, roundId, targetId, volumes: names }: StandbyStep & { step: 'capture' },
     signal: AbortSignal,
-  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method'>> {
+  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method' | 'mismatch'>> {
     const { volumes, moments, environment, clock } = this.deps
     const [startMs, monotonicStartMs] = [clock.nowMs(), clock.monotonicMs()]
     await this.release(standbyId)
@@ -56,7 +56,8 @@ export class StandbySource {
     const before = names.map((name) => ({ name, createdMs: volumes.createdMsOf(name) }))
     await checkRsync(environment)
     const [first = '', ...others] = names
-    const moment = await moments.capture(first, signal, others)
+    const moment = await moments.capture(first, signal, others, standbyId)
+    const { version, isFullyCompared, pauseMs, method, mismatch } = moment
     try {
       // The two differ only if the clock was set meanwhile.
       const sinceStartMs = clock.monotonicMs() - monotonicStartMs
@@ -72,7 +73,13 @@ export class StandbySource {
       const offer = { roundId, targetId, volumes: names, moment, revoked: new AbortController() }
       this.offers.set(standbyId, offer)
       this.releaseWhenIdle(standbyId, offer)
-      return { afterMs: Math.max(0, afterMs), details, pauseMs: moment.pauseMs, method: moment.method }
+      return {
+        afterMs: Math.max(0, afterMs),
+        details: details.map((one) => ({ ...one, version, isFullyCompared })),
+        pauseMs,
+        method,
+        ...(mismatch !== undefined && { mismatch }),
+      }
     } catch (thrown) {
       await moment[Symbol.asyncDispose]()
       throw thrown
@@ -83,7 +90,9 @@ export class StandbySource {
   async serve(call: PeerCall): Promise<void> {
     const { standbyId = '', roundId = '', volume = '' } = momentRequest(call.request, 'request')
     const offer = this.offers.get(standbyId)
-    if (offer?.roundId !== roundId) throw unavailable('the primary no longer has the moment of this copy')
+    const wanted = wantedCopy(call.request, 'request')
+    if (offer?.roundId !== roundId || (wanted.version !== undefined && wanted.version !== offer.moment.version))
+      throw unavailable('the primary no longer has the moment of this copy')
     if (offer.targetId !== call.nodeId || !offer.volumes.includes(volume))
       throw new StatusError('forbidden', 'the volume was not offered to this node')
     const { moment, revoked } = offer
@@ -91,14 +100,13 @@ export class StandbySource {
     const signal = AbortSignal.any([call.signal, revoked.signal, moment.signal])
     offer.idleTimer?.cancel()
     try {
-      const { environment } = this.deps
-      await sendTree(call.accept(), { folder: folderIn(moment, volume), isExact: true, environment, signal })
+      await moment.send(volume, { wanted, accept: () => call.accept(), signal })
     } finally {
       this.releaseWhenIdle(standbyId, offer)
     }
   }
 
-  /** Removes the moment of this round, or without one of any round. */
+  /** Ends the moment of this round, or without one of any round. */
   async release(standbyId: string, roundId?: string): Promise<void> {
     const offer = this.offers.get(standbyId)
     if (!offer || (roundId !== undefined && offer.roundId !== roundId)) return
@@ -107,6 +115,11 @@ export class StandbySource {
     // First, so that no stream ends well after it has read a moment that is half removed.
     offer.revoked.abort(unavailable('the round has ended'))
     await offer.moment[Symbol.asyncDispose]()
+  }
+
+  async forget(standbyId: string): Promise<void> {
+    await this.release(standbyId)
+    await this.deps.moments.kept.forget(standbyId)
   }
 
   async releaseAll(): Promise<void> {

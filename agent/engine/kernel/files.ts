@@ -62,6 +62,27 @@ export function findData(fd: number, offsetBytes: number): { start: number; end:
   }
 }
 
+const lseekInPool = asyncSyscall<[number, number, number]>('off_t lseek(int fd, off_t offset, int whence)')
+
+/** As the start of `findData`, or infinity. It waits on another thread for a write that has the file locked. */
+export function findDataStart(fd: number, offsetBytes: number): Promise<number> {
+  // Only the second call can tell the end of the data from an error.
+  return lseekInPool(fd, offsetBytes, seekData).catch(() => findData(fd, offsetBytes)?.start ?? Infinity)
+}
+
+const ioctlInPool = asyncSyscall<[number, number, number]>('int ioctl(int fd, unsigned long request, long argument)')
+
+/** FICLONE of linux/fs.h. */
+const cloneRequest = 0x4004_9409
+
+/** Lets a file share all blocks of another: a reflink (ioctl_ficlone(2)). False if that fails. */
+export function cloneContent(sourceFd: number, targetFd: number): Promise<boolean> {
+  return ioctlInPool(targetFd, cloneRequest, sourceFd).then(
+    () => true,
+    () => false,
+  )
+}
+
 const renameat2 = syscall<[number, string, number, string, number]>(
   'int renameat2(int oldfd, const char *oldpath, int newfd, const char *newpath, unsigned int flags)',
 )

@@ -20,6 +20,7 @@ const setCall = syscall<[Uint8Array, string, Uint8Array, number, number]>(
 const getCall = syscall<[Uint8Array, string, Uint8Array, number]>(
   'ssize_t lgetxattr(const void *path, const char *name, void *value, size_t size)',
 )
+const removeCall = syscall<[Uint8Array, string]>('int lremovexattr(const void *path, const char *name)')
 const listCall = syscall<[Uint8Array, Uint8Array, number]>(
   'ssize_t llistxattr(const void *path, void *list, size_t size)',
 )
@@ -44,6 +45,11 @@ export function setXattr(path: RawPath, name: string, value: Uint8Array | string
   // An empty buffer must not be passed as the null pointer, so an empty value uses a buffer of one byte.
   const given = bytes.length === 0 ? new Uint8Array(1) : bytes
   withDetail(`${name} of ${printablePath(path)}`, () => setCall(cPath(path), name, given, bytes.length, 0))
+}
+
+/** Throws `SystemCallError`. */
+export function removeXattr(path: RawPath, name: string): void {
+  withDetail(`${name} of ${printablePath(path)}`, () => removeCall(cPath(path), name))
 }
 
 let scratch: Uint8Array | undefined

@@ -3,8 +3,8 @@ import { finished, type Readable, type Writable } from 'node:stream'
 import { internal, unavailable } from '#base/errors.js'
 
 /*
- * What the sender of a copy writes: frames of a 32-bit length and rsync's bytes, then a length of 0, and then a text,
- * the verdict. Every byte of a volume passes here, so nothing is copied, and no promise is made for a chunk.
+ * What the sender of a copy writes: frames of a 32-bit length and a program's bytes, then a length of 0, and then a
+ * text, the verdict. Every byte of a volume passes here, so nothing is copied, and no promise is made for a chunk.
  */
 
 const lengthBytes = 4

@@ -32,6 +32,12 @@ export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Pr
     throw refuse(`it needs ${inodes} inodes, and the disk has ${ffree} free, of which a tenth are kept for containers`)
 }
 
+/** Whether the file system of `folder` has so little room that no copy should be kept only to save work. */
+export async function isNearlyFull(folder: string): Promise<boolean> {
+  const { bavail, blocks, bsize } = await statfs(folder)
+  return bavail * bsize < Math.min(reservedBytesMax, blocks * bsize * reservedShare)
+}
+
 /** Aborts its signal with `NoRoomError` when the file system of `folder` is about to become full. */
 export async function watchRoom(folder: string, clock: Clock): Promise<{ signal: AbortSignal } & Disposable> {
   const atStart = await statfs(folder)

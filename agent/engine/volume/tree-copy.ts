@@ -8,9 +8,8 @@ import { execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { openPipe } from '../kernel/posix-spawn.js'
 import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
-import { programEnvironment } from './programs.js'
+import { pipeBytes, programEnvironment, startProgram, type ProgramEnd } from './programs.js'
 import { NoRoomError } from './room.js'
-import { pipeBytes, startRsync, type RsyncEnd } from './rsync.js'
 import { surveyFiles } from './tree-size.js'
 
 /**
@@ -87,9 +86,9 @@ export async function sendTree(stream: Duplex, pass: Pass): Promise<void> {
   const framesWritten = writeFrames(output.readEnd, stream)
   // If rsync cannot be started, nothing waits for the frames.
   framesWritten.catch(() => undefined)
-  let rsync: ReturnType<typeof startRsync>
+  let rsync: ReturnType<typeof startProgram>
   try {
-    rsync = startRsync(args, {
+    rsync = startProgram(['rsync', ...args], {
       descriptors: ['ignore', 'ignore', 'output', output.writeEnd, 'input'],
       env: programEnvironment(environment),
       signal: AbortSignal.any([signal, failed.signal]),
@@ -154,7 +153,7 @@ async function runReceiver(
   onBytes: (count: number) => void,
 ): Promise<void> {
   const failed = new AbortController()
-  const { child, ended } = startRsync(['--server', '--daemon', `--config=${config}`, '.'], {
+  const { child, ended } = startProgram(['rsync', '--server', '--daemon', `--config=${config}`, '.'], {
     descriptors: ['input', 'output', 'output'],
     env: { ...programEnvironment(environment), SKEP_COPY: folder },
     signal: AbortSignal.any([signal, failed.signal]),
@@ -180,8 +179,8 @@ export async function copyTreeLocally(source: string, pass: Pass): Promise<void>
   const { folder, isExact, environment, signal } = pass
   await mkdir(folder, { recursive: true })
   await separateHardLinks(pass)
-  const { ended } = startRsync(
-    [...copyArguments, '--sparse', ...(isExact ? ['--checksum'] : []), `${source}/`, `${folder}/`],
+  const { ended } = startProgram(
+    ['rsync', ...copyArguments, '--sparse', ...(isExact ? ['--checksum'] : []), `${source}/`, `${folder}/`],
     {
       descriptors: ['ignore', 'ignore', 'output'],
       env: programEnvironment(environment),
@@ -206,7 +205,7 @@ async function separateHardLinks({ folder, environment, signal }: Pass): Promise
 }
 
 /** Why a pass failed. Undefined if it succeeded. The exit codes are those of rsync(1). */
-function findFailure({ code, messages }: RsyncEnd, isExact: boolean): string | undefined {
+function findFailure({ code, messages }: ProgramEnd, isExact: boolean): string | undefined {
   if (code === 0) return undefined
   // Files that vanish give 24, and files that shrink or change their type 23. The exact pass cannot cure these errors.
   const isLasting = /no space left|quota exceeded|not supported|not permitted|invalid argument/i.test(messages)

@@ -4,15 +4,24 @@ import { programEnvironment } from './programs.js'
 import { NoRoomError } from './room.js'
 
 /** Copies a directory that nobody changes to a new path, with hard links to its files. Throws `NoRoomError`. */
-export async function linkTree(
+export function linkTree(
   source: string,
   target: string,
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<void> {
+  return runCp(['--link', source, target], environment, signal)
+}
+
+/** Copies a tree with all its attributes. Throws `NoRoomError`. */
+export async function runCp(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<void> {
   // `--archive` would hide that an attribute is lost.
-  const flags = ['-RPT', '--link', '--preserve=mode,ownership,timestamps,xattr']
-  const { code, stderr } = await exec('setpriv', ['--pdeathsig', 'KILL', 'cp', ...flags, source, target], {
+  const flags = ['-RPT', '--preserve=mode,ownership,timestamps,xattr']
+  const { code, stderr } = await exec('setpriv', ['--pdeathsig', 'KILL', 'cp', ...flags, ...args], {
     env: programEnvironment(environment),
     outputBytesMax: 2000,
     signal,

@@ -1,20 +1,20 @@
-import { mkdir, readdir } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { unlessAborted } from '#base/abort.js'
-import type { Clock } from '#base/clock.js'
+import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
-import type { Logger } from '#base/log.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { maxPauseLabel, parseMaxPauseMs } from '#model/data/backup-labels.js'
-import { removeTree } from '#sys/remove-tree.js'
-import { checkRoom, watchRoom } from './room.js'
-import { checkRsync } from './rsync.js'
-import { canClone, CloneError, TreeClone } from './tree-clone.js'
-import { copyTreeLocally } from './tree-copy.js'
-import { measureTree, type TreeSize } from './tree-size.js'
+import { CaptureSeries } from './capture/capture-series.js'
+import type { CaptureDeps, CaptureMethod, Capturer } from './capture/capturer.js'
+import { KeptSeries, type SeriesLease } from './capture/kept-series.js'
+import { MovingVolume } from './capture/moving-volume.js'
+import { sendCopy, type CopyCall } from './capture/send-copy.js'
+import { removeCopies } from './capture/subvolumes.js'
+import { watchRoom } from './room.js'
 import type { VolumeStore } from './volume-store.js'
-import { syncFileSystem } from '../kernel/files.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
 
 const defaultPauseMaxMs = 30_000
@@ -22,19 +22,32 @@ const lockCheckEveryMs = 100
 
 /** Beside the volumes, because reflinks stay within a file system. No volume's name begins with a dot. */
 const momentsFolder = '.moments'
-/** What a reflinked file takes at most, apart from a long list of extents. */
-const clonedFileBytes = 4096
 
-/** Copies of volumes as they were at one time. Disposing removes them. */
+/** Copies of volumes as they were at one time. They can be read until the moment is disposed of. */
 export interface Moment extends AsyncDisposable {
   timeMs: number
   /** The volume that was asked for comes first. */
   volumes: { name: string; folder: string }[]
-  method: 'reflink' | 'copy'
-  /** 0 if no container was paused. */
+  /** Tells the moment from all others. */
+  version: string
+  /** The slowest that one of the volumes has needed. */
+  method: CaptureMethod
+  /** The sum of its freezes. 0 if no container was paused. */
   pauseMs: number
+  /** Whether no file was passed over. Copies on other nodes should then be checked too. */
+  isFullyCompared: boolean
+  /** Says which change only the last full comparison has found. */
+  mismatch: string | undefined
+  /** See `sendCopy`. */
+  send(volume: string, call: CopyCall): Promise<void>
   /** Aborted with the caller's signal, and when the disk is nearly full: stop reading and dispose of the moment. */
   signal: AbortSignal
+}
+
+/** The passes of one move. Disposing waits for the one that runs, and removes what they have kept. */
+export interface MovePasses extends AsyncDisposable {
+  /** Nothing may write to the volume during the last pass. See `sendCopy`. */
+  send(volume: string, isLast: boolean, call: CopyCall): Promise<void>
 }
 
 /** The engine's operations that a capture needs. */
@@ -47,32 +60,34 @@ interface VolumeWriters {
   ): Promise<T>
 }
 
-interface VolumeMomentsDeps {
+interface VolumeMomentsDeps extends CaptureDeps {
   volumes: VolumeStore
   engine: VolumeWriters
-  environment: NodeJS.ProcessEnv
-  clock: Clock
   ids: IdSource
-  log: Logger
 }
 
 /** A capture in progress. */
 interface Capture {
   names: string[]
-  /** Holds the copies, each under its volume's name. */
-  folder: string
+  version: string
+  series: CaptureSeries
   /** Stands in the place of a container's id while the capture has a volume mounted. */
   holder: string
   pauseMaxMs: number
+  /** Grows with each freeze. */
+  pauseMs: number
   signal: AbortSignal
 }
 
-type CopyVolume = (source: string, target: string, signal: AbortSignal) => Promise<void>
-type Taken = Pick<Moment, 'timeMs' | 'pauseMs' | 'method'>
+type CopyVolume = (name: string, source: string, signal: AbortSignal) => Promise<void>
 
 /** Captures one moment of a volume and of the volumes that its containers write to beside it. */
 export class VolumeMoments {
-  constructor(private readonly deps: VolumeMomentsDeps) {}
+  readonly kept: KeptSeries
+
+  constructor(private readonly deps: VolumeMomentsDeps) {
+    this.kept = new KeptSeries(deps)
+  }
 
   /** Removes the copies that a crash left. Call it before the first capture. */
   async recover(): Promise<void> {
@@ -84,40 +99,80 @@ export class VolumeMoments {
         })
       await this.remove(join(root, id))
     }
+    await this.kept.recover()
   }
 
   /**
    * `others` join the volumes that containers use beside it.
    * Of the other volumes, only directories in the data root are captured: a share may be far larger than this disk.
+   * With a `seriesId`, the copies are kept for the next moment with that id, which then costs only what has changed.
    * Throws `notFound`, `NoRoomError`, and `conflict` if a volume is being moved or the pause takes too long.
    */
-  async capture(name: string, callerSignal: AbortSignal, others: readonly string[] = []): Promise<Moment> {
-    const { volumes, engine, ids, clock } = this.deps
+  async capture(
+    name: string,
+    callerSignal: AbortSignal,
+    others: readonly string[] = [],
+    seriesId?: string,
+  ): Promise<Moment> {
+    const { volumes, engine, clock } = this.deps
     await volumes.inspect(name)
     const pauseMaxMs = parsePauseMax(name, volumes.labelsOf(name))
     const names = [...new Set([...engine.findVolumesBeside(name), ...others])].filter(
       (one) => one === name || volumes.isPlainFolder(one),
     )
-    const id = ids.hexId().slice(0, 16)
-    const folder = join(volumes.root, momentsFolder, id)
-    for (const one of names) await mkdir(join(folder, one), { recursive: true, mode: 0o700 })
-    const room = await watchRoom(folder, clock)
-    const signal = AbortSignal.any([callerSignal, room.signal])
-    const dispose = (): Promise<void> => {
-      room[Symbol.dispose]()
-      return this.remove(folder)
-    }
+    const version = this.newVersion()
+    const lease = seriesId === undefined ? this.leaseOnce(version) : await this.kept.lease(seriesId)
+    const { series } = lease
     using locks = this.watchLocks(names)
-    const capture = { names, folder, holder: holderOf(id), pauseMaxMs, signal: AbortSignal.any([signal, locks.signal]) }
+    let room: Awaited<ReturnType<typeof watchRoom>> | undefined
+    let ended: Promise<void> | undefined
+    const end = (isIntact: boolean): Promise<void> => {
+      room?.[Symbol.dispose]()
+      return (ended ??= lease.end(isIntact && !room?.signal.aborted))
+    }
     try {
-      const taken = (await this.captureByReflinks(capture)) ?? (await this.captureByCopy(capture))
-      const copies = names.map((one) => ({ name: one, folder: copyOf(capture, one) }))
-      return { ...taken, volumes: copies, signal, [Symbol.asyncDispose]: dispose }
+      const isFull = await series.begin(names)
+      room = await watchRoom(series.folder, clock)
+      const signal = AbortSignal.any([callerSignal, room.signal])
+      const capture = { names, version, series, holder: holderOf(version), pauseMaxMs, pauseMs: 0 }
+      const taken = await this.take({ ...capture, signal: AbortSignal.any([signal, locks.signal]) }, isFull)
+      return { ...taken, signal, [Symbol.asyncDispose]: () => end(true) }
     } catch (thrown) {
-      await dispose()
-      capture.signal.throwIfAborted()
+      await end(false)
+      for (const signal of [callerSignal, room?.signal, locks.signal]) signal?.throwIfAborted()
       throw thrown
     }
+  }
+
+  /** Only for plain volumes. */
+  beginMove(): MovePasses {
+    const { volumes, engine } = this.deps
+    const folder = join(volumes.root, momentsFolder, this.newVersion())
+    const moving = new Map<string, MovingVolume>()
+    const turns = new KeyedSequencer()
+    const send: MovePasses['send'] = (name, isLast, call) => {
+      call.signal.throwIfAborted()
+      const volume = moving.get(name) ?? new MovingVolume(this.deps, join(folder, name))
+      moving.set(name, volume)
+      // A host that cannot freeze containers can still move their volumes.
+      const interruptWriters = (): Promise<boolean> =>
+        engine.whileWritersFrozen([name], call.signal, () => Promise.resolve(true)).catch(() => false)
+      return volume.send(call, { source: volumes.folder(name), ...(!isLast && { interruptWriters }) })
+    }
+    return {
+      send: (...args) => turns.run(folder, () => send(...args)),
+      [Symbol.asyncDispose]: () => turns.run(folder, () => this.remove(folder)),
+    }
+  }
+
+  /** A name for a state of a copy. */
+  newVersion(): string {
+    return this.deps.ids.hexId().slice(0, 16)
+  }
+
+  private leaseOnce(version: string): SeriesLease {
+    const folder = join(this.deps.volumes.root, momentsFolder, version)
+    return { series: new CaptureSeries(this.deps, folder), end: () => this.remove(folder) }
   }
 
   /** A move waits for the capture while its task is down, so the capture gives way. */
@@ -135,52 +190,60 @@ export class VolumeMoments {
     return { signal: locked.signal, [Symbol.dispose]: () => timer.cancel() }
   }
 
-  /** Undefined if the file system cannot do that. */
-  private async captureByReflinks(capture: Capture): Promise<Taken | undefined> {
-    const { volumes, clock, log } = this.deps
-    const { names, folder } = capture
+  private async take(capture: Capture, isFull: boolean): Promise<Omit<Moment, 'signal' | typeof Symbol.asyncDispose>> {
+    const { volumes, environment, log } = this.deps
+    const { names, version, series, signal } = capture
+    const capturers = new Map<string, Capturer>()
+    const capturerOf = (name: string): Capturer => must(capturers.get(name), 'each volume has a capturer')
+    // One after another, so that each check of the room counts the copies before it.
     for (const name of names)
-      if (!volumes.isPlainFolder(name) || !(await canClone(volumes.folder(name), folder))) return undefined
-    const { inodes } = await this.measure(capture)
-    await checkRoom(folder, { bytes: inodes * clonedFileBytes, inodes })
-    const cloneTo = (target: string): TreeClone => new TreeClone(target, clock)
-    try {
-      // A reflink waits for the file's dirty pages. One call writes them far faster than one for each file.
-      await syncFileSystem(folder)
-      await this.copyAll(capture, (source, target, signal) => cloneTo(target).prepare(source, signal), capture.signal)
-      await syncFileSystem(folder)
-      const taken = await this.copyUnderPause(capture, (source, target, signal) =>
-        cloneTo(target).record(source, signal),
-      )
-      for (const name of names) await cloneTo(copyOf(capture, name)).finish(capture.signal)
-      return { ...taken, method: 'reflink' }
-    } catch (thrown) {
-      if (!(thrown instanceof CloneError)) throw thrown
-      log.info('cannot reflink a volume: copying it instead', { volume: names[0], reason: thrown.message })
-      for (const name of names)
-        for (const entry of await readdir(join(folder, name))) await removeTree(join(folder, name, entry))
-      return undefined
+      await this.use(capture, name, async (source) => {
+        capturers.set(name, await series.chooseCapturer(name, source, volumes.isPlainFolder(name)))
+        const interruptWriters = (): Promise<boolean> => this.freeze(capture, [name], () => Promise.resolve(true))
+        await capturerOf(name).prepare(source, { version, isFull, interruptWriters, signal })
+      })
+    const timeMs = await this.copyUnderPause(capture, (name, source, late) => capturerOf(name).take(source, late))
+    for (const name of names) await capturerOf(name).finish?.(signal)
+    const missed = names.find((name) => capturerOf(name).missedPath !== undefined)
+    const mismatch =
+      missed &&
+      `the file ${JSON.stringify(capturerOf(missed).missedPath)} of volume ${missed} differed from its copy, although its times had not changed`
+    if (mismatch && isFull) log.error('a full comparison has found a change that copies had missed', { mismatch })
+    const methods = names.map((name) => capturerOf(name).method)
+    return {
+      timeMs,
+      version,
+      mismatch,
+      volumes: names.map((name) => ({ name, folder: capturerOf(name).folder })),
+      method: (['copy', 'reflink'] as const).find((method) => methods.includes(method)) ?? 'snapshot',
+      pauseMs: capture.pauseMs,
+      isFullyCompared: isFull,
+      async send(name, call) {
+        series.wasSent = false
+        await sendCopy(capturerOf(name), call, environment)
+        series.wasSent = true
+      },
     }
   }
 
-  private async captureByCopy(capture: Capture): Promise<Taken> {
-    const { environment } = this.deps
-    await checkRsync(environment)
-    await checkRoom(capture.folder, await this.measure(capture))
-    const pass =
-      (isExact: boolean): CopyVolume =>
-      (source, folder, signal) =>
-        copyTreeLocally(source, { folder, isExact, environment, signal })
-    await this.copyAll(capture, pass(false), capture.signal)
-    return { ...(await this.copyUnderPause(capture, pass(true))), method: 'copy' }
+  private async freeze<T>(capture: Capture, names: string[], work: (frozenCount: number) => Promise<T>): Promise<T> {
+    const { engine, clock } = this.deps
+    let startMs: number | undefined
+    const result = await engine.whileWritersFrozen(names, capture.signal, (frozenCount) => {
+      if (frozenCount > 0) startMs = clock.monotonicMs()
+      return work(frozenCount)
+    })
+    if (startMs !== undefined) capture.pauseMs += clock.monotonicMs() - startMs
+    return result
   }
 
-  private async copyUnderPause(capture: Capture, copy: CopyVolume): Promise<Omit<Taken, 'method'>> {
-    const { engine, clock } = this.deps
+  /** Returns the time of the moment. */
+  private async copyUnderPause(capture: Capture, copy: CopyVolume): Promise<number> {
+    const { clock } = this.deps
     const { names, pauseMaxMs } = capture
     let copied: Promise<void> | undefined
-    const paused = engine.whileWritersFrozen(names, capture.signal, async (frozenCount) => {
-      const [timeMs, startMs] = [clock.nowMs(), clock.monotonicMs()]
+    const paused = this.freeze(capture, names, async (frozenCount) => {
+      const timeMs = clock.nowMs()
       const late = new AbortController()
       const giveUp = (): void =>
         late.abort(
@@ -197,27 +260,17 @@ export class VolumeMoments {
       } finally {
         timer?.cancel()
       }
-      return { timeMs, pauseMs: frozenCount > 0 ? clock.monotonicMs() - startMs : 0 }
+      return timeMs
     })
     return paused.finally(() => copied?.catch(() => undefined))
   }
 
   private async copyAll(capture: Capture, copy: CopyVolume, signal: AbortSignal): Promise<void> {
     const results = await Promise.allSettled(
-      capture.names.map((name) => this.use(capture, name, (source) => copy(source, copyOf(capture, name), signal))),
+      capture.names.map((name) => this.use(capture, name, (source) => copy(name, source, signal))),
     )
     signal.throwIfAborted()
     for (const result of results) if (result.status === 'rejected') throw result.reason
-  }
-
-  private async measure(capture: Capture): Promise<TreeSize> {
-    const total = { bytes: 0, inodes: 0 }
-    for (const name of capture.names) {
-      const size = await this.use(capture, name, (source) => measureTree(source, this.deps.environment, capture.signal))
-      total.bytes += size.bytes
-      total.inodes += size.inodes
-    }
-    return total
   }
 
   /** Meanwhile the volume is mounted, and cannot be removed or replaced. */
@@ -226,7 +279,7 @@ export class VolumeMoments {
   }
 
   private remove(folder: string): Promise<void> {
-    return removeTree(folder).catch((err: unknown) =>
+    return removeCopies(folder, this.deps.environment).catch((err: unknown) =>
       this.deps.log.warn('cannot remove a copy of volumes', { folder, err }),
     )
   }
@@ -235,7 +288,6 @@ export class VolumeMoments {
 const holderOf = (id: string): string => `backup-${id}`
 /** Whether a holder of a volume is a capture, which gives way to a lock. */
 export const isCapture = (holder: string): boolean => holder.startsWith(holderOf(''))
-const copyOf = ({ folder }: Capture, name: string): string => join(folder, name, '_data')
 
 function parsePauseMax(name: string, labels: Record<string, string>): number {
   const text = labels[maxPauseLabel]

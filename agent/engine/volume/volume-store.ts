@@ -17,6 +17,7 @@ import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { parseCopyLabels } from '#model/data/copy-labels.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
+import { makeDataFolder } from './capture/subvolumes.js'
 import { parseMountOptions } from './mount-options.js'
 import { lookupHost, mountVolume } from './mount-volume.js'
 import { addPluginDetails, addPluginVolumes, findPlugin, ignoreIfGone } from './plugin-volumes.js'
@@ -148,6 +149,7 @@ export class VolumeStore {
       }
       this.checkUnlocked(name)
       const plugin = driver === localDriver ? undefined : await findPlugin(this.plugins, driver, `create ${name}`, true)
+      if (!plugin && !asked && !anonymous) await makeDataFolder(this.folder(name), process.env)
       // A volume that the plugin has already is used as it is.
       if (!plugin) await this.files.makeFolder(this.folder(name))
       else if (!(await plugin.get(name))) await plugin.create(name, options)

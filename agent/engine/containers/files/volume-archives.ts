@@ -14,6 +14,9 @@ import { decompressArchive } from '../../image/compression.js'
 import { exchangePaths, syncFileSystem } from '../../kernel/files.js'
 import { OutsideRootError } from '../../snapshot/tree-writer.js'
 import { unpackTar } from '../../snapshot/unpack.js'
+import { isSubvolume } from '../../kernel/btrfs.js'
+import { isMounted } from '../../kernel/mount.js'
+import { cloneTree } from '../../volume/tree-clone.js'
 import { linkTree } from '../../volume/tree-links.js'
 import type { VolumeStore } from '../../volume/volume-store.js'
 
@@ -75,7 +78,8 @@ export class VolumeArchives {
       await volumes.lock(name, { owner: id, reason: 'is being imported: wait until the import has ended' })
       await this.checkImportable(name)
       await mkdir(this.folderOf(id), { recursive: true, mode: 0o700 })
-      await linkTree(present, merged, environment, signal)
+      // A hard link cannot lead out of a subvolume.
+      await (isSubvolume(present) ? cloneTree : linkTree)(present, merged, environment, signal)
       await unpack(archive, merged, signal)
       await syncFileSystem(merged)
       // The lock does not keep a container from binding the directory.
@@ -93,7 +97,7 @@ export class VolumeArchives {
     const [folder, root] = volumes.isPlainFolder(name)
       ? [await lstat(volumes.folder(name)), await lstat(volumes.root)]
       : []
-    if (!folder?.isDirectory() || folder.dev !== root?.dev)
+    if (!folder?.isDirectory() || (folder.dev !== root?.dev && !isOwnSubvolume(volumes.folder(name))))
       throw invalid(
         `volume ${name} is a mount or belongs to a plugin, where an import cannot be undone: unpack the archive with "skep cp - CONTAINER:PATH"`,
       )
@@ -134,3 +138,6 @@ async function unpack(archive: AsyncIterable<Uint8Array>, folder: string, signal
     throw invalid(`nothing was imported: ${problem}: make the archive again, with "skep volume export" or tar`, thrown)
   }
 }
+
+/** A subvolume has a device number of its own, although it is no mount. */
+const isOwnSubvolume = (folder: string): boolean => isSubvolume(folder) && !isMounted(folder)

@@ -1,0 +1,90 @@
+import { existsSync } from 'node:fs'
+import { applyChanges } from '#engine/volume/capture/apply-changes.js'
+import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
+import { ChangeLog } from '#engine/volume/capture/change-log.js'
+import { receiveCopy, receiveDigest, type IncomingCopy } from '#engine/volume/capture/receive-copy.js'
+import { digestTree } from '#engine/volume/capture/tree-digest.js'
+import { NoRoomError } from '#engine/volume/room.js'
+import { cloneTree } from '#engine/volume/tree-clone.js'
+import { copyTreeLocally } from '#engine/volume/tree-copy.js'
+import type { CopyDetails } from './standby-deps.js'
+
+/** What is known about the two generations while the good one has this version. */
+interface Known {
+  version: string | undefined
+  /** What the spare generation lacks, if that is known. */
+  log: ChangeLog | undefined
+  /** Set if the good generation has just been checked against this digest. The spare one is checked too. */
+  digest?: string | undefined
+}
+
+/**
+ * Writes the spare generation of one volume: first it catches up with the good one, and then it gets the primary's
+ * changes. What it holds is known only in memory, so everything is compared after a restart or a broken round.
+ */
+export class SpareVolume {
+  /** Whether the last full comparison has found a difference. */
+  hasMismatch = false
+  private known: Known | undefined
+  /** Whether the good generation has come from a round that ended well, and no later round has failed. */
+  private isInStep = false
+  /** The version that the spare generation has after `catchUp`. */
+  private base: string | undefined
+
+  constructor(private readonly deps: CaptureDeps) {}
+
+  /** `version` is that of the good generation. Throws `NoRoomError`. */
+  async catchUp(good: string, spare: string, version: string | undefined, signal: AbortSignal): Promise<void> {
+    const { environment, log } = this.deps
+    const known = this.known?.version === version ? this.known : undefined
+    const compareAll = (): Promise<void> => copyTreeLocally(good, { folder: spare, isExact: true, environment, signal })
+    this.known = this.base = undefined
+    try {
+      if (!existsSync(spare)) await cloneTree(good, spare, environment, signal)
+      // A primary of an older release has rsync compare everything anyway.
+      else if (version === undefined) return
+      else if (!known?.log?.isComplete) await compareAll()
+      else {
+        await applyChanges(spare, known.log.replay(good, signal))
+        if (known.digest !== undefined && known.digest !== (await digestTree(spare, signal))) {
+          this.noteMismatch(spare)
+          return
+        }
+      }
+    } catch (err) {
+      signal.throwIfAborted()
+      if (err instanceof NoRoomError) throw err
+      log.warn('cannot update the spare standby copy from the good one: comparing all of it', { spare, err })
+      return
+    }
+    this.known = { version, log: new ChangeLog() }
+    this.base = version
+  }
+
+  /** Resolves once the spare generation has the moment, on disk. */
+  async receive(details: CopyDetails, incoming: Omit<IncomingCopy, 'version' | 'base'>): Promise<void> {
+    const { version } = details
+    const copy = { ...incoming, version, base: existsSync(incoming.folder) ? this.base : undefined }
+    const isCheckDue = details.isFullyCompared === true || !this.isInStep
+    this.known = this.base = undefined
+    this.isInStep = false
+    let received = await receiveCopy(this.deps, copy)
+    let digest: string | undefined
+    if (isCheckDue) this.hasMismatch = false
+    // rsync has compared everything itself.
+    if (isCheckDue && version !== undefined && received.form !== 'rsync') {
+      digest = await receiveDigest(copy, version)
+      if (digest === undefined || digest !== (await digestTree(copy.folder, copy.signal))) {
+        if (digest !== undefined) this.noteMismatch(copy.folder)
+        received = await receiveCopy(this.deps, { ...copy, base: undefined, wantsWholeSnapshot: false })
+      }
+    }
+    this.known = { version, log: received.log, digest }
+    this.isInStep = true
+  }
+
+  private noteMismatch(folder: string): void {
+    this.hasMismatch = true
+    this.deps.log.error('a standby copy differs from its volume: comparing all of it', { folder })
+  }
+}

@@ -1,0 +1,75 @@
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { removeTree } from '#sys/remove-tree.js'
+import type { CaptureDeps, Capturer } from './capturer.js'
+import { hasClockStepped, readClockOffsetMs } from './change-tracker.js'
+import { LocalCopy } from './local-copy.js'
+import { Snapshots } from './snapshots.js'
+import { canSnapshot, removeCopies, removeOtherCopies } from './subvolumes.js'
+
+const fullComparisonEveryMs = 24 * 3600_000
+
+/**
+ * What is kept from one moment of some volumes to the next: in `FOLDER/VOLUME`, either `copy` or `snapshots`. The
+ * series of a backup has only one moment.
+ */
+export class CaptureSeries {
+  /** Whether the last moment has reached the other node. If not, its round was broken. */
+  wasSent = false
+  /** By the monotonic clock. */
+  usedAtMs: number
+  /** By volume. */
+  private readonly capturers = new Map<string, Capturer>()
+  private compared: { atMs: number; clockOffsetMs: number } | undefined
+
+  constructor(
+    private readonly deps: CaptureDeps,
+    readonly folder: string,
+    public names: readonly string[] = [],
+  ) {
+    this.usedAtMs = deps.clock.monotonicMs()
+  }
+
+  /** Begins a moment of these volumes. Returns whether everything has to be compared for it. */
+  async begin(names: readonly string[]): Promise<boolean> {
+    const { clock, environment } = this.deps
+    const { compared } = this
+    this.names = names
+    this.usedAtMs = clock.monotonicMs()
+    for (const name of this.capturers.keys()) if (!names.includes(name)) this.capturers.delete(name)
+    await removeOtherCopies(this.folder, names, environment)
+    for (const name of names) await mkdir(join(this.folder, name), { recursive: true, mode: 0o700 })
+    const isFull =
+      !compared ||
+      !this.wasSent ||
+      this.usedAtMs - compared.atMs >= fullComparisonEveryMs ||
+      hasClockStepped(clock, compared.clockOffsetMs)
+    if (isFull) this.compared = { atMs: this.usedAtMs, clockOffsetMs: readClockOffsetMs(clock) }
+    this.wasSent = false
+    return isFull
+  }
+
+  /** `isPlain` says that the source is a directory in the data root. */
+  async chooseCapturer(name: string, source: string, isPlain: boolean): Promise<Capturer> {
+    const { deps } = this
+    const usesSnapshots = isPlain && canSnapshot(source, deps.environment)
+    const known = this.capturers.get(name)
+    if (known && (known.method === 'snapshot') === usesSnapshots && known.isReusable !== false) return known
+    const [copy, snapshots] = [join(this.folder, name, 'copy'), join(this.folder, name, 'snapshots')]
+    await removeCopies(usesSnapshots ? copy : snapshots, deps.environment)
+    const capturer = usesSnapshots ? new Snapshots(deps, snapshots) : new LocalCopy(deps, copy, !isPlain)
+    this.capturers.set(name, capturer)
+    return capturer
+  }
+
+  /** Ends a moment. */
+  async release(): Promise<void> {
+    for (const capturer of this.capturers.values()) await capturer.release?.()
+  }
+
+  /** Snapshots stay: they are whole whatever has happened, and take room only for what has changed. */
+  async dropLocalCopies(): Promise<void> {
+    for (const [name, { method }] of this.capturers) if (method !== 'snapshot') this.capturers.delete(name)
+    for (const name of this.names) await removeTree(join(this.folder, name, 'copy'))
+  }
+}

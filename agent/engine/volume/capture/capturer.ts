@@ -1,0 +1,38 @@
+import type { Clock } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import type { Sendable } from './send-copy.js'
+
+export interface CaptureDeps {
+  environment: NodeJS.ProcessEnv
+  clock: Clock
+  log: Logger
+}
+
+export type CaptureMethod = 'snapshot' | 'reflink' | 'copy'
+
+export interface Preparation {
+  /** Names the moment. Another node says by it which moment it has. */
+  version: string
+  /** Whether to check the short cut, by comparing the files that seem unchanged too. */
+  isFull: boolean
+  /** See `TrackedPass`. */
+  interruptWriters: () => Promise<boolean>
+  signal: AbortSignal
+}
+
+/** Captures one moment of a volume after another, each with the calls in this order. */
+export interface Capturer extends Sendable {
+  readonly method: CaptureMethod
+  /** A file whose change only the last full comparison has found. */
+  readonly missedPath?: string | undefined
+  /** False if a new capturer would do better for the next moment. */
+  readonly isReusable?: boolean
+  /** Does all that can be done while the volume is in use. */
+  prepare(source: string, preparation: Preparation): Promise<void>
+  /** Nothing writes to the volume meanwhile. */
+  take(source: string, signal: AbortSignal): Promise<void>
+  /** Afterwards `folder` has the moment. */
+  finish?(signal: AbortSignal): Promise<void>
+  /** Removes what the next moment does not need. */
+  release?(): Promise<void>
+}

@@ -1,0 +1,85 @@
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { isNearlyFull } from '../room.js'
+import type { VolumeStore } from '../volume-store.js'
+import { CaptureSeries } from './capture-series.js'
+import type { CaptureDeps } from './capturer.js'
+import { removeCopies } from './subvolumes.js'
+
+/** Beside the volumes, because reflinks and snapshots stay within a file system. No volume's name begins with a dot. */
+const keptFolder = '.captures'
+/** Longer than any interval of rounds, so the standby copy has ended without this node hearing of it. */
+const idleMaxMs = 8 * 24 * 3600_000
+
+/** A series that one capture has to itself. */
+export interface SeriesLease {
+  series: CaptureSeries
+  /** `isIntact` is false after a capture that failed. Never rejects. */
+  end(isIntact: boolean): Promise<void>
+}
+
+/** The series that outlast their moments, by the id of their standby copy. */
+export class KeptSeries {
+  private readonly series = new Map<string, CaptureSeries>()
+  private readonly leased = new Set<string>()
+  private readonly turns = new KeyedSequencer()
+  private readonly root: string
+
+  constructor(private readonly deps: CaptureDeps & { volumes: VolumeStore }) {
+    this.root = join(deps.volumes.root, keptFolder)
+  }
+
+  /** Takes over the snapshots of the last daemon. */
+  async recover(): Promise<void> {
+    for (const id of await readdir(this.root).catch(() => []))
+      await this.tidy(async () => {
+        const series = new CaptureSeries(this.deps, join(this.root, id), await readdir(join(this.root, id)))
+        this.series.set(id, series)
+        await series.dropLocalCopies()
+      })
+  }
+
+  /** Waits for the end of the last lease. */
+  async lease(id: string): Promise<SeriesLease> {
+    const endTurn = await new Promise<() => void>((grant) => {
+      void this.turns.run(id, () => new Promise<void>((resolve) => grant(resolve)))
+    })
+    const series = this.series.get(id) ?? new CaptureSeries(this.deps, join(this.root, id))
+    this.series.set(id, series)
+    this.leased.add(id)
+    const end = async (isIntact: boolean): Promise<void> => {
+      if (!isIntact) await this.tidy(() => series.dropLocalCopies())
+      await this.tidy(() => series.release())
+      this.leased.delete(id)
+      endTurn()
+    }
+    return { series, end }
+  }
+
+  forget(id: string): Promise<void> {
+    return this.turns.run(id, () => {
+      this.series.delete(id)
+      return this.tidy(() => removeCopies(join(this.root, id), this.deps.environment))
+    })
+  }
+
+  async forgetAll(): Promise<void> {
+    for (const id of this.series.keys()) await this.forget(id)
+  }
+
+  /** Removes the series that have ended, and gives the room of local copies to containers that need it. */
+  async sweep(): Promise<void> {
+    const { volumes, clock } = this.deps
+    for (const [id, series] of this.series) {
+      if (this.leased.has(id)) continue
+      if (!series.names.some((name) => volumes.has(name)) || clock.monotonicMs() - series.usedAtMs > idleMaxMs)
+        await this.forget(id)
+      else if (await isNearlyFull(volumes.root)) await this.turns.run(id, () => series.dropLocalCopies())
+    }
+  }
+
+  private tidy(act: () => Promise<void>): Promise<void> {
+    return act().catch((err: unknown) => this.deps.log.warn('cannot remove a copy of volumes', { err }))
+  }
+}

@@ -1,0 +1,147 @@
+import { lstatSync, readlinkSync, type BigIntStats } from 'node:fs'
+import { TimeSlice } from '#sys/time-slice.js'
+import { getXattr, listXattrs, type RawPath } from '../../kernel/xattr.js'
+import { HeldFolder } from '../../snapshot/held-folder.js'
+import { ignoreVanished } from '../../snapshot/pack-file.js'
+import { osPath, type ByteString } from '../../snapshot/paths.js'
+
+/** A listing is in memory, where an entry takes about 500 bytes. */
+const entriesMax = 300_000
+/** Limits the open directories too. */
+const pathBytesMax = 2048
+
+/** A tree is beyond the limits of a listing, so rsync has to copy it. */
+export class ListingError extends Error {}
+
+export interface Attributes {
+  /** With the file's type. */
+  mode: number
+  uid: number
+  gid: number
+  accessedNs: string
+  modifiedNs: string
+  /** The values are in base64. ACLs are among them. */
+  xattrs: Record<string, string>
+}
+
+/** All about a file of any type, except its content. */
+export interface Entry {
+  attributes: Attributes
+  size: number
+  /** The target of a symbolic link, or the number of a device. */
+  target: ByteString
+  /** Set for each further name of a file: the name that the listing has first. */
+  firstName: ByteString | undefined
+  stamp: string
+  /** Whether the next change of the file is sure to get another ctime. */
+  isSettled: boolean
+  /** Whether the copy equals the file for as long as the file has this stamp. */
+  isTrusted: boolean
+}
+
+/** By the paths, which begin with a slash. The root's path is empty. A directory comes before its content. */
+export type Listing = ReadonlyMap<ByteString, Entry>
+
+interface ListOptions {
+  /** Its trusted entries are used again, as the same objects, for the files that have kept their stamps. */
+  previous: Listing
+  settledBeforeMs: number
+  signal: AbortSignal
+}
+
+export const stampOf = ({ ino, ctimeNs, size }: BigIntStats): string => [ino, ctimeNs, size].join()
+
+/** Lists a tree that may change meanwhile. Throws `ListingError`. */
+export async function listTree(root: string, { previous, settledBeforeMs, signal }: ListOptions): Promise<Listing> {
+  const listing = new Map<ByteString, Entry>()
+  const firstNames = new Map<string, ByteString>()
+  let rootDevice: bigint | undefined
+  for await (const { path, full, stat } of walkTree(root, signal)) {
+    if (listing.size >= entriesMax) throw new ListingError(`it has more than ${entriesMax} files`)
+    rootDevice ??= stat.dev
+    const inode = stat.nlink > 1 && !stat.isDirectory() ? [stat.dev, stat.ino, stat.mode].join() : undefined
+    const firstName = inode === undefined ? undefined : firstNames.get(inode)
+    const [old, stamp] = [previous.get(path), stampOf(stat)]
+    // Nothing is known about the times of another file system that is mounted in the tree.
+    const isSettled = stat.dev === rootDevice && Number(stat.ctimeMs) < settledBeforeMs
+    const entry =
+      isSettled && old?.isTrusted && old.stamp === stamp && old.firstName === firstName
+        ? old
+        : ignoreVanished(() => ({
+            attributes: readAttributes(full, stat),
+            size: Number(stat.size),
+            target: stat.isSymbolicLink() ? readlinkSync(full, 'latin1') : String(stat.rdev),
+            firstName,
+            stamp,
+            isSettled,
+            isTrusted: isSettled && !stat.isFile(),
+          }))
+    if (!entry) continue
+    listing.set(path, entry)
+    if (inode !== undefined && firstName === undefined) firstNames.set(inode, path)
+  }
+  return listing
+}
+
+/** Leaves out the attributes that belong to one kind of file system, such as xfs's second names for ACLs. */
+export function listPortableXattrs(path: RawPath): string[] {
+  return listXattrs(path).filter((name) => /^(user\.|security\.|system\.posix_acl_|trusted\.(?!SGI_ACL_))/.test(name))
+}
+
+function readAttributes(path: RawPath, stat: BigIntStats): Attributes {
+  const xattrs: Record<string, string> = {}
+  for (const name of listPortableXattrs(path)) {
+    if (name.includes('\ufffd')) throw new ListingError('the name of an extended attribute is not UTF-8')
+    const value = getXattr(path, name)
+    if (value) xattrs[name] = value.toString('base64')
+  }
+  return {
+    mode: Number(stat.mode),
+    uid: Number(stat.uid),
+    gid: Number(stat.gid),
+    accessedNs: String(stat.atimeNs),
+    modifiedNs: String(stat.mtimeNs),
+    xattrs,
+  }
+}
+
+interface Visited {
+  path: ByteString
+  /** For calls that do not follow links, until the walk goes on. */
+  full: string | Buffer
+  stat: BigIntStats
+}
+
+/**
+ * Visits names in a fixed order. Directories are kept open, so that a container cannot lead the walk outside with a
+ * link. Throws `ListingError`.
+ */
+export async function* walkTree(root: string, signal: AbortSignal): AsyncGenerator<Visited, void, undefined> {
+  const slice = new TimeSlice()
+  const levels: { folder: HeldFolder; path: ByteString; names?: ByteString[] }[] = []
+  const enter = (folder: HeldFolder, path: ByteString): Visited => {
+    levels.push({ folder, path })
+    return { path, full: folder.child('.'), stat: lstatSync(folder.child('.'), { bigint: true }) }
+  }
+  try {
+    yield enter(HeldFolder.open(root), '')
+    for (let at = levels.at(-1); at; at = levels.at(-1)) {
+      signal.throwIfAborted()
+      await slice.pause()
+      at.names ??= ignoreVanished(() => at.folder.names().sort()) ?? []
+      const name = at.names.pop()
+      if (name === undefined) {
+        levels.pop()?.folder[Symbol.dispose]()
+        continue
+      }
+      const [path, full] = [`${at.path}/${name}`, osPath(at.folder.child(name))]
+      if (path.length > pathBytesMax) throw new ListingError(`a path has more than ${pathBytesMax} bytes`)
+      const stat = lstatSync(full, { bigint: true, throwIfNoEntry: false })
+      const folder = stat?.isDirectory() ? ignoreVanished(() => at.folder.folder(name)) : undefined
+      if (folder) yield enter(folder, path)
+      else if (stat && !stat.isDirectory()) yield { path, full, stat }
+    }
+  } finally {
+    for (const { folder } of levels) folder[Symbol.dispose]()
+  }
+}
