@@ -50,6 +50,8 @@ export interface ContainerDeps {
   spaceProblem?: () => Promise<string | undefined>
   /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
   volumeProblem?: (task: Task) => string | undefined
+  /** Why the task has to wait for a local volume. Undefined if it may start. */
+  volumeObstacle?: (task: Task) => Promise<string | undefined>
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -111,6 +113,7 @@ export class ContainerController implements Controller {
     // The managers may have chosen this node before they heard of it.
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
+    await this.checkLocalVolumes()
     const volumeProblem = this.deps.volumeProblem?.(this.task)
     if (volumeProblem !== undefined) throw new TaskError(volumeProblem)
     const network = await attach(this.task, this.deps.networks)
@@ -139,6 +142,7 @@ export class ContainerController implements Controller {
     const isNew = !hasRun(container)
     // The task names its container by now, but the start may have to wait for its turn.
     using pendingStart = isNew ? this.deps.engine.announceStart(id) : undefined
+    if (isNew) await this.checkLocalVolumes()
     // The host may have restarted since the container was created. Then its files and mounts are gone.
     if (isNew && !this.hasFiles) {
       await mountVolumes(this.task, this.deps.volumes, signal)
@@ -267,6 +271,11 @@ export class ContainerController implements Controller {
       if (endpoint?.IPAMConfig && lost.includes(endpoint.NetworkID ?? ''))
         await this.deps.engine.disconnectNetwork(container.Id ?? this.name, name)
     }
+  }
+
+  private async checkLocalVolumes(): Promise<void> {
+    const obstacle = await this.deps.volumeObstacle?.(this.task)
+    if (obstacle !== undefined) throw new TemporaryError(obstacle)
   }
 
   /** Writes the task's secrets and configs. Returns their paths on the host and in the container. */

@@ -4,6 +4,7 @@ import type { ServiceId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stack.js'
 import type { ControlDeps } from '../control/deps.js'
+import { warnOfEmptyVolumes } from '../control/empty-volumes.js'
 import { findPresentVolumes, type PresentVolume } from '../control/present-volumes.js'
 import { runSteps } from '../store/steps.js'
 import { planRollback } from './rollback.js'
@@ -16,6 +17,8 @@ export interface Deployment {
   newServiceIds: ReadonlyMap<string, ServiceId>
   /** The volumes of the new services that nodes have already. */
   presentVolumes: readonly PresentVolume[]
+  /** The warnings about volumes that will start empty, by the name of the service. */
+  emptyVolumes: ReadonlyMap<string, readonly string[]>
 }
 
 /** Throws `invalid` for a malformed request. */
@@ -32,10 +35,17 @@ export async function prepareDeployment(deps: ControlDeps, given: ChangeRequest)
   const created = request.services
     .filter(({ name }) => !view.byName('service', name))
     .map((spec) => ({ id: deps.ids.objectId() as ServiceId, spec }))
+  const updated = request.services.flatMap((spec) => {
+    const old = view.byName('service', spec.name)
+    const isRolledBack = request.rolledBackServices?.includes(spec.name)
+    return old ? { id: old.id, spec: isRolledBack ? (old.previousSpec ?? spec) : spec } : []
+  })
+  const presentVolumes = await findPresentVolumes(deps, created)
   return {
     request,
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
-    presentVolumes: await findPresentVolumes(deps, created),
+    presentVolumes,
+    emptyVolumes: await warnOfEmptyVolumes(deps, [...created, ...updated], presentVolumes),
   }
 }
 

@@ -169,13 +169,15 @@ class ChangeWriter {
     const spec = withFileIds(tx, given)
     const id = old?.id ?? deployment.newServiceIds.get(spec.name) ?? (this.ids.objectId() as ServiceId)
     const next = old ? this.withKeptParts(spec, old.spec) : spec
+    recordPresentVolumes(
+      tx,
+      deployment.presentVolumes.filter(({ serviceId }) => serviceId === id),
+    )
     if (this.request.rollbackTo !== undefined)
       return this.recordService(old ? 'update' : 'create', restoreService(tx, id, old, next, origin), old)
     const { service, warnings } = old ? updateService(tx, old, next, origin) : createService(tx, id, next, origin)
     const ofReplicas = autoscaleWarningsOf(spec, service.spec, old?.spec)
     this.recordService(old ? 'update' : 'create', { service, warnings: [...warnings, ...ofReplicas] }, old)
-    const presentVolumes = deployment.presentVolumes.filter(({ serviceId }) => serviceId === id)
-    recordPresentVolumes(tx, presentVolumes)
   }
 
   /**
@@ -199,7 +201,9 @@ class ChangeWriter {
   }
 
   private recordService(action: AppliedChange['action'], { service, warnings }: Written, old?: Service): void {
-    this.record({ kind: 'service', name: service.spec.name, id: service.id, action, warnings }, old?.spec)
+    const { name } = service.spec
+    const empty = action === 'remove' ? [] : (this.deployment.emptyVolumes.get(name) ?? [])
+    this.record({ kind: 'service', name, id: service.id, action, warnings: [...warnings, ...empty] }, old?.spec)
   }
 
   private record(change: AppliedChange, base: ServiceSpec | string | undefined): void {

@@ -23,8 +23,8 @@ import type { ReadTx, WriteTx, Store } from '../store/store.js'
  */
 
 /** If more nodes may get the task, none is asked. */
-const nodesMax = 100
-const slotsMax = 100
+export const nodesMax = 100
+export const slotsMax = 100
 /** A node that is cut off must not hold up a deployment. */
 const quickVolumeKinds = { ...questions.volumeKinds, timeoutMs: 2_000 }
 
@@ -33,24 +33,14 @@ export type PresentVolume = Omit<VolumeLocation, 'meta'>
 
 /**
  * The volumes of new services that the swarm does not know, and that exactly one of the nodes open to their service has.
- * Each node gets one question.
  */
 export async function findPresentVolumes(deps: ControlDeps, services: readonly NewService[]): Promise<PresentVolume[]> {
   const view = deps.store.view()
   const searches = services.flatMap((service) => searchFor(view, service) ?? [])
-  const namesByNode = new Map<Node, Set<string>>()
-  for (const { nodes, volumes } of searches) {
-    for (const node of nodes) {
-      const names = namesByNode.get(node) ?? new Set()
-      for (const { volume } of volumes) names.add(volume)
-      namesByNode.set(node, names)
-    }
-  }
-  const findOn = async ([node, names]: [Node, Set<string>]): Promise<[Node, Set<string>]> => {
-    const kinds = await askVolumeKinds(deps, node, [...names])
-    return [node, new Set([...names].filter((_, at) => ['local', 'mounted'].includes(kinds[at] ?? '')))]
-  }
-  const found = new Map(await Promise.all([...namesByNode].map(findOn)))
+  const found = await askForVolumes(
+    deps,
+    searches.map(({ nodes, volumes }) => ({ nodes, names: volumes.map(({ volume }) => volume) })),
+  )
   return searches.flatMap(({ service: { id: serviceId, spec }, nodes, volumes }) =>
     volumes.flatMap(({ volume, slot }) => {
       const [node, second] = nodes.filter((one) => found.get(one)?.has(volume))
@@ -67,6 +57,31 @@ export async function findPresentVolumes(deps: ControlDeps, services: readonly N
       }
     }),
   )
+}
+
+/** The volumes that each node has, among those that it was asked for. Nodes that did not answer are left out. */
+export type VolumesByNode = ReadonlyMap<Node, ReadonlySet<string>>
+
+/** Each node gets one question. */
+export async function askForVolumes(
+  deps: AskDeps,
+  searches: readonly { nodes: readonly Node[]; names: readonly string[] }[],
+): Promise<VolumesByNode> {
+  const namesByNode = new Map<Node, Set<string>>()
+  for (const { nodes, names } of searches) {
+    for (const node of nodes.filter((one) => canAnswer(one, quickVolumeKinds))) {
+      const all = namesByNode.get(node) ?? new Set()
+      for (const name of names) all.add(name)
+      namesByNode.set(node, all)
+    }
+  }
+  const found = new Map<Node, Set<string>>()
+  const findOn = async ([node, names]: [Node, Set<string>]): Promise<void> => {
+    const kinds = await askVolumeKinds(deps, node, [...names])
+    if (kinds.length === names.size) found.set(node, new Set([...names].filter((_, at) => kinds[at] !== 'missing')))
+  }
+  await Promise.all([...namesByNode].map(findOn))
+  return found
 }
 
 /** The unknown volumes of a new service, and the nodes to ask for them. */

@@ -4,6 +4,7 @@ import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ControlDeps } from './deps.js'
+import { warnOfEmptyVolumes } from './empty-volumes.js'
 import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
@@ -33,12 +34,13 @@ export class ServiceControl {
     const { ids } = this.deps
     const id = ids.objectId() as ServiceId
     const presentVolumes = await findPresentVolumes(this.deps, [{ id, spec }])
+    const empty = await warnOfEmptyVolumes(this.deps, [{ id, spec }], presentVolumes)
     const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
       const created = createService(tx, id, spec, origin)
       recordPresentVolumes(tx, presentVolumes)
       return created
     })
-    return answerOf(written)
+    return answerOf(written, empty)
   }
 
   async update(
@@ -48,6 +50,8 @@ export class ServiceControl {
     rollback: boolean,
     actor: Actor = unknownActor,
   ): Promise<WrittenService> {
+    const { id, previousSpec = spec } = this.get(ref)
+    const empty = await warnOfEmptyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
     for (let tries = 1; ; tries++) {
       const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
         const stored = resolve(tx, 'service', ref)
@@ -57,7 +61,7 @@ export class ServiceControl {
         const service = seen && version < stored.meta.version ? stored : madeFrom(stored, version)
         return rollback ? rollBackService(tx, service, origin) : updateService(tx, service, spec, origin)
       })
-      if (written) return answerOf(written)
+      if (written) return answerOf(written, empty)
     }
   }
 
@@ -91,7 +95,8 @@ export class ServiceControl {
   }
 }
 
-function answerOf({ service, warnings }: Written): WrittenService {
+function answerOf({ service, warnings: ofSpec }: Written, emptyVolumes: ReadonlyMap<string, string[]>): WrittenService {
+  const warnings = [...ofSpec, ...(emptyVolumes.get(service.spec.name) ?? [])]
   return warnings.length > 0 ? { ...service, warnings } : service
 }
 

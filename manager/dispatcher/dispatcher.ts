@@ -24,6 +24,7 @@ import type {
   UpdateTaskStatusRequest,
 } from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
+import { recordMissingVolume } from '../data/rules/vanished-volumes.js'
 import { wakeService } from '../specs/sleep-phase.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
 import type { Store, StoreEvent } from '../store/store.js'
@@ -136,6 +137,10 @@ export class Dispatcher {
     listNeeds: async ({ volumes, forCleanup }, call) => {
       const [view, node] = [this.deps.store.view(), this.nodeOf(call)]
       return forCleanup ? cleanupNeeds(view, node) : serviceNeeds(view, node, volumes)
+    },
+    reportMissingVolume: async (missing, call) => {
+      const { id } = this.nodeOf(call)
+      return this.deps.store.update((tx) => recordMissingVolume(tx, id, missing))
     },
     wakeService: async ({ serviceId }, call) => {
       const node = this.nodeOf(call)

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream'
+import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import type { ClusterVolumeSpec, Volume, VolumeCreateOptions, VolumeListResponse } from '#model/engine-api/volume.js'
 import type { Client } from './client.js'
@@ -61,6 +62,11 @@ export class VolumesClient {
       headers: { 'Content-Type': 'application/x-tar' },
     })
     answer.resume()
+  }
+
+  /** Accepts that the volume has vanished, or has lost most of its content. Needs skep 0.3.0 or later. */
+  confirmLoss(name: string, { dryRun = false } = {}): Promise<ConfirmedLoss> {
+    return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(name)}/confirm`, { query: { dryRun } })
   }
 
   prune(filters: FilterValues = {}): Promise<{ VolumesDeleted: string[] | null; SpaceReclaimed: number }> {

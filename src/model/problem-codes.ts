@@ -263,6 +263,18 @@ export const problemCodes = {
     meaning: 'A plugin or a standalone container should run, and cannot start.',
     remedy: 'remove the cause: it then starts by itself',
   },
+  'volume-vanished': {
+    section: 'host',
+    check: 'volume data',
+    meaning: 'The directory of a volume is gone, though nobody has removed the volume.',
+    remedy: 'mount its disk, go on from a copy, or run "skep volume confirm VOLUME" for an empty one',
+  },
+  'volume-shrunk': {
+    section: 'host',
+    check: 'volume data',
+    meaning: 'A volume has lost most of its content.',
+    remedy: 'restore a copy from before, or run "skep volume confirm VOLUME"',
+  },
   'volume-kept-aside': {
     section: 'host',
     check: 'volume kept aside',

@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { callController } from '#agent/data/csi/controller.js'
 import { DriverWatch } from '#agent/data/csi/driver-watch.js'
+import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
@@ -100,6 +101,7 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly space: SpaceWatch
   private readonly storage: DriverWatch
   private readonly transfers: VolumeTransfers
+  private readonly volumeGuard: VolumeGuard
   private readonly moveImages: MoveImages
   readonly copiedVolumes: CopiedVolumes
   private worker: Worker | undefined
@@ -196,6 +198,11 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
     this.answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
+    this.volumeGuard = new VolumeGuard({
+      volumes: deps.parts.volumes,
+      reportMissing: async (missing) => this.swarm?.reportMissingVolume(missing) ?? { copies: '' },
+    })
+    this.answers.set(questions.volumeContents, (queries) => this.volumeGuard.report(queries))
     this.copiedVolumes = this.transfers.copiedVolumes
     this.networks = {
       // Keep the order also across sessions.
@@ -267,6 +274,7 @@ export class LocalAgent implements AgentSide, Disposable {
   [Symbol.dispose](): void {
     this.cluster[Symbol.dispose]()
     this.keptLogs[Symbol.dispose]()
+    this.volumeGuard[Symbol.dispose]()
   }
 
   async clear(): Promise<void> {
@@ -438,6 +446,7 @@ export class LocalAgent implements AgentSide, Disposable {
         routedPorts: new RoutedPorts({ tables: parts.networkTables, clock }),
         volumes: parts.clusterVolumes,
         spaceProblem: () => this.space.check(),
+        volumeObstacle: (task) => this.volumeGuard.findObstacle(task),
         volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
         files: this.files,
         fileSource: dependencies,

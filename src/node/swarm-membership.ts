@@ -39,6 +39,7 @@ import type { SwarmState } from './state-file.js'
 
 /** A leader that has died gives no answer, and the next one has to be asked. */
 const wakeTimeoutMs = 2_000
+const missingVolumeTimeoutMs = 5_000
 
 interface SwarmMembershipDeps {
   state: SwarmState
@@ -278,6 +279,8 @@ function createSwarmAccess(membership: SwarmMembership): SwarmAccess {
     },
     imageTracker: () => session.client(imagesService),
     reportDataPath: (report, signal) => session.reportDataPath(report, signal),
+    reportMissingVolume: async (missing) =>
+      session.dispatcher().reportMissingVolume(missing, { timeoutMs: missingVolumeTimeoutMs }),
     wakeService: async (serviceId) => {
       await session.dispatcher().wakeService({ serviceId }, { timeoutMs: wakeTimeoutMs })
     },

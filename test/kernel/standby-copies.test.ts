@@ -92,6 +92,20 @@ describe('a standby copy on its nodes', function () {
     assert.deepEqual(volumes.map(read), [content, content])
   }
 
+  for (const next of ['round', 'end of the copies'])
+    it(`keeps the copy from before a loss of content aside at the next ${next}`, async () => {
+      const rows = 'row\n'.repeat(10_000)
+      writeAll(rows)
+      await copy()
+      writeFileSync(pathOf(primary, 'data'), 'started anew')
+      const { kept = [] } =
+        next === 'round'
+          ? await copy().then(copy)
+          : await standby.finishStandbyStep({ standbyId, step: 'discard', originals: await inspect() })
+      assert.deepEqual(kept, ['data.old-round1'])
+      assert.equal(read('data.old-round1'), rows)
+    })
+
   for (const fileSystem of ['ext4', 'xfs'] as const)
     it(`sends only changes, also those that times do not show, and keeps all attributes on ${fileSystem}`, async () => {
       mountDisk(join(root, 'disk'), standby.root, { fileSystem, bytes: 320 * 2 ** 20 })

@@ -133,6 +133,17 @@ for (const version of ["the machine's", 'a current'])
       assert.equal(snapshotCount(), 2 * kept.length)
     })
 
+    it('keeps the last backup from before a loss in any of its volumes, until the loss is confirmed', async () => {
+      const scheduled = { ...call, isScheduled: true }
+      await host.write('wal', randomBytes(100_000))
+      const whole = await host.backups.backUp(scheduled)
+      await host.write('wal', 'started anew')
+      await host.backups.backUp(scheduled)
+      assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [])
+      await host.volumes.confirmLoss('wal', false)
+      assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [whole])
+    })
+
     it('creates a repository only where there surely is none', async () => {
       const backUpTo = (path: string): Promise<unknown> =>
         host.backups.backUp({ ...call, repository: join(root, path) })

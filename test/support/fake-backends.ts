@@ -326,6 +326,7 @@ export class FakeNetworks implements NetworksBackend {
 }
 
 export class FakeVolumes implements VolumesBackend {
+  readonly confirmLoss: VolumesBackend['confirmLoss'] = async () => ({ Vanished: false, Losses: [] })
   readonly volumes = new Map<string, Volume>()
   readonly usersOf = new Map<string, string[]>()
   async list() {

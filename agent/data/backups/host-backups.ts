@@ -18,6 +18,7 @@ import {
   type VolumeBackup,
   type VolumeBackups,
 } from '#model/data/volume-backup.js'
+import { backupsBeforeLosses, lossesOf, withLosses } from '#model/data/volume-loss.js'
 import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { checkLinkTargets } from './link-targets.js'
 import { ResticRepository } from './repository.js'
@@ -98,6 +99,7 @@ export class HostBackups implements VolumeBackups {
       await this.ensureExists(repository, request)
       request.onProgress?.({ phase: 'capturing' })
       await using moment = await this.deps.moments.capture(volume, request.signal, this.findIdleCompanions(request))
+      for (const { name } of moment.volumes) await volumes.contents.measure(name, moment.signal)
       return await this.save(repository, moment, request)
     })
   }
@@ -132,7 +134,9 @@ export class HostBackups implements VolumeBackups {
         const isPast = Date.parse(backup.Time) <= this.deps.clock.nowMs()
         return isPast && !backup.Foreign && first?.Name === volume && first.Series === series
       })
-      const expired = own.filter((one) => isComplete(one) && one.backup.Scheduled).slice(0, -keep)
+      const scheduled = own.filter((one) => isComplete(one) && one.backup.Scheduled)
+      const held = this.findHeld(scheduled.map(({ backup }) => backup))
+      const expired = scheduled.slice(0, -keep).filter(({ backup }) => !held.includes(backup))
       const lastAt = own.findLastIndex(isComplete)
       const failed = own.filter((one, at) => !isComplete(one) && at < lastAt)
       const ids = [...expired, ...failed]
@@ -173,7 +177,9 @@ export class HostBackups implements VolumeBackups {
     const volumes = described.map((one) => {
       // A copy beside the original must not forget the original's backups.
       const series = (!hasRival && continuesSeries(one.name) && seriesOf(chosen, one.name)) || this.newSeries()
-      return { ...one, labels: { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series } }
+      const labels = { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series }
+      // A backup from before a loss ends it.
+      return { ...one, labels: withLosses(labels, lossesOf(one.labels)) }
     })
     const source = { repository, snapshotId: backup.ID, volumes }
     return { Backup: backup, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
@@ -283,6 +289,15 @@ export class HostBackups implements VolumeBackups {
   private async listStored(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
     await repository.checkExists()
     return listStored(repository, volume, await this.deps.identity())
+  }
+
+  /** The backups from before a loss that nobody has confirmed, in any of their volumes. */
+  private findHeld(backups: readonly VolumeBackup[]): VolumeBackup[] {
+    const names = new Set(backups.flatMap(({ Volumes }) => Volumes.map(({ Name }) => Name)))
+    return backupsBeforeLosses(
+      backups,
+      [...names].flatMap((name) => lossesOf(this.labelsOf(name))),
+    )
   }
 
   private labelsOf(name: string): Record<string, string> {

@@ -46,6 +46,9 @@ export class MoveSource {
     await checkRsync(environment)
     const details: VolumeDetails[] = []
     for (const name of names) {
+      await volumes.contents.checkPresent(name)
+      // The target starts its own measurements, so a loss has to be in the labels by now.
+      if (volumes.contents.isMeasured(name)) await volumes.contents.refresh(name, signal)
       const [labels, createdMs] = [volumes.labelsOf(name), volumes.createdMsOf(name)]
       details.push({ name, labels, createdMs, ...(await measureTree(volumes.folder(name), environment, signal)) })
     }

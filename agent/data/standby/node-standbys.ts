@@ -8,6 +8,7 @@ import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
+import { answerWaitMaxMs } from '#model/questions/question.js'
 import { StandbyCopies, standbyFolder } from './standby-copies.js'
 import { momentService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
 import { StandbySource } from './standby-source.js'
@@ -79,7 +80,8 @@ export class NodeStandbys {
       'moveId' in step ? step.moveId : 'none',
     ])
       if (!/^\w[\w-]{0,63}$/.test(id)) throw invalid(`invalid id in a step of a standby copy: ${JSON.stringify(id)}`)
-    if (step.step === 'inspect') return { ...(await this.source.inspect(step.volumes)), isDone: true }
+    if (step.step === 'inspect')
+      return { ...(await this.source.inspect(step.volumes, AbortSignal.timeout(answerWaitMaxMs))), isDone: true }
     if (step.step === 'describe') return { copy: this.copiesOf(step.standbyId).describe(), isDone: true }
     // It may arrive late, and must not end a step of this node as a standby.
     if (step.step === 'forget') return this.source.forget(step.standbyId).then(() => ({ isDone: true }))

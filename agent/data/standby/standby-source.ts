@@ -33,23 +33,29 @@ export class StandbySource {
 
   constructor(private readonly deps: StandbyDeps) {}
 
-  async inspect(names: readonly string[]): Promise<Pick<StandbyReport, 'originals' | 'isLabelled'>> {
+  async inspect(
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Pick<StandbyReport, 'originals' | 'isLabelled'>> {
     const { volumes } = this.deps
     const originals: VolumeMark[] = []
     let isLabelled = false
     for (const name of names) {
       if (!volumes.isPlainFolder(name)) continue
       isLabelled ||= copyEveryMsOf(volumes.labelsOf(name)) !== undefined
+      // The answer may have a node delete its copy.
+      await volumes.contents.refresh(name, signal)
       originals.push({ name, createdMs: volumes.createdMsOf(name), isEmpty: await isEmptyFolder(volumes.folder(name)) })
     }
     return { originals, isLabelled }
   }
 
   async capture(
-    { standbyId, roundId, targetId, volumes: names }: StandbyStep & { step: 'capture' },
+    step: StandbyStep & { step: 'capture' },
     signal: AbortSignal,
   ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method' | 'mismatch'>> {
     const { volumes, moments, environment, clock } = this.deps
+    const { standbyId, roundId, targetId, volumes: names } = step
     const [startMs, monotonicStartMs] = [clock.nowMs(), clock.monotonicMs()]
     await this.release(standbyId)
     for (const name of names) this.checkCopiable(name)
@@ -62,6 +68,12 @@ export class StandbySource {
       // The two differ only if the clock was set meanwhile.
       const sinceStartMs = clock.monotonicMs() - monotonicStartMs
       const afterMs = Math.min(moment.timeMs - startMs, sinceStartMs - (clock.nowMs() - moment.timeMs), sinceStartMs)
+      for (const name of names) await volumes.contents.measure(name, signal)
+      // A volume was replaced or has lost its content, and nobody knows whether before the moment or after it.
+      if (before.some(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)) {
+        await moment[Symbol.asyncDispose]()
+        return this.capture(step, signal)
+      }
       const details: CopyDetails[] = []
       for (const { name, createdMs } of before) {
         if (volumes.createdMsOf(name) !== createdMs) throw conflict(`volume ${name} was replaced during the copy`)

@@ -80,6 +80,10 @@ export class HostFiles implements UserFiles, VolumeFiles {
     return this.run({ path: folder }, 'unmountAll', folder).then(() => undefined)
   }
 
+  inspectFolder(folder: string): ReturnType<VolumeFiles['inspectFolder']> {
+    return this.run({ path: folder }, 'inspectFolder', folder)
+  }
+
   folderBytes(folder: string): Promise<number> {
     return this.run({ path: folder }, 'folderBytes', folder)
   }

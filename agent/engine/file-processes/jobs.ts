@@ -55,6 +55,7 @@ export const fileJobs = {
     return volumeFilesHere.mount(request)
   },
   unmountAll: (_approach: Approach, folder: string) => volumeFilesHere.unmountAll(folder),
+  inspectFolder: (approach: Approach, folder: string) => volumeFilesHere.inspectFolder(enter(folder, approach)),
   folderBytes: (approach: Approach, folder: string) => volumeFilesHere.folderBytes(enter(folder, approach)),
   fillEmpty: (approach: Approach, folder: string, part: string, source: string) =>
     volumeFilesHere.fillEmpty(enter(folder, approach), part, source),

@@ -19,7 +19,7 @@ export async function measureTree(
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<TreeSize> {
-  const sum = (unit: string): Promise<number> => runDu(folder, unit, environment, signal)
+  const sum = (unit: string): Promise<number> => runDu(folder, [unit], environment, signal)
   const [bytes, inodes] = await Promise.all([sum('--block-size=1'), sum('--inodes')])
   return { bytes, inodes }
 }
@@ -30,17 +30,34 @@ export function measureApparentBytes(
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<number> {
-  return runDu(folder, '--bytes', environment, signal)
+  return runDu(folder, ['--bytes'], environment, signal)
+}
+
+/**
+ * The sizes of the files, to tell whether data was lost. It leaves out the two files that SQLite deletes when it closes a
+ * database, and that are often larger than the database.
+ */
+export function measureContentBytes(
+  folder: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<number> {
+  // The patterns must not match the volume's own name.
+  const patterns = ['wal', 'shm'].map((suffix) => `--exclude=*/_data/*-${suffix}`)
+  return runDu(folder, ['--bytes', '--dereference-args', ...patterns], environment, signal)
 }
 
 async function runDu(
   folder: string,
-  unit: string,
+  flags: readonly string[],
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<number> {
   // du fails if a file vanishes, and still prints the sum.
-  const { stdout, stderr } = await exec('du', ['-s', unit, folder], { env: programEnvironment(environment), signal })
+  const { stdout, stderr } = await exec('du', ['-s', ...flags, folder], {
+    env: programEnvironment(environment),
+    signal,
+  })
   const total = Number.parseInt(stdout, 10)
   if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
   return total

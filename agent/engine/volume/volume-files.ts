@@ -1,8 +1,15 @@
-import { lstat, mkdir } from 'node:fs/promises'
+import { lstat, mkdir, opendir, stat } from 'node:fs/promises'
+import { errnoOf } from '#base/errors.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { mount, unmountAll, type MountRequest } from '../kernel/mount.js'
 import { copyIntoEmpty } from './copy-tree.js'
 import { folderBytes } from './folder-bytes.js'
+
+export interface FolderState {
+  /** Differs for another directory at the same path. It has no device number, which may change with a boot. */
+  id: string
+  isEmpty: boolean
+}
 
 /**
  * Operations on the directories of volumes, which may be on a disk or file server that does not answer. Then they throw
@@ -10,6 +17,8 @@ import { folderBytes } from './folder-bytes.js'
  */
 export interface VolumeFiles {
   makeFolder(path: string): Promise<void>
+  /** Undefined if there is no directory. */
+  inspectFolder(path: string): Promise<FolderState | undefined>
   /** Calls mount(2). Rejects with the error's `code`. */
   mount(request: MountRequest): Promise<void>
   /** Unmounts everything at a directory. */
@@ -30,6 +39,7 @@ export const volumeFilesHere: VolumeFiles = {
   makeFolder: async (path) => {
     await mkdir(path, { recursive: true, mode: 0o755 })
   },
+  inspectFolder,
   mount: async (request) => Promise.resolve(mount(request)),
   unmountAll: async (folder) => Promise.resolve(unmountAll(folder)),
   folderBytes,
@@ -38,4 +48,17 @@ export const volumeFilesHere: VolumeFiles = {
     if (present?.isDirectory()) await copyIntoEmpty(source, folder, part)
   },
   removeTree,
+}
+
+async function inspectFolder(path: string): Promise<FolderState | undefined> {
+  try {
+    const { ino, birthtimeNs } = await stat(path, { bigint: true })
+    const id = `${ino}:${birthtimeNs}`
+    // A new file system has this directory.
+    for await (const { name } of await opendir(path)) if (name !== 'lost+found') return { id, isEmpty: false }
+    return { id, isEmpty: true }
+  } catch (thrown) {
+    if (errnoOf(thrown) === 'ENOENT' || errnoOf(thrown) === 'ENOTDIR') return undefined
+    throw thrown
+  }
 }

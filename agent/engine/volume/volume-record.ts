@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { keptAsideLabel, keptUntilLabel } from '#model/data/kept-volume.js'
+import type { ContentHistory } from '#model/data/volume-loss.js'
 import { parseMountOptions } from './mount-options.js'
 
 export const localDriver = 'local'
@@ -9,7 +10,10 @@ export interface VolumeRecord {
   driver: string
   options: Record<string, string>
   labels: Record<string, string>
+  /** Also its identity, so it grows by 1 when the volume loses most of its content. */
   createdMs: number
+  /** Set once it has been measured: for a service, a backup or a standby copy. */
+  content?: ContentHistory & { folderId: string }
   /** Of a volume that was set aside: its former name, and when it is removed. */
   keptAside?: { name: string; untilMs?: number }
 }

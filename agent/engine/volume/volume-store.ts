@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rfc3339, type Clock } from '#base/clock.js'
 import {
@@ -16,11 +18,13 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { parseCopyLabels } from '#model/data/copy-labels.js'
+import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { parseMountOptions } from './mount-options.js'
 import { lookupHost, mountVolume } from './mount-volume.js'
 import { addPluginDetails, addPluginVolumes, findPlugin, ignoreIfGone } from './plugin-volumes.js'
+import { VolumeContents } from './volume-contents.js'
 import { volumeFilesHere, type VolumeFiles } from './volume-files.js'
 import type { VolumeFolder } from './volume-folder.js'
 import { VolumeHolders } from './volume-holders.js'
@@ -67,6 +71,7 @@ interface VolumeInfo {
  * `type`, `o` and `device` mount another file system there while a container uses it. Other volumes come from plugins.
  */
 export class VolumeStore {
+  readonly contents: VolumeContents
   private readonly bucket: Bucket<VolumeRecord>
   private readonly records = new Map<string, VolumeRecord>()
   private readonly holders: VolumeHolders
@@ -89,6 +94,18 @@ export class VolumeStore {
     for (const { key, value } of this.bucket.list()) this.records.set(key, value)
     this.holders = new VolumeHolders(store)
     this.locks = store.bucket('volume-locks')
+    this.contents = new VolumeContents({
+      recordOf: (name) => (this.isPlainFolder(name) ? this.record(name) : undefined),
+      change: (name, decide) =>
+        this.changes.run(name, async () => {
+          const record = await decide(this.records.get(name))
+          if (record) await this.saveRecord(name, record)
+        }),
+      folderOf: (name) => this.folder(name),
+      removals: store.bucket('volume-removals'),
+      files,
+      clock,
+    })
     this.renames = new VolumeRenames(root, store, {
       has: (name) => this.records.has(name),
       add: (name, record) => this.addRecord(name, record),
@@ -232,6 +249,13 @@ export class VolumeStore {
       this.holders.clear(name)
       await this.drop(name)
     })
+  }
+
+  /** See `VolumeContents.confirm`. Throws `notFound`, and `conflict` during a move or a restore. */
+  async confirmLoss(name: string, isDryRun: boolean): Promise<ConfirmedLoss> {
+    this.record(name)
+    if (!isDryRun) this.checkUnlocked(name)
+    return this.contents.confirm(name, isDryRun)
   }
 
   users(): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -410,9 +434,15 @@ export class VolumeStore {
   setAside(name: string, newName: string, untilMs?: number): Promise<void> {
     const keptAside = { name, ...(untilMs !== undefined && { untilMs }) }
     const record = { driver: localDriver, options: {}, labels: {}, createdMs: this.clock.nowMs(), keptAside }
-    return this.changes.run(name, () =>
-      this.changes.run(newName, () => this.renames.run(newName, { from: name, record })),
-    )
+    return this.changes.run(name, async () => {
+      const path = join(this.root, name)
+      if (await this.contents.hasVanished(name))
+        for (const folder of [this.folder(name), path]) await rmdir(folder).catch(() => undefined)
+      if (existsSync(path) || existsSync(join(this.root, newName)))
+        await this.changes.run(newName, () => this.renames.run(newName, { from: name, record }))
+      // Nothing is left of it, so it must not look like a copy.
+      else if (this.has(name)) await this.removeRecord(name)
+    })
   }
 
   /** Removes the volumes that were set aside and whose time is over, unless a container names them. */
@@ -507,7 +537,8 @@ export class VolumeStore {
   }
 
   private async removeRecord(name: string): Promise<void> {
-    const { driver } = this.record(name)
+    const { driver, labels } = this.record(name)
+    if (!(anonymousLabel in labels)) await this.contents.noteRemoval(name)
     await this.deleteRecord(name)
     this.listener({ action: 'destroy', name, attributes: { driver } })
   }
@@ -541,9 +572,11 @@ export class VolumeStore {
     const folder = this.folder(name)
     const location = { root: folder, path: '' }
     const wanted = parseMountOptions(record.options)
-    if (wanted && isMounted(folder)) return location
-    await this.files.makeFolder(folder)
-    if (wanted) await mountVolume(wanted, folder, { files: this.files, lookup: lookupHost })
+    if (!wanted) await this.contents.checkPresent(name)
+    else if (!isMounted(folder)) {
+      await this.files.makeFolder(folder)
+      await mountVolume(wanted, folder, { files: this.files, lookup: lookupHost })
+    }
     return location
   }
 

@@ -1,33 +1,38 @@
-import type { VolumeKind, VolumeLocation } from '#model/data/volume-location.js'
+import { volumeLocationId, type VolumeLocation, type VolumeReport } from '#model/data/volume-location.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { batch } from '../../store/batch.js'
-import type { ReadTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { withVolumeData } from '../rules/vanished-volumes.js'
 
 export interface LocationCheckerDeps extends LoopDeps, AskDeps {}
 
-/** How often nodes are asked whether they still have the volumes of removed services, or asked again after a failure. */
+/** How often nodes are asked about all their volumes, or asked again after a failure. */
 const checkPeriodMs = 60_000
-/** Keeps a question far below the limit of its size. */
-const namesMax = 1_000
+/** A volume that is back must soon stop counting as vanished, which allows a promotion. */
+const vanishedPeriodMs = 3_000
+/** A node can measure so many volumes before its answer is late. */
+const namesMax = 100
 /** How long the record of a removed service outlives its node. The host may have joined again, with the data. */
 const withoutNodeMaxMs = 7 * 24 * 3_600_000
 
 /**
- * Asks nodes about the volumes of the records. A new record may turn out to be for a share that was created on the node.
+ * Asks nodes about the volumes of the records, and records their identity and size.
+ * A new record may turn out to be for a share that was created on the node.
  * The record of a removed service is deleted once the volume is gone, or a week after its node.
  */
 class LocationChecker implements LoopHandler {
   readonly name = 'volume location checker'
   readonly ignoresTasks = true
-  /** Ids of records that are unchecked or whose service was removed. */
+  /** Ids of the records to ask about. */
   private readonly due = new Set<string>()
   /** By node. */
   private readonly questions: Jobs<{ nodeId: string; records: VolumeLocation[] }>
-  private readonly answers: { record: VolumeLocation; kind: VolumeKind | undefined }[] = []
+  private readonly answers: { record: VolumeLocation; report: VolumeReport | undefined }[] = []
   /** When this leader first saw each record without its service and its node. */
   private withoutNodeSinceMs = new Map<string, number>()
   private areAllDue = false
@@ -38,9 +43,8 @@ class LocationChecker implements LoopHandler {
   ) {
     this.questions = loop.jobs({
       run: async ({ nodeId, records }, signal) => {
-        const names = records.map(({ volume }) => volume)
-        const kinds = await ask(deps, nodeId, questions.volumeKinds, names, signal)
-        this.answers.push(...records.map((record, at) => ({ record, kind: kinds[at] })))
+        const reports = await askForReports(deps, nodeId, records, signal)
+        this.answers.push(...records.map((record, at) => ({ record, report: reports[at] })))
       },
       onFailure: ({ nodeId }, err) => deps.log.debug('cannot ask a node about its volumes', { node: nodeId, err }),
     })
@@ -52,7 +56,13 @@ class LocationChecker implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
-    if (change.table === 'volumeLocation' && change.object.kind === 'unchecked') this.due.add(change.object.id)
+    if (change.table === 'volumeLocation') {
+      if (change.object.kind === 'unchecked' || change.object.data?.hasVanished) this.due.add(change.object.id)
+    } else if (change.table === 'volumeMove' && change.object.phase === 'done' && change.old?.phase !== 'done') {
+      const view = this.deps.store.view()
+      for (const volume of change.object.volumes)
+        for (const { id } of view.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)) this.due.add(id)
+    }
   }
 
   async run(): Promise<void> {
@@ -61,14 +71,9 @@ class LocationChecker implements LoopHandler {
     if (view.count('volumeLocation') > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.areAllDue = true))
     if (this.areAllDue) this.noteAll(view)
     this.askNodes(view)
-    await batch(store, this.answers.splice(0), (tx, { record, kind }) => {
-      const current = tx.get('volumeLocation', record.id)
-      if (current?.meta.version !== record.meta.version) return
-      // The target of a move has the record a moment before it has the volume.
-      const isGone = kind === 'missing' && tx.movesOfVolume(record.volume).length === 0
-      if (isGone && isOfRemovedService(tx, record)) tx.remove('volumeLocation', record.id)
-      else if (kind !== undefined && record.kind === 'unchecked')
-        tx.update('volumeLocation', { ...record, kind: kind === 'mounted' ? 'mounted' : 'local' })
+    await batch(store, this.answers.splice(0), (tx, { record, report }) => {
+      if (report && tx.get('volumeLocation', record.id)?.meta.version === record.meta.version)
+        recordReport(tx, record, report)
     })
   }
 
@@ -82,8 +87,8 @@ class LocationChecker implements LoopHandler {
       if (isLeftOver && !tx.get('node', record.nodeId)) {
         const sinceMs = known.get(record.id) ?? nowMs
         this.withoutNodeSinceMs.set(record.id, sinceMs)
-        if (nowMs - sinceMs >= withoutNodeMaxMs) this.answers.push({ record, kind: 'missing' })
-      } else if (isLeftOver || record.kind === 'unchecked') this.due.add(record.id)
+        if (nowMs - sinceMs >= withoutNodeMaxMs) this.answers.push({ record, report: { kind: 'missing' } })
+      } else if (isLeftOver || record.kind === 'unchecked' || holdsData(tx, record)) this.due.add(record.id)
     }
   }
 
@@ -97,12 +102,46 @@ class LocationChecker implements LoopHandler {
       if (!record) continue
       const node = view.get('node', record.nodeId)
       if (canAnswer(node, questions.volumeKinds)) {
+        if (record.data?.hasVanished) this.loop.wakeWithin(id, vanishedPeriodMs, () => this.due.add(id))
         others.push(record)
         byNode.set(node.id, others)
       }
     }
     for (const [nodeId, records] of byNode) this.questions.start(nodeId, { nodeId, records })
   }
+}
+
+/** Older nodes tell only the kind of each volume. */
+async function askForReports(
+  deps: LocationCheckerDeps,
+  nodeId: string,
+  records: readonly VolumeLocation[],
+  signal: AbortSignal,
+): Promise<VolumeReport[]> {
+  const queries = records.map(({ volume, data }) => ({ name: volume, createdMs: data?.createdMs ?? 0 }))
+  if (canAnswer(deps.store.view().get('node', nodeId), questions.volumeContents))
+    return ask(deps, nodeId, questions.volumeContents, queries, signal)
+  const names = records.map(({ volume }) => volume)
+  return (await ask(deps, nodeId, questions.volumeKinds, names, signal)).map((kind) => ({ kind }))
+}
+
+function recordReport(tx: WriteTx, record: VolumeLocation, { kind, data, wasRemoved = true }: VolumeReport): void {
+  const { data: known, ...withoutData } = record
+  // If the node has forgotten the volume, only this record still knows that there was data.
+  const isGone = kind === 'missing' && (wasRemoved || !known)
+  // The target of a move has the record a moment before it has the volume.
+  if (isGone && isOfRemovedService(tx, record) && tx.movesOfVolume(record.volume).length === 0)
+    return tx.remove('volumeLocation', record.id)
+  let next: VolumeLocation = known && (isGone || kind === 'mounted') ? withoutData : record
+  if (record.kind === 'unchecked') next = { ...next, kind: kind === 'mounted' ? 'mounted' : 'local' }
+  if (data) next = withVolumeData(tx, next, data)
+  if (next !== record) tx.update('volumeLocation', next)
+}
+
+/** A cache may lose its content. */
+function holdsData(tx: ReadTx, { kind, serviceId, data }: VolumeLocation): boolean {
+  const service = tx.get('service', serviceId)
+  return data?.hasVanished || (kind === 'local' && service !== undefined && volumePolicyOf(service.spec) !== 'fresh')
 }
 
 function isOfRemovedService(tx: ReadTx, { serviceId }: VolumeLocation): boolean {

@@ -138,6 +138,7 @@ function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: Lo
     nodeId: task.nodeId as NodeId,
     nodeName: node ? nodeName(node) : task.nodeId,
     kind: own?.nodeId === task.nodeId ? own.kind : 'unchecked',
+    ...(old?.nodeId === task.nodeId && old.data && { data: old.data }),
   }
   useRelease(tx, volumeLocationsSince, 'recording where volumes are')
   if (old) tx.update('volumeLocation', { ...location, meta: old.meta })
@@ -152,7 +153,7 @@ function moveFollowers(
   from: VolumeLocation,
   { nodeId, nodeName: name }: Pick<VolumeLocation, 'nodeId' | 'nodeName'>,
 ): void {
-  for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(from.volume), holdersMax))
+  for (const { data: _, ...record } of tx.byIdPrefix('volumeLocation', volumeLocationId(from.volume), holdersMax))
     if (record.nodeId === from.nodeId && !isOfReplicatedService(tx, record))
       tx.update('volumeLocation', { ...record, nodeId, nodeName: name, kind: 'unchecked' })
 }

@@ -193,8 +193,10 @@ export function undoSwitch(tx: WriteTx, deps: MoveDeps, move: VolumeMove, error:
 
 function relocateRecords(tx: WriteTx, volumes: string[], fromId: string, nodeId: NodeId, nodeName: string): void {
   for (const volume of volumes)
-    for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity))
-      if (record.nodeId === fromId) tx.update('volumeLocation', { ...record, nodeId, nodeName, kind: 'local' })
+    for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)) {
+      const data = record.data && { data: { ...record.data, hasVanished: false } }
+      if (record.nodeId === fromId) tx.update('volumeLocation', { ...record, ...data, nodeId, nodeName, kind: 'local' })
+    }
   for (const volume of volumes)
     for (const standby of tx.standbysOfVolume(volume))
       if (standby.primaryId === fromId)

@@ -59,7 +59,11 @@ export class VolumeHomes {
   /** The holders that `holdersAmong` found, by the name of the volume. Many services may ask for the same one. */
   private readonly byTasks = new Map<string, Holder[]>()
 
-  constructor(private readonly view: ReadTx) {}
+  /** `planned` is a service, or a new spec of one, that is not in the view yet. */
+  constructor(
+    private readonly view: ReadTx,
+    private readonly planned?: Pick<Service, 'id' | 'spec'>,
+  ) {}
 
   /** One for each volume that the task has to stay with, and that some node has. */
   of(task: VolumeUser): VolumeHome[] {
@@ -82,9 +86,10 @@ export class VolumeHomes {
   }
 
   /** Undefined if the task may go to any node. */
-  private serviceOf(task: VolumeUser): Service | undefined {
+  private serviceOf(task: VolumeUser): Pick<Service, 'id' | 'spec' | 'runs'> | undefined {
     if (localVolumeMounts(task.spec).length === 0) return undefined
-    const service = this.view.get('service', task.serviceId)
+    const stored = this.view.get('service', task.serviceId)
+    const service = task.serviceId === this.planned?.id ? { ...stored, ...this.planned } : stored
     return service && volumePolicyOf(service.spec) !== 'fresh' ? service : undefined
   }
 
@@ -210,7 +215,11 @@ export function isOfReplicatedService(tx: ReadTx, { serviceId }: { serviceId: st
 }
 
 /** The record of this service's volume. One of an earlier service with the same name is not its own. */
-export function ownLocation(tx: ReadTx, service: Service, volume: string): VolumeLocation | undefined {
+export function ownLocation(
+  tx: ReadTx,
+  service: Pick<Service, 'id' | 'spec'>,
+  volume: string,
+): VolumeLocation | undefined {
   const record = tx.get('volumeLocation', volumeLocationId(volume, service.spec.name))
   return record?.serviceId === service.id ? record : undefined
 }
@@ -219,7 +228,7 @@ export function ownLocation(tx: ReadTx, service: Service, volume: string): Volum
  * The task's volumes that have one place in the swarm: the volumes of a service with one replica, and the volumes of a
  * slot. If the service was scaled up from one replica, that replica's slot keeps its volume.
  */
-export function boundVolumes(tx: ReadTx, service: Service, task: VolumeUser): LocalVolume[] {
+export function boundVolumes(tx: ReadTx, service: Pick<Service, 'id' | 'spec'>, task: VolumeUser): LocalVolume[] {
   const slots = slotCountOf(service.spec)
   if (slots === undefined) return []
   return localVolumesOf(task).filter(

@@ -1,3 +1,4 @@
+import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 
 /** Needs of the volume endpoints. */
@@ -10,6 +11,8 @@ export interface VolumesBackend {
   create(options: Pick<VolumeCreateOptions, 'Name' | 'Driver' | 'DriverOpts' | 'Labels'>): Promise<Volume>
   /** Throws `conflict` while a container uses it. With `force`, a missing volume is ignored. */
   remove(name: string, force: boolean): Promise<void>
+  /** Accepts that a volume has vanished, or has lost most of its content. Throws `notFound` and `conflict`. */
+  confirmLoss(name: string, isDryRun: boolean): Promise<ConfirmedLoss>
   /** The containers of each volume by its name, running or not, for the filter `dangling` and for pruning. */
   users(): Promise<ReadonlyMap<string, readonly string[]>>
   /** Publishes an event for pruned volumes with their total size. */

@@ -37,6 +37,7 @@ export function volumeRoutes({
     { method: 'GET', path: '/volumes/:name', handle: handlers.inspect },
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: handlers.remove },
+    { method: 'POST', path: '/skep/v1/volumes/:name/confirm', handle: handlers.confirm },
     ...volumeMoveRoutes({ swarm, clock }),
     ...volumeCopyRoutes(copies),
     volumeStatusRoute({ backups, standbys }),
@@ -212,7 +213,10 @@ function volumeHandlers(
     exchange.json(200, { VolumesDeleted: deleted, SpaceReclaimed: reclaimed })
   }
 
-  return { list, inspect, create, update, remove, prune }
+  const confirm: Handler = async (exchange) =>
+    exchange.json(200, await volumes.confirmLoss(exchange.param('name'), exchange.query.flag('dryRun')))
+
+  return { list, inspect, create, update, remove, prune, confirm }
 }
 
 /** Without a leader, this host's own volumes are still listed. */

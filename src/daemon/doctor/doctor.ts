@@ -24,6 +24,7 @@ import { backupFindings } from './backup-findings.js'
 import { problem, withCode } from './finding.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
+import { lossFindings } from './loss-findings.js'
 import { supersededFindings } from './move-findings.js'
 import { nameFindings } from './name-findings.js'
 import { networkFindings } from './network-findings.js'
@@ -122,6 +123,7 @@ export class Doctor {
       ),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
+      ...(await lossFindings(parts.volumes)),
       ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),

@@ -24,6 +24,8 @@ export interface VolumeLocation {
    */
   kind: 'unchecked' | 'local' | 'mounted'
   restore?: PendingRestore
+  /** Absent until the node has reported it, and after a user has removed the volume. */
+  data?: VolumeData
 }
 
 /** The first release whose managers keep these records, and whose nodes answer `questions.volumeKinds`. */
@@ -36,3 +38,44 @@ export function volumeLocationId(volume: string, serviceName = ''): string {
 
 /** What a node has under the name of a volume. */
 export type VolumeKind = 'local' | 'mounted' | 'missing'
+
+/** The first release whose managers record `VolumeData`, and whose nodes answer `questions.volumeContents`. */
+export const volumeDataSince = '0.3.0'
+
+/** What a volume held when its node last reported it. */
+export interface VolumeData {
+  /** Its identity: see `VolumeMark`. */
+  createdMs: number
+  bytes: number
+  /** It is gone, though nobody has removed it. */
+  hasVanished: boolean
+}
+
+/** A volume that the leader asks about, with its recorded identity, or else 0. */
+export interface VolumeQuery {
+  name: string
+  createdMs: number
+}
+
+export interface VolumeReport {
+  kind: VolumeKind
+  /** Of a volume that is `local`. */
+  data?: VolumeData
+  /** Of a volume that is `missing`: whether that is on purpose. */
+  wasRemoved?: boolean
+}
+
+/** A volume that a task needs, and that its node lacks. */
+export interface MissingVolume {
+  volume: string
+  /** Set if the node knows that it has vanished. */
+  data?: VolumeData
+}
+
+/** The managers' answer to a `MissingVolume`. */
+export interface KnownVolume {
+  /** Absent if the volume is new on that node. */
+  data?: VolumeData
+  /** Continues a remedy with the commands that go on from its copies. Empty if it has none. */
+  copies: string
+}

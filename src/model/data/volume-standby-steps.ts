@@ -1,4 +1,7 @@
-/** What tells a volume from a later one of its name. A move and a promotion keep the time of creation. */
+/**
+ * What tells a volume from a later one of its name. A move and a promotion keep the time of creation. A volume that has
+ * lost most of its content counts as a later one.
+ */
 export interface VolumeMark {
   name: string
   createdMs: number

@@ -3,6 +3,7 @@ import type { BackupSettings } from '../data/backup-settings.js'
 import type { CsiAnswer, CsiRequest } from '../data/csi.js'
 import type { KeptVolume } from '../data/kept-volume.js'
 import type { VolumeDriver } from '../data/volume-driver.js'
+import type { VolumeData, VolumeQuery, VolumeReport } from '../data/volume-location.js'
 import type { Departure, MoveImage, MoveStep, StepReport } from '../data/volume-move-steps.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '../data/volume-restore.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '../data/volume-standby-steps.js'
@@ -18,6 +19,13 @@ const options = mapOf(text)
 const unread = maybe((value) => value)
 
 export const volumeDriver = complete<VolumeDriver>({ name: text, options })
+
+export const volumeQuery = complete<VolumeQuery>({ name: text, createdMs: fraction })
+export const volumeReport = complete<VolumeReport>({
+  kind: oneOf('local', 'mounted', 'missing'),
+  data: maybe(complete<VolumeData>({ createdMs: fraction, bytes: fraction, hasVanished: flag })),
+  wasRemoved: maybe(flag),
+})
 
 const topologies = listOf(complete<Topology>({ segments: options }))
 const accessMode = complete<VolumeAccess>({

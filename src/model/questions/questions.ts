@@ -1,6 +1,6 @@
 import { backupSchedulesSince } from '../data/backup-labels.js'
 import { volumeCopiesSince } from '../data/volume-copy.js'
-import { volumeLocationsSince } from '../data/volume-location.js'
+import { volumeDataSince, volumeLocationsSince } from '../data/volume-location.js'
 import { volumeMovesSince } from '../data/volume-move.js'
 import { volumeRestoresSince } from '../data/volume-restore.js'
 import { volumeStandbysSince } from '../data/volume-standby.js'
@@ -88,6 +88,13 @@ export const questions = {
     since: volumeLocationsSince,
     body: json(listOf(text)),
     answer: json(listOf(oneOf('local', 'mounted', 'missing'))),
+  }),
+  /** What these volumes hold, in the same order. The node measures them, and from then on notices their losses. */
+  volumeContents: question({
+    kind: 'volume-contents',
+    since: volumeDataSince,
+    body: json(listOf(data.volumeQuery)),
+    answer: json(listOf(data.volumeReport)),
   }),
   volumeMove: question({
     kind: 'volume-move',

@@ -1,6 +1,7 @@
 import type { Carrier, DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
+import { lostContentLabel } from '../data/volume-loss.js'
 import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../sleep.js'
@@ -34,6 +35,12 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),
+  own(
+    lostContentLabel,
+    'volume',
+    '0.3.0',
+    'sizes and times of a [loss](volumes.md#lost-data) that nobody has confirmed',
+  ),
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),

@@ -3627,6 +3627,9 @@ export namespace skep {
             /** VolumeLocation restore. */
             restore?: (skep.v1.PendingRestore.$Properties|null);
 
+            /** VolumeLocation data. */
+            data?: (skep.v1.VolumeData.$Properties|null);
+
             /**
              * Creates a new VolumeLocation instance using the specified properties.
              * @param [properties] Properties to set
@@ -3689,12 +3692,92 @@ export namespace skep {
                 /** VolumeLocation restore */
                 restore?: (skep.v1.PendingRestore.$Properties|null);
 
+                /** VolumeLocation data */
+                data?: (skep.v1.VolumeData.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a VolumeLocation. */
             type $Shape = skep.v1.VolumeLocation.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeData.
+         * @deprecated Use skep.v1.VolumeData.$Properties instead.
+         */
+        interface IVolumeData extends skep.v1.VolumeData.$Properties {
+        }
+
+        /** Represents a VolumeData. */
+        class VolumeData {
+
+            /**
+             * Constructs a new VolumeData.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeData.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeData createdMs. */
+            createdMs: number;
+
+            /** VolumeData bytes. */
+            bytes: number;
+
+            /** VolumeData hasVanished. */
+            hasVanished: boolean;
+
+            /**
+             * Creates a new VolumeData instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeData instance
+             */
+            static create(properties: skep.v1.VolumeData.$Shape): skep.v1.VolumeData & skep.v1.VolumeData.$Shape;
+            static create(properties?: skep.v1.VolumeData.$Properties): skep.v1.VolumeData;
+
+            /**
+             * Encodes the specified VolumeData message. Does not implicitly {@link skep.v1.VolumeData.verify|verify} messages.
+             * @param message VolumeData message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeData.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeData message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeData & skep.v1.VolumeData.$Shape} VolumeData
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeData & skep.v1.VolumeData.$Shape;
+        }
+
+        namespace VolumeData {
+
+            /** Properties of a VolumeData. */
+            interface $Properties {
+
+                /** VolumeData createdMs */
+                createdMs?: (number|null);
+
+                /** VolumeData bytes */
+                bytes?: (number|null);
+
+                /** VolumeData hasVanished */
+                hasVanished?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeData. */
+            type $Shape = skep.v1.VolumeData.$Properties;
         }
 
         /**
@@ -22381,6 +22464,148 @@ export namespace skep {
 
             /** Shape of a RenameAttachmentRequest. */
             type $Shape = skep.v1.RenameAttachmentRequest.$Properties;
+        }
+
+        /**
+         * Properties of a MissingVolume.
+         * @deprecated Use skep.v1.MissingVolume.$Properties instead.
+         */
+        interface IMissingVolume extends skep.v1.MissingVolume.$Properties {
+        }
+
+        /** Represents a MissingVolume. */
+        class MissingVolume {
+
+            /**
+             * Constructs a new MissingVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MissingVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MissingVolume volume. */
+            volume: string;
+
+            /** MissingVolume data. */
+            data?: (skep.v1.VolumeData.$Properties|null);
+
+            /**
+             * Creates a new MissingVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MissingVolume instance
+             */
+            static create(properties: skep.v1.MissingVolume.$Shape): skep.v1.MissingVolume & skep.v1.MissingVolume.$Shape;
+            static create(properties?: skep.v1.MissingVolume.$Properties): skep.v1.MissingVolume;
+
+            /**
+             * Encodes the specified MissingVolume message. Does not implicitly {@link skep.v1.MissingVolume.verify|verify} messages.
+             * @param message MissingVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MissingVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MissingVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MissingVolume & skep.v1.MissingVolume.$Shape} MissingVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MissingVolume & skep.v1.MissingVolume.$Shape;
+        }
+
+        namespace MissingVolume {
+
+            /** Properties of a MissingVolume. */
+            interface $Properties {
+
+                /** MissingVolume volume */
+                volume?: (string|null);
+
+                /** MissingVolume data */
+                data?: (skep.v1.VolumeData.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MissingVolume. */
+            type $Shape = skep.v1.MissingVolume.$Properties;
+        }
+
+        /**
+         * Properties of a KnownVolume.
+         * @deprecated Use skep.v1.KnownVolume.$Properties instead.
+         */
+        interface IKnownVolume extends skep.v1.KnownVolume.$Properties {
+        }
+
+        /** Represents a KnownVolume. */
+        class KnownVolume {
+
+            /**
+             * Constructs a new KnownVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KnownVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KnownVolume data. */
+            data?: (skep.v1.VolumeData.$Properties|null);
+
+            /** KnownVolume copies. */
+            copies: string;
+
+            /**
+             * Creates a new KnownVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KnownVolume instance
+             */
+            static create(properties: skep.v1.KnownVolume.$Shape): skep.v1.KnownVolume & skep.v1.KnownVolume.$Shape;
+            static create(properties?: skep.v1.KnownVolume.$Properties): skep.v1.KnownVolume;
+
+            /**
+             * Encodes the specified KnownVolume message. Does not implicitly {@link skep.v1.KnownVolume.verify|verify} messages.
+             * @param message KnownVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KnownVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KnownVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KnownVolume & skep.v1.KnownVolume.$Shape} KnownVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KnownVolume & skep.v1.KnownVolume.$Shape;
+        }
+
+        namespace KnownVolume {
+
+            /** Properties of a KnownVolume. */
+            interface $Properties {
+
+                /** KnownVolume data */
+                data?: (skep.v1.VolumeData.$Properties|null);
+
+                /** KnownVolume copies */
+                copies?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KnownVolume. */
+            type $Shape = skep.v1.KnownVolume.$Properties;
         }
 
         /**

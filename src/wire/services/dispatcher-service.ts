@@ -1,3 +1,4 @@
+import type { KnownVolume, MissingVolume } from '#model/data/volume-location.js'
 import type { Network } from '#model/network.js'
 import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/network-table.js'
 import type { Node, NodeDescription } from '#model/node.js'
@@ -239,6 +240,13 @@ export const dispatcherService = service('Dispatcher', {
     {
       readOnly: true,
     },
+  ),
+  // Repeating the call has the same result.
+  reportMissingVolume: unary(
+    codec<MissingVolume>(skep.v1.MissingVolume),
+    codec<KnownVolume>(skep.v1.KnownVolume),
+    nodes,
+    { readOnly: true },
   ),
   // Repeating the call has the same result.
   wakeService: unary(codec<WakeServiceRequest>(skep.v1.WakeServiceRequest), emptyCodec, nodes, {

@@ -93,6 +93,7 @@ export class FakeDispatcher {
       detachNetwork: async () => ({}),
       renameAttachment: async () => ({}),
       findNetwork: async ({ network }) => Promise.reject(notFound(`network ${network} not found`)),
+      reportMissingVolume: async () => ({ copies: '' }),
       wakeService: async () => ({}),
       listNeeds: async () => ({ volumes: [], images: [] }),
       reportDataPath: async () => ({}),

@@ -47,6 +47,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '{"info":{"capacityBytes":0,"volumeContext":{},"volumeId":"v","accessibleTopology":[{"segments":{"zone":"a"}}]}}',
   ],
   volumeDriver: ['volume-driver', 'data', 'null'],
+  volumeContents: [
+    'volume-contents',
+    '[{"name":"a","createdMs":1}]',
+    '[{"kind":"local","data":{"createdMs":1,"bytes":2,"hasVanished":false}}]',
+  ],
   volumeCopies: ['volume-copies', '"data"', '{"copies":[{"kind":"kept","id":"data.old-1","timeMs":5}],"movedTo":"h3"}'],
   volumeBackups: ['volume-backups', '{"volume":"data","access":{"repository":"/r","credentials":"c"}}', '[]'],
   volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],

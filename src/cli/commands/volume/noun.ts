@@ -3,6 +3,7 @@ import type { Volume } from '#model/engine-api/volume.js'
 import { flag } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
 import { labelWarnings } from '#model/settings/warnings.js'
+import { confirm } from './confirm.js'
 import { allNodesFlag, printNodeListing, showAnswers } from '../../all-nodes.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument, inspectEach } from '../../each.js'
@@ -206,6 +207,7 @@ const prune = verb({
 export const volume = noun('volume', 'Manage volumes', [
   backup,
   backups,
+  confirm,
   copies,
   create,
   exportVerb,

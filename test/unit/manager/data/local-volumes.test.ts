@@ -6,7 +6,7 @@ import { holdersMax } from '#manager/data/rules/volume-homes.js'
 import { jobLoops } from '#manager/orchestrator/jobs/loop.js'
 import type { MountSpec } from '#model/container-spec.js'
 import type { Control } from '#model/control.js'
-import type { VolumeKind } from '#model/data/volume-location.js'
+import type { VolumeData, VolumeKind, VolumeReport } from '#model/data/volume-location.js'
 import type { Node } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -439,6 +439,34 @@ describe('a service with a local volume', () => {
       assert.deepEqual(nodesOf('db'), ['n3', 'n3', 'n1'])
     })
 
+    it('says in plans and updates which volumes will start empty', async () => {
+      const present = { n1: ['data', 'twice'], n2: ['other', 'twice'], n3: [] }
+      await haveVolumes(present)
+      const plan = async (settings: Settings): Promise<string> => {
+        const request = { secrets: [], configs: [], networks: [], removedServices: [] }
+        const { changes } = await control.plan({ ...request, services: [withVolume('db', settings)] })
+        return changes.flatMap(({ warnings }) => warnings).join('\n')
+      }
+      assert.equal(await plan({}), '')
+      assert.equal(await plan({ source: 'new' }), 'the volume new of db starts empty')
+      assert.match(await plan({ source: 'twice' }), /starts empty if its task goes to n3, though .* on n1, n2:/)
+      assert.match(
+        await plan({ ...perSlot, ...replicas(2) }),
+        /data-1 of db starts empty\n.*data-2 of db starts empty$/,
+      )
+      await deploy('db')
+      assert.equal(await plan({ image: 'db:2' }), '')
+      assert.match(await plan({ source: 'other', on: 'n1' }), /other of db starts empty, though .* on n2:/)
+      await setState('n2', 'down')
+      assert.match(await plan({ source: 'other' }), /starts empty. It was not looked for on n2$/)
+      await deploy('db', replicas(0))
+      assert.equal(await plan({}), '')
+      present.n1.length = 0
+      const { id, meta } = await control.getService('db')
+      const { warnings } = await control.updateService(id, meta.version, withVolume('db'), false)
+      assert.match(warnings?.join() ?? '', /data of db starts empty, because n1 does not have it/)
+    })
+
     it('is not held by a node that its constraints exclude', async () => {
       await haveVolumes({ n1: ['data'], n2: [], n3: [] })
       await deploy('db', { on: 'n2' })
@@ -448,12 +476,18 @@ describe('a service with a local volume', () => {
 
   describe('whose node is asked about the volume', () => {
     let kind: VolumeKind
+    let details: Omit<VolumeReport, 'kind'>
     let checker: AsyncDisposable
     beforeEach(() => {
       kind = 'local'
+      details = {}
       const loop = locationCheckerLoop({
         ...manager.deps,
-        askNode: nodesAnswering(questions.volumeKinds, (_, names) => names.map(() => kind)),
+        askNode: nodesAnswering(
+          questions.volumeContents,
+          (_, queries) => queries.map(() => ({ kind, ...details })),
+          nodesAnswering(questions.volumeKinds, (_, names) => names.map(() => kind)),
+        ),
       })
       loop.start()
       checker = loop
@@ -465,6 +499,24 @@ describe('a service with a local volume', () => {
       await deploy('db')
       await setState(nodeOf('db'), 'down')
       assert.equal(nodesOf('db').length, 1)
+    })
+
+    it('records its identity and a size that has changed much, and forgets them only if it was removed', async () => {
+      const data = { createdMs: 7, bytes: 1000, hasVanished: false }
+      const report = async (next: typeof details, afterMs = 70_000): Promise<VolumeData | undefined> => {
+        details = next
+        await manager.pass(afterMs, 5_000)
+        return manager.store.view().get('volumeLocation', 'data/db')?.data
+      }
+      await deploy('db')
+      assert.deepEqual(await report({ data }), data)
+      assert.deepEqual(await report({ data: { ...data, bytes: 1050 } }), data)
+      assert.equal((await report({ data: { ...data, bytes: 2000 } }))?.bytes, 2000)
+      assert.equal((await report({ data: { ...data, hasVanished: true } }))?.hasVanished, true)
+      assert.deepEqual(await report({ data }, 10_000), data)
+      kind = 'missing'
+      assert.deepEqual(await report({ wasRemoved: false }), data)
+      assert.equal(await report({ wasRemoved: true }), undefined)
     })
 
     it('keeps its record after its removal, until the volume is gone too', async () => {

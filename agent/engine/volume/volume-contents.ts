@@ -1,0 +1,189 @@
+import { unlessAborted } from '#base/abort.js'
+import { humanSize } from '#base/byte-size.js'
+import { TimeLimit, type Clock } from '#base/clock.js'
+import { conflict, unavailable } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import type { VolumeData } from '#model/data/volume-location.js'
+import {
+  addSample,
+  describeLoss,
+  lossesMax,
+  lossesOf,
+  withLosses,
+  type ConfirmedLoss,
+} from '#model/data/volume-loss.js'
+import { measureContentBytes } from './tree-size.js'
+import type { FolderState, VolumeFiles } from './volume-files.js'
+import { localDriver, type VolumeRecord } from './volume-record.js'
+
+interface VolumeContentsDeps {
+  /** Undefined unless the volume is a plain directory. */
+  recordOf(name: string): VolumeRecord | undefined
+  /** Stores what `decide` returns, if anything, while nothing else changes the volume. */
+  change(name: string, decide: (old?: VolumeRecord) => Promise<VolumeRecord | undefined>): Promise<void>
+  folderOf(name: string): string
+  /** The volumes that were removed or set aside on purpose, by name. */
+  removals: Bucket<{ createdMs: number; atMs: number }>
+  files: VolumeFiles
+  clock: Clock
+}
+
+/** The managers hear of a removal within a minute, so only the latest ones matter. */
+const removalsMax = 1_000
+/** How long `refresh` waits. Unless the volume rests, a longer measurement goes on in the background. */
+const quickMs = 1_000
+/** A volume rests after a measurement, so that long walks through it take a hundredth of the time. */
+const restFactor = 100
+
+/** Knows what the plain volumes of this host hold, and notices when one vanishes or loses most of its content. */
+export class VolumeContents {
+  private readonly vanished = new Set<string>()
+  private readonly measurements = new KeyedSequencer()
+  /** By name, on the monotonic clock. Infinite while `refresh` measures. */
+  private readonly restsUntilMs = new Map<string, number>()
+
+  constructor(private readonly deps: VolumeContentsDeps) {}
+
+  /** Whether the volume's directory is gone, or an empty one stands in its place, as under a disk that is not mounted. */
+  async hasVanished(name: string): Promise<boolean> {
+    await this.inspectFolder(name)
+    return this.vanished.has(name)
+  }
+
+  /** Throws `conflict` if the volume has vanished. */
+  async checkPresent(name: string): Promise<void> {
+    if (await this.hasVanished(name)) throw conflict(`${this.describeVanished(name)}. ${vanishedRemedy(name)}`)
+  }
+
+  /** The volumes that were found to have vanished, and are still gone. */
+  async listVanished(): Promise<string[]> {
+    for (const name of this.vanished) await this.inspectFolder(name)
+    return [...this.vanished].sort()
+  }
+
+  describeVanished(name: string): string {
+    const { content } = this.deps.recordOf(name) ?? {}
+    const size = content && !content.isEmpty ? `, last seen with ${humanSize(content.bytes, 3)},` : ''
+    return `volume ${name}${size} has vanished from ${this.deps.folderOf(name)}`
+  }
+
+  /**
+   * Call it after a capture, and before the copy replaces an older one. A loss gives the volume a new identity, so a
+   * standby node keeps its last copy aside. Throws `conflict` if the volume has vanished.
+   */
+  async measure(name: string, signal: AbortSignal): Promise<void> {
+    await this.takeSample(name, true, signal)
+    if (this.vanished.has(name)) await this.checkPresent(name)
+  }
+
+  /** Measures the volume unless that takes long. After a failure, the last size stands. */
+  async refresh(name: string, signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps
+    const startMs = clock.monotonicMs()
+    const isResting = startMs < (this.restsUntilMs.get(name) ?? 0)
+    using limit = new TimeLimit(clock, quickMs, () => unavailable('the measurement takes long'), signal)
+    if (!isResting) this.restsUntilMs.set(name, Infinity)
+    // A short attempt is made even during a rest, because a volume that was emptied is quick to measure.
+    const measured = this.takeSample(name, false, isResting ? limit.signal : signal).finally(() => {
+      if (!isResting) this.restsUntilMs.set(name, startMs + (clock.monotonicMs() - startMs) * restFactor)
+    })
+    await unlessAborted(
+      measured.catch(() => undefined),
+      limit.signal,
+    ).catch(() => undefined)
+  }
+
+  isMeasured(name: string): boolean {
+    return this.deps.recordOf(name)?.content !== undefined
+  }
+
+  /** What the swarm records. Undefined unless the volume is a plain directory. */
+  dataOf(name: string): VolumeData | undefined {
+    const record = this.deps.recordOf(name)
+    if (!record) return undefined
+    return { createdMs: record.createdMs, bytes: record.content?.bytes ?? 0, hasVanished: this.vanished.has(name) }
+  }
+
+  /** Ends the volume's losses, and replaces a volume that has vanished with an empty one. */
+  async confirm(name: string, isDryRun = false): Promise<ConfirmedLoss> {
+    const { files, clock } = this.deps
+    const confirmed: ConfirmedLoss = { Vanished: false, Losses: [] }
+    await this.deps.change(name, async (record) => {
+      confirmed.Vanished = await this.hasVanished(name)
+      confirmed.Losses = lossesOf(record?.labels).map(describeLoss)
+      if (!record || isDryRun) return undefined
+      const labels = withLosses(record.labels, [])
+      if (!confirmed.Vanished) return { ...record, labels }
+      // With a new series and identity, the empty volume replaces no backup and no standby copy of the old one.
+      const { [backupSeriesLabel]: _, ...others } = labels
+      const createdMs = Math.max(clock.nowMs(), record.createdMs + 1)
+      await files.makeFolder(this.deps.folderOf(name))
+      this.vanished.delete(name)
+      return { driver: record.driver, options: record.options, labels: others, createdMs }
+    })
+    return confirmed
+  }
+
+  /** The swarm knows the volume, and this host has lost even its record. Unless it was removed, it gets one again. */
+  async expect(name: string, { createdMs, bytes }: VolumeData): Promise<void> {
+    const { history } = addSample(undefined, { atMs: this.deps.clock.nowMs(), bytes, isEmpty: bytes === 0 }, false)
+    const record = { driver: localDriver, options: {}, labels: {}, createdMs, content: { ...history, folderId: '' } }
+    await this.deps.change(name, async (old) => (old || this.wasRemoved(name, createdMs) ? undefined : record))
+  }
+
+  /** Whether the volume with this identity, or a later one of its name, was removed or set aside on purpose. */
+  wasRemoved(name: string, createdMs: number): boolean {
+    return (this.deps.removals.get(name)?.createdMs ?? -Infinity) >= createdMs
+  }
+
+  /** Call it before the record of a named volume goes. */
+  async noteRemoval(name: string): Promise<void> {
+    const { removals, clock } = this.deps
+    const record = this.deps.recordOf(name)
+    if (!record) return
+    this.restsUntilMs.delete(name)
+    await removals.put(name, { createdMs: record.createdMs, atMs: clock.nowMs() })
+    const newestFirst = removals.list().sort((a, b) => b.value.atMs - a.value.atMs)
+    for (const { key } of newestFirst.slice(removalsMax)) await removals.delete(key)
+  }
+
+  /** Undefined if the volume has vanished, or is no plain directory. */
+  private async inspectFolder(name: string): Promise<FolderState | undefined> {
+    const { files, recordOf, folderOf } = this.deps
+    const record = recordOf(name)
+    const folder = record && (await files.inspectFolder(folderOf(name)))
+    if (recordOf(name)?.createdMs !== record?.createdMs) return this.inspectFolder(name)
+    const { content } = record ?? {}
+    const isReplaced = folder?.isEmpty && content?.isEmpty === false && content.folderId !== folder.id
+    if (record && (!folder || isReplaced)) this.vanished.add(name)
+    else this.vanished.delete(name)
+    return isReplaced ? undefined : folder
+  }
+
+  private takeSample(name: string, isForCopy: boolean, signal: AbortSignal): Promise<void> {
+    const { clock, recordOf, folderOf } = this.deps
+    return this.measurements.run(name, async () => {
+      const [createdMs, atMs] = [recordOf(name)?.createdMs, clock.nowMs()]
+      const folder = await this.inspectFolder(name)
+      if (!folder) return
+      const { isEmpty, id: folderId } = folder
+      const bytes = isEmpty ? 0 : await measureContentBytes(folderOf(name), process.env, signal)
+      await this.deps.change(name, async (record) => {
+        if (!record || record.createdMs !== createdMs) return undefined
+        const { history, loss } = addSample(record.content, { atMs, bytes, isEmpty }, isForCopy)
+        const measured = { ...record, content: { ...history, folderId } }
+        const losses = lossesOf(record.labels)
+        if (!loss || losses.length >= lossesMax) return measured
+        return { ...measured, labels: withLosses(record.labels, [...losses, loss]), createdMs: createdMs + 1 }
+      })
+    })
+  }
+}
+
+/** `copies` has further sentences that name the copies to go on from. */
+export function vanishedRemedy(name: string, copies = ''): string {
+  const ways = copies || `. "skep volume copies ${name}" lists its copies`
+  return `If its disk is not mounted, mount it${ways}. "skep volume confirm ${name}" goes on with an empty volume`
+}

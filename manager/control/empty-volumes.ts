@@ -1,0 +1,116 @@
+import { withScaledReplicas } from '#model/autoscale.js'
+import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { nodeName, type Node } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import { limited } from '#model/settings/warnings.js'
+import { isPlaced } from '#model/task.js'
+import type { ControlDeps } from './deps.js'
+import { askForVolumes, nodesMax, slotsMax, type PresentVolume, type VolumesByNode } from './present-volumes.js'
+import { hasVanished } from '../data/rules/vanished-volumes.js'
+import { VolumeHomes } from '../data/rules/volume-homes.js'
+import { isWellFormed } from '../specs/admit.js'
+import type { ReadTx } from '../store/store.js'
+
+type WantedService = Pick<Service, 'id' | 'spec'>
+
+/** A volume that a task is about to mount. */
+interface Use {
+  service: WantedService
+  volume: string
+  /** The nodes that may get the task. */
+  nodes: Node[]
+  /** Whether the swarm knows the volume, and leads the task to it. */
+  hasHome: boolean
+}
+
+const namedNodesMax = 5
+
+/**
+ * Says which volumes will start empty, by the name of the service. Call it before the services are written: afterwards
+ * their tasks have created the volumes. `present` has those that new services will be led to.
+ */
+export async function warnOfEmptyVolumes(
+  deps: ControlDeps,
+  services: readonly WantedService[],
+  present: readonly PresentVolume[] = [],
+): Promise<Map<string, string[]>> {
+  // The admission, which comes later, says what is wrong.
+  const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
+  if (wanted.length === 0) return new Map()
+  const view = deps.store.view()
+  const uses = wanted
+    .flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
+    .filter(({ service, volume }) => !present.some((one) => one.serviceId === service.id && one.volume === volume))
+  // Data on a node that the task cannot go to is worth a mention.
+  const allNodes = view.count('node') <= nodesMax ? view.list('node') : undefined
+  const searches = uses.map(({ volume, nodes, hasHome }) => ({
+    names: [volume],
+    nodes: hasHome ? nodes : (allNodes ?? (nodes.length <= nodesMax ? nodes : [])),
+  }))
+  const found = await askForVolumes(deps, searches)
+  return new Map(
+    wanted.map(({ id, spec }) => {
+      const sentences = uses.flatMap((use) => (use.service.id === id ? (describeUse(view, use, found) ?? []) : []))
+      return [spec.name, limited(sentences, `volumes of ${spec.name} start empty`)]
+    }),
+  )
+}
+
+/** Leaves out the volumes that the service's tasks have already. */
+function findUses(view: ReadTx, service: WantedService): Use[] {
+  const placed = view.tasksByService(service.id).filter(isPlaced)
+  const seen = new Set(placed.flatMap((task) => localVolumesOf(task).map(({ name }) => name)))
+  const count = Math.min(slotsMax, slotCountOf(service.spec) ?? 1)
+  const slots = new Set(placed.map(({ slot }) => slot))
+  for (let slot = 1; slots.size < count; slot++) slots.add(slot)
+  const volumeHomes = new VolumeHomes(view, service)
+  const uses: Use[] = []
+  let allowed: Node[] | undefined
+  for (const slot of [...slots].slice(0, count)) {
+    const task = volumeUserOf(service, slot)
+    const homes = volumeHomes.of(task)
+    for (const { name: volume } of localVolumesOf(task)) {
+      const home = homes.find((one) => one.volume === volume)
+      const isOnItsWay = home?.restore !== undefined || !view.movesOfVolume(volume).every(hasEnded)
+      if (isOnItsWay || (seen.has(volume) && !(home && hasVanished(view, home.nodeId, volume)))) continue
+      seen.add(volume)
+      const nodeId = (home ?? homes[0])?.nodeId
+      allowed ??= view.list('node').filter(({ id }) => volumeHomes.allows(task, id))
+      const nodes = allowed.filter(({ id }) => id === (nodeId ?? id))
+      // Otherwise the task waits for a node, which other warnings say.
+      if (nodes.length > 0 || nodeId === undefined) uses.push({ service, volume, nodes, hasHome: home !== undefined })
+    }
+  }
+  return uses
+}
+
+function describeUse(view: ReadTx, use: Use, found: VolumesByNode): string | undefined {
+  const { service, volume, nodes, hasHome } = use
+  const subject = `the volume ${volume} of ${service.spec.name}`
+  const copies = `"skep volume copies ${volume}" lists its copies`
+  const vanishedOn = nodes.filter(({ id }) => hasVanished(view, id, volume))
+  const unasked = nodes.filter((node) => !found.has(node))
+  const holders = [...found].flatMap(([node, names]) => (names.has(volume) ? node : []))
+  const lacking = nodes.filter((node) => found.has(node) && !holders.includes(node))
+  if (vanishedOn.length > 0) {
+    const result = volumePolicyOf(service.spec) === 'fresh' ? 'it starts empty' : 'its task waits'
+    return `${subject} has vanished from ${listNodes(vanishedOn)}, so ${result}: ${copies}`
+  }
+  if (hasHome)
+    return lacking.length > 0
+      ? `${subject} starts empty, because ${listNodes(lacking)} does not have it: ${copies}`
+      : undefined
+  // Not even the leader's own node has answered, so nothing is known.
+  if (found.size === 0 && view.count('node') <= nodesMax) return undefined
+  if (holders.length === 0)
+    return `${subject} starts empty${unasked.length > 0 ? `. It was not looked for on ${listNodes(unasked)}` : ''}`
+  if (lacking.length === 0) return undefined
+  const where = lacking.length === nodes.length ? '' : ` if its task goes to ${listNodes(lacking)}`
+  return `${subject} starts empty${where}, though there is one of that name on ${listNodes(holders)}: constrain the service to the node with the data, or use "skep volume move"`
+}
+
+function listNodes(nodes: readonly Node[]): string {
+  return nodes.length > namedNodesMax ? `${nodes.length} nodes` : nodes.map(nodeName).sort().join(', ')
+}

@@ -1,0 +1,69 @@
+import { invalid, kindOf, notFound } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import type { EngineApi } from '#client/engine.js'
+import type { ConfirmedLoss } from '#model/data/volume-loss.js'
+import { askMembers, listMembers } from '../../all-nodes.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { ExitError } from '../../errors.js'
+import { askYesNo } from '../../prune.js'
+import { escapeInLines } from '../../terminal-text.js'
+
+interface Found {
+  api: EngineApi
+  node: string
+  loss: ConfirmedLoss
+}
+
+export const confirm = verb({
+  name: 'confirm',
+  summary: 'Accept that a volume has vanished, or has lost most of its content',
+  details: [
+    'A volume that has vanished is created again, empty, and its tasks start. Its backups stay.',
+    'After a loss of content, the problem ends, and the last backup from before expires like any other.',
+    'A standby copy from before stays until you remove it. On a manager, the volume may be on any node.',
+  ].join('\n'),
+  usage: 'VOLUME',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: { force: flag.bool('Do not prompt for confirmation', { short: 'f' }) },
+  async run({ context, args: [volume = ''], flags }) {
+    const say = (line: string): void => void context.stdout.write(escapeInLines(`${line}\n`))
+    const affected = (await findVolumes(context, volume)).filter(({ loss }) => loss.Vanished || loss.Losses.length > 0)
+    const [found, second] = affected
+    if (!found) return say(`No loss of ${volume} has been noticed, so there is nothing to confirm.`)
+    if (second)
+      throw invalid(
+        `${affected.map(({ node }) => node).join(', ')} have each lost data of a volume ${volume}: choose one with "skep --node"`,
+      )
+    const { api, node, loss } = found
+    for (const text of loss.Losses) say(`${volume} on ${node} has lost most of its content: ${text}.`)
+    if (loss.Vanished) say(`${volume} has vanished from ${node}.`)
+    const question = loss.Vanished ? 'Go on with an empty volume?' : 'Let the backups from before expire?'
+    if (!flags.force && !(await askYesNo(context, question)))
+      throw new ExitError(1, `the loss of ${volume} was not confirmed. Answer "y", or give --force`)
+    const { Vanished: isNew } = await api.volumes.confirmLoss(volume)
+    say(isNew ? `${volume} is now an empty volume.` : `${volume} goes on with its present content.`)
+  },
+})
+
+/** On a manager, the volumes of that name on all nodes. Elsewhere, and with `--node`, the one of that host. */
+async function findVolumes(context: Context, volume: string): Promise<Found[]> {
+  const findOn = async (api: EngineApi, node: string): Promise<Found> => ({
+    api,
+    node,
+    loss: await api.volumes.confirmLoss(volume, { dryRun: true }),
+  })
+  const members = await listMembers(context).catch(() => undefined)
+  if (!members) return [await findOn(context.api, context.globals.node ?? 'this host')]
+  const { answers, errors } = await askMembers(context, members, ({ api, name }) =>
+    findOn(api, name).catch((thrown: unknown) => {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+      return undefined
+    }),
+  )
+  for (const error of errors) context.stderr.write(escapeInLines(`WARNING: ${error}\n`))
+  const found = answers.flatMap(({ value }) => value ?? [])
+  if (found.length === 0) throw notFound(`no node in reach has a volume ${volume}: see "skep volume ls --all-nodes"`)
+  return found
+}

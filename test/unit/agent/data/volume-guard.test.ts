@@ -1,0 +1,146 @@
+import { strict as assert } from 'node:assert'
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { VolumeGuard } from '#agent/data/volume-guard.js'
+import { StatusError } from '#base/errors.js'
+import { idSource } from '#base/id.js'
+import { seededRng } from '#base/rng.js'
+import { lossFindings } from '#daemon/doctor/loss-findings.js'
+import { VolumeStore } from '#engine/volume/volume-store.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import type { VolumeData } from '#model/data/volume-location.js'
+import { lossesMax } from '#model/data/volume-loss.js'
+import type { ServiceId } from '#model/ids.js'
+import { ManualClock } from '#test/support/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+
+describe("the guard of a task's volumes", () => {
+  const name = 'pg-wal'
+  let root: string
+  let db: MemoryKeyValue
+  let volumes: VolumeStore
+  let guard: VolumeGuard
+  let recorded: VolumeData | undefined
+  let managerError: Error | undefined
+
+  function boot(): void {
+    volumes = new VolumeStore(join(root, 'volumes'), db, idSource(seededRng(1)), new ManualClock(), {
+      users: () => new Map(),
+    })
+    guard = new VolumeGuard({
+      volumes,
+      async reportMissing() {
+        if (managerError) throw managerError
+        return { ...(recorded && { data: recorded }), copies: '. Or take the backup' }
+      },
+    })
+  }
+
+  async function write(bytes: number, file = 'rows'): Promise<void> {
+    writeFileSync(join(volumes.folder(name), file), Buffer.alloc(bytes))
+    recorded = (await guard.report([{ name, createdMs: 0 }]))[0]?.data
+  }
+
+  async function findObstacle(labels: Record<string, string> = {}): Promise<string> {
+    const container = containerSpec({
+      mounts: [{ type: 'volume', source: name, target: '/data', readOnly: false, consistency: '' }],
+    })
+    const spec = serviceSpec('db', { labels, task: taskSpec({ container }) })
+    return (await guard.findObstacle(volumeUserOf({ id: 'db' as ServiceId, spec }, 1))) ?? ''
+  }
+
+  const listProblems = async (): Promise<unknown[]> => (await lossFindings(volumes)).map(({ Code }) => Code)
+  const takeAway = (path = 'volumes'): void => renameSync(join(root, path), join(root, 'disk'))
+
+  beforeEach(async () => {
+    root = mkdtempSync(join(tmpdir(), 'skep-guard-'))
+    db = new MemoryKeyValue()
+    managerError = undefined
+    boot()
+    await volumes.ensure({ name, labels: { own: 'x', [backupSeriesLabel]: 's1' } })
+    await write(2e6)
+  })
+  afterEach(() => rmSync(root, { recursive: true }))
+
+  for (const path of ['volumes', `volumes/${name}`, `volumes/${name}/_data`])
+    it(`holds tasks and containers back while the disk at ${path} is not mounted`, async () => {
+      takeAway(path)
+      mkdirSync(join(root, path, 'lost+found'), { recursive: true })
+      boot()
+      assert.match(await findObstacle(), /last seen with 2MB, has vanished .* Or take the backup\. .*volume confirm/)
+      await assert.rejects(volumes.acquire(name, 'c1'), /has vanished/)
+      assert.deepEqual(await listProblems(), ['volume-vanished'])
+      rmSync(join(root, path), { recursive: true })
+      renameSync(join(root, 'disk'), join(root, path))
+      assert.deepEqual([await listProblems(), await findObstacle()], [[], ''])
+    })
+
+  it('accepts volumes that were copied to another disk', async () => {
+    takeAway()
+    cpSync(join(root, 'disk'), volumes.root, { recursive: true })
+    assert.deepEqual([await findObstacle(), await listProblems()], ['', []])
+  })
+
+  it('learns from the managers of a volume whose record is lost too, and waits for them unless they are too old', async () => {
+    takeAway()
+    db = new MemoryKeyValue()
+    boot()
+    managerError = new StatusError('unavailable', 'no leader')
+    assert.match(await findObstacle(), /waiting for the managers/)
+    managerError = new StatusError('unsupported', 'no such method')
+    assert.equal(await findObstacle(), '')
+    managerError = undefined
+    assert.match(await findObstacle(), /last seen with 2MB, has vanished/)
+  })
+
+  it('lets a task start without a volume that a user has removed', async () => {
+    await volumes.remove(name, false)
+    boot()
+    assert.deepEqual([await findObstacle(), volumes.has(name)], ['', false])
+  })
+
+  it('lets a cache start empty', async () => {
+    takeAway()
+    assert.deepEqual([await findObstacle({ 'skep.volume-policy': 'fresh' }), await listProblems()], ['', []])
+    await volumes.acquire(name, 'c1')
+  })
+
+  it('goes on with an empty volume of another identity and series once that is confirmed', async () => {
+    takeAway()
+    assert.deepEqual(await volumes.confirmLoss(name, true), { Vanished: true, Losses: [] })
+    assert.match(await findObstacle(), /has vanished/)
+    await volumes.confirmLoss(name, false)
+    assert.deepEqual([await findObstacle(), await listProblems(), volumes.labelsOf(name)], ['', [], { own: 'x' }])
+    assert.notEqual(volumes.createdMsOf(name), recorded?.createdMs)
+  })
+
+  it('makes no old copy of a volume that has vanished', async () => {
+    takeAway(`volumes/${name}/_data`)
+    await volumes.setAside(name, 'old')
+    assert.deepEqual([await volumes.list({ usage: false }), await listProblems()], [[], []])
+  })
+
+  it('notices an emptied volume before its task fills it again, and reports that until it is confirmed', async () => {
+    rmSync(join(volumes.folder(name), 'rows'))
+    assert.equal(await findObstacle(), '')
+    await write(2e6)
+    boot()
+    assert.deepEqual(await listProblems(), ['volume-shrunk'])
+    assert.match((await volumes.confirmLoss(name, false)).Losses.join(), /^it had 2MB at \S+, and 0B at/)
+    assert.deepEqual(await listProblems(), [])
+  })
+
+  it('has only a few copies kept of a volume that fills and drains', async () => {
+    const createdMs = volumes.createdMsOf(name)
+    for (let round = 0; round < lossesMax + 2; round++) for (const bytes of [1, 2e6]) await write(bytes)
+    assert.equal(volumes.createdMsOf(name), createdMs + lossesMax)
+  })
+
+  it("takes the end of SQLite's write-ahead log for no loss", async () => {
+    for (const bytes of [4e6, 0]) await write(bytes, 'rows-wal')
+    assert.deepEqual(await listProblems(), [])
+  })
+})
