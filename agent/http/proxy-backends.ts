@@ -1,4 +1,5 @@
 import { familyOf } from '#model/address-text.js'
+import type { HttpRoute } from '#model/http-route.js'
 import { portOfTask } from '#model/task-routes.js'
 import type { ProxyRoute, ProxyTask } from './proxy-state.js'
 
@@ -10,8 +11,12 @@ export interface Pool {
   slot: number
   serviceId: string
   port: number
-  usesHttp2: boolean
+  protocol: Protocol
+  compresses: boolean
 }
+
+/** What the proxy speaks to the tasks. */
+export type Protocol = `${'h1' | 'h2'}${'' | '-tls'}`
 
 export interface Server {
   /** The address, and the arguments that cannot change at run time. */
@@ -22,8 +27,12 @@ export interface Server {
 /** The servers of a backend by their names, which are the IDs of the tasks. */
 export type Servers = ReadonlyMap<string, Server>
 
+const protocolOf = ({ usesHttp2, usesTls }: HttpRoute): Protocol => `${usesHttp2 ? 'h2' : 'h1'}${usesTls ? '-tls' : ''}`
+
 export const poolKey = ({ serviceId, route }: ProxyRoute): string =>
-  `${serviceId}:${route.port}:${route.usesHttp2 ? 'h2' : 'h1'}`
+  `${serviceId}:${route.port}:${protocolOf(route)}${route.compresses ? ':gzip' : ''}`
+
+export const protocolInKey = (key: string): Protocol => key.split(':')[2] as Protocol
 
 /**
  * The first backend keeps its connections. The second opens one for each request: a task may close a kept connection
@@ -47,18 +56,24 @@ export function assignPools(
   for (const served of routes) {
     const key = poolKey(served)
     if (pools.has(key)) continue
-    const { port, usesHttp2 } = served.route
-    pools.set(key, { slot: Number(slots.get(key) ?? takeFreeSlot()), serviceId: served.serviceId, port, usesHttp2 })
+    const { port, compresses = false } = served.route
+    pools.set(key, {
+      slot: Number(slots.get(key) ?? takeFreeSlot()),
+      serviceId: served.serviceId,
+      port,
+      protocol: protocolOf(served.route),
+      compresses,
+    })
   }
   return pools
 }
 
-export function serversOf({ port, usesHttp2 }: Pool, tasks: readonly ProxyTask[]): Servers {
+export function serversOf({ port, protocol }: Pool, tasks: readonly ProxyTask[]): Servers {
   const serving = tasks.filter(({ id, address, isServing }) => isServing && /^[\w-]+$/.test(id) && familyOf(address))
   return new Map(
     serving.map(({ id, address, ownPorts, weight = 1 }) => [
       id,
-      { target: serverArguments(address, portOfTask(ownPorts, port), usesHttp2), weight },
+      { target: serverArguments(address, portOfTask(ownPorts, port), protocol), weight },
     ]),
   )
 }
@@ -70,12 +85,31 @@ export function serversOf({ port, usesHttp2 }: Pool, tasks: readonly ProxyTask[]
  * so a large request and a large answer on a shared one would each hold up the window update that the other waits for.
  * `add server` refuses `max-reuse`, but a connection is reused only for an equal `sni`, which is never sent without TLS.
  */
-export const serverArguments = (address: string, port: number, usesHttp2: boolean): string =>
-  `${address.includes(':') ? `[${address}]` : address}:${port} pool-max-conn -1 pool-purge-delay 250ms${usesHttp2 ? ' proto h2 sni uuid' : ''}`
+export const serverArguments = (address: string, port: number, protocol: Protocol): string =>
+  `${address.includes(':') ? `[${address}]` : address}:${port} pool-max-conn -1 pool-purge-delay 250ms${protocolArguments[protocol]}`
+
+/** Tasks mostly sign their own certificates, and only the swarm decides who has a task's address. */
+const protocolArguments: Record<Protocol, string> = {
+  h1: '',
+  h2: ' proto h2 sni uuid',
+  'h1-tls': ' ssl verify none sni req.fhdr(host),field(1,:)',
+  'h2-tls': ' proto h2 sni uuid ssl verify none alpn h2',
+}
+
+/** HAProxy's compression takes no condition, so only the backends of the pools that want it have these lines. */
+const compressionLines = [
+  '  compression algo gzip',
+  ...[
+    'text/html text/plain text/css text/javascript text/xml text/csv text/markdown image/svg+xml font/ttf font/otf',
+    'application/json application/ld+json application/manifest+json application/javascript application/wasm',
+    'application/xml application/xhtml+xml application/rss+xml application/atom+xml',
+  ].map((types) => `  compression type ${types}`),
+]
 
 /** The configuration of a slot. Both backends inherit their rules from the main file. */
-export function renderBackends(slot: number, servers: Servers): string {
+export function renderBackends(slot: number, servers: Servers, compresses: boolean): string {
   const lines = [
+    ...(compresses ? compressionLines : []),
     '  use-server %[var(txn.task)] if { var(txn.task) -m found }',
     ...[...servers].map(([name, { target, weight }]) => `  server ${name} ${target} weight ${weight}`),
   ].join('\n')

@@ -21,6 +21,8 @@ const headerIndexBytes = 2048
 export interface MainConfigInput extends FrontendInput {
   /** The longest idle timeout of any route. HAProxy 2.6 cannot set the client's timeout for a request. */
   clientTimeoutMs: number
+  /** The slots whose backends compress. Their own files say so, but a change has to cause a reload. */
+  compressingSlots: readonly number[]
 }
 
 export interface MainConfig {
@@ -29,7 +31,7 @@ export interface MainConfig {
   id: string
 }
 
-/** The main file. It has nothing of any route: routes are entries of maps, which its rules interpret. */
+/** The main file. Routes are entries of maps, which its rules interpret. */
 export function renderMainConfig(input: MainConfigInput): MainConfig {
   const sections = [
     section('global', [
@@ -60,7 +62,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
     section('defaults fresh', [...backendSettings(), 'http-reuse never', 'option http-server-close']),
   ]
   const body = withLoginSections(sections, input.users).join('\n')
-  const id = idOf(body + loginScript + holdScript + wakeScript)
+  const id = idOf(body + input.compressingSlots.join() + loginScript + holdScript + wakeScript)
   return { id, text: `${section('global', [`description ${id}`])}\n${body}` }
 }
 

@@ -34,12 +34,14 @@ export class ProxyFiles {
   constructor(private readonly directory: string) {}
 
   /** Writes all files that have changed, except the main file. */
-  writeData({ servers, maps, certificates }: ProxyPlan, slotCount: number): void {
+  writeData({ routing, servers, maps, certificates }: ProxyPlan, slotCount: number): void {
     if (this.slotCount === undefined)
       for (const name of [backendDirectory, certificateDirectory]) this.makeDirectory(name)
     for (let slot = 0; slot < slotCount; slot++) {
       const ofSlot = servers.get(slot) ?? noServers
-      this.update(`${backendDirectory}/${slot}.cfg`, ofSlot, () => renderBackends(slot, ofSlot))
+      this.update(`${backendDirectory}/${slot}.cfg`, ofSlot, () =>
+        renderBackends(slot, ofSlot, routing.compressingSlots.includes(slot)),
+      )
     }
     if (slotCount !== this.slotCount) this.prune(backendDirectory, (name) => Number.parseInt(name, 10) < slotCount)
     this.slotCount = slotCount

@@ -2,7 +2,8 @@ import { accessLogFormat } from './access-log-format.js'
 import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
 import { clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
-import { accessRules } from './proxy-logins.js'
+import { responseHeaderRules } from './proxy-headers.js'
+import { accessRules, stripAuthRules } from './proxy-logins.js'
 import { mapFiles, routeField, routeFlags } from './proxy-maps.js'
 import { redirectRules } from './proxy-redirects.js'
 import { wakeRules } from './proxy-sleep.js'
@@ -17,6 +18,8 @@ export interface FrontendInput extends ChallengeInput {
   settings: ProxySettings
   listenAddresses: readonly string[]
   users: UserLists
+  /** The response headers that any route sets or removes. */
+  headerNames: readonly string[]
   hasDefaultCertificate: boolean
 }
 
@@ -45,6 +48,7 @@ export function frontend(input: FrontendInput): string {
     ...redirectRules(settings),
     ...accessRules(input.users, client),
     ...wakeRules(),
+    ...stripAuthRules,
     ...optionRules(),
   ]
   return section('frontend http from proxy', [
@@ -74,7 +78,7 @@ export function frontend(input: FrontendInput): string {
     'http-request set-timeout client var(txn.timeout) if { var(txn.timeout) -m found }',
     '.endif',
     `http-response add-header set-cookie "${stickyCookie}=%s; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" if { var(txn.cookie_path) -m found } !{ srv_name,strcmp(txn.task) eq 0 }`,
-    'http-after-response set-header strict-transport-security max-age=%[var(txn.hsts)] if { var(txn.hsts) -m found }',
+    ...responseHeaderRules(input.headerNames).map((rule) => `http-after-response ${rule}`),
     `use_backend %[${routeField('readingBackend')}] if routed { method GET HEAD OPTIONS }`,
     `use_backend %[${routeField('otherBackend')}] if routed`,
     'use_backend handover-https if tls',

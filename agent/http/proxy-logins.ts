@@ -76,11 +76,23 @@ export function accessRules(users: UserLists, client: string): string[] {
     `set-var(txn.digits) '${client},ipmask(32,128),hex,regsub("^(?:0{20}FFFF)?(.{8})$","v4-\\1"),regsub("^(.{32})$","v6-\\1")' if ${hasFlag('allows', 'authenticates')}`,
     `return ${page(403)} if ${allows} !{ ${routeField('allowedId')},concat(:,txn.digits),map_beg(${mapFiles.allowed}) -m found }`,
     `set-var(txn.users) ${routeField('usersId')} if ${hasFlag('authenticates')}`,
+    // Browsers send no password with a preflight. The task must not take an unchecked one for a login.
+    `unset-var(txn.users) if ${isOpenPreflight}`,
+    `del-header authorization if ${isOpenPreflight}`,
     ...(users.size > 0 ? loginRules : []),
     `return ${page(401)} hdr www-authenticate 'Basic realm="restricted", charset="UTF-8"' if ${needsLogin} !${hasVerdict(200)}`,
   ]
 }
 
+/** The frontend's rules for `strip-auth`. They come after the wait for a wake, which may end with a second check. */
+export const stripAuthRules = [
+  `del-header x-forwarded-user if ${hasFlag('stripsAuth')}`,
+  `add-header x-forwarded-user %[http_auth_user] if ${hasFlag('stripsAuth')} ${hasVerdict(200)}`,
+  `del-header authorization if ${hasFlag('stripsAuth')}`,
+]
+
+/** See "CORS-preflight request" in the Fetch standard. */
+const isOpenPreflight = `${hasFlag('passesPreflights')} { method OPTIONS } { req.fhdr(origin) -m found } { req.fhdr(access-control-request-method) -m found }`
 const needsLogin = '{ var(txn.users) -m found }'
 const isUnknownLogin = '{ var(txn.credentials) -m found }'
 

@@ -1,4 +1,5 @@
 import { familyOf } from '#model/address-text.js'
+import { isHeaderName, type ResponseHeader } from '#model/http-headers.js'
 import { idleTimeoutDefaultMs, namesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
 import { parseSubnet } from '#model/subnet.js'
 import { digestOf } from '#sys/digest.js'
@@ -43,6 +44,8 @@ const routeFields = [
   'allowedId',
   'usersId',
   'serviceId',
+  'redirectsTo',
+  'headers',
 ] as const
 
 type RouteField = (typeof routeFields)[number]
@@ -54,7 +57,11 @@ export const routeField = (name: RouteField): string => `var(txn.route),field(${
 export const routeFlags = {
   httpsOnly: 'r',
   httpOnly: 'o',
-  www: 'w',
+  redirects: 'w',
+  addsSlash: 'd',
+  setsHeaders: 'e',
+  stripsAuth: 'x',
+  passesPreflights: 'f',
   strips: 'p',
   sticky: 's',
   hsts: 'h',
@@ -71,7 +78,8 @@ export const idOf = (text: string): string => digestOf(text).slice(7, 31)
 export function isSafeRoute({ serviceId, route }: ProxyRoute): boolean {
   return (
     /^[\w-]+$/.test(serviceId) &&
-    /^(\*\.)?[a-z0-9.:-]+$/.test(route.name) &&
+    namesOf(route).every((name) => /^(\*\.)?[a-z0-9.:-]+$/.test(name)) &&
+    (route.responseHeaders ?? []).every(({ name }) => isHeaderName(name)) &&
     /^(\/[\w.~@:+-]+)*$/.test(route.path) &&
     Number.isInteger(route.port) &&
     route.port > 0 &&
@@ -116,7 +124,7 @@ function entriesOf(served: ProxyRoute, pool: Pool): RouteEntries {
   const { route } = served
   const isGuarded = route.allowedSubnets.length > 0 || route.basicAuthSecret !== undefined
   const names = namesOf(route).map((name) => ({
-    key: `${familyOf(name) === 6 ? `[${name}]` : name}${route.path}/`,
+    key: `${hostOf(name)}${route.path}/`,
     entry: routeEntry(served, pool, name !== route.name),
     guardedRank: isGuarded && name === route.name ? String(rankOf(route)) : undefined,
   }))
@@ -127,11 +135,15 @@ function entriesOf(served: ProxyRoute, pool: Pool): RouteEntries {
   return entries
 }
 
-function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, isWww: boolean): string {
+function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, redirects: boolean): string {
   const flags = [
     route.https === 'redirect' && routeFlags.httpsOnly,
     route.https === 'off' && routeFlags.httpOnly,
-    isWww && routeFlags.www,
+    redirects && routeFlags.redirects,
+    route.addsSlash && routeFlags.addsSlash,
+    route.responseHeaders && routeFlags.setsHeaders,
+    route.stripsAuth && routeFlags.stripsAuth,
+    route.passesPreflights && routeFlags.passesPreflights,
     route.stripsPrefix && routeFlags.strips,
     route.isSticky && routeFlags.sticky,
     route.hstsSeconds !== undefined && routeFlags.hsts,
@@ -154,9 +166,17 @@ function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, isWw
     allowedId: allowedIdOf(route),
     usersId: route.basicAuthSecret === undefined ? '-' : idOf(route.basicAuthSecret),
     serviceId,
+    redirectsTo: redirects ? hostOf(route.name) : '-',
+    headers: route.responseHeaders?.map(encodeHeader).join('') ?? '-',
   }
   return routeFields.map((name) => fields[name]).join('|')
 }
+
+const hostOf = (name: string): string => (familyOf(name) === 6 ? `[${name}]` : name)
+
+/** `.NAME:BASE64` sets a header, and `.NAME!` removes it. */
+const encodeHeader = ({ name, value }: ResponseHeader): string =>
+  value === '' ? `.${name}!` : `.${name}:${btoa(value)}`
 
 /** Of two routes that match a request, the one with the higher rank serves it: an exact name, then the longer path. */
 const rankOf = ({ name, path }: HttpRoute): number => (name.startsWith('*') ? 0 : 1000) + path.length

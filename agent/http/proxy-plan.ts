@@ -1,4 +1,4 @@
-import { idleTimeoutDefaultMs, routeAddress } from '#model/http-route.js'
+import { headerNamesOf, idleTimeoutDefaultMs, routeAddress } from '#model/http-route.js'
 import { assignPools, serversOf, type Pool, type Servers } from './proxy-backends.js'
 import { buildCertificateFiles, defaultCertificateFile, type CertificateFiles } from './proxy-certificates.js'
 import { orderedEntries } from './proxy-challenge.js'
@@ -28,6 +28,8 @@ interface Routing {
   slotsNeeded: number
   maps: RouteMaps
   clientTimeoutMs: number
+  headerNames: string[]
+  compressingSlots: number[]
   problems: string[]
 }
 
@@ -71,6 +73,8 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
     users: users.lists,
     hasDefaultCertificate: certificates.files.has(defaultCertificateFile),
     clientTimeoutMs: routing.clientTimeoutMs,
+    headerNames: routing.headerNames,
+    compressingSlots: routing.compressingSlots,
   })
   const holds = planHolds({ pools: routing.pools, servers }, state.tasks, context, previous)
   const node = unchanged('isDrained')?.maps.node ?? new Map(state.isDrained ? [['drained', '1']] : [])
@@ -93,6 +97,10 @@ function planRouting(state: ProxyState, { slots, occupiedSlots }: PlanContext): 
     pools,
     slotsNeeded: [...pools.values()].reduce((count, { slot }) => Math.max(count, slot + 1), 0),
     maps: buildMaps(routes, pools),
+    compressingSlots: [...pools.values()]
+      .flatMap(({ slot, compresses }) => (compresses ? [slot] : []))
+      .sort((a, b) => a - b),
+    headerNames: headerNamesOf(routes.map(({ route }) => route)),
     clientTimeoutMs: routes.reduce(
       (longest, { route }) => Math.max(longest, route.idleTimeoutMs),
       idleTimeoutDefaultMs,

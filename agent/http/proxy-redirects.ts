@@ -1,4 +1,5 @@
 import { withoutPort } from './proxy-forwarding.js'
+import { routeField } from './proxy-maps.js'
 import type { ProxySettings } from './proxy-state.js'
 import { hasFlag } from './proxy-syntax.js'
 
@@ -12,7 +13,7 @@ export function redirectRules({ httpsPort }: ProxySettings): string[] {
     `return status 308 hdr location ${scheme}://%[var(txn.to_name)]%[pathq] hdr cache-control private`
   return [
     `set-var(txn.to_name) 'req.fhdr(x-forwarded-host),${withoutPort},lower,rtrim(.)' if ${needsHttps}`,
-    `set-var(txn.to_name) var(txn.host),bytes(4) if ${hasFlag('www')}`,
+    `set-var(txn.to_name) ${routeField('redirectsTo')} if ${hasFlag('redirects')}`,
     // A client that names a port for plain HTTP is taken to reach the swarm's own ports.
     ...(httpsPort === 443
       ? []
@@ -20,5 +21,6 @@ export function redirectRules({ httpsPort }: ProxySettings): string[] {
     `${redirect('https')} if ${needsHttps}`,
     `set-var-fmt(txn.to_name) %[var(txn.to_name)]:%[req.fhdr(x-forwarded-port)] if ${redirects} ${hasOwnPort}`,
     `${redirect('%[req.fhdr(x-forwarded-proto)]')} if ${redirects}`,
+    `return status 308 hdr location '%[pathq,regsub("^([^?]*)","\\1/")]' if ${hasFlag('addsSlash')} { ${routeField('prefix')},strcmp(txn.path) eq 0 }`,
   ]
 }

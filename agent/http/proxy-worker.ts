@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import type { Clock } from '#base/clock.js'
-import { backendNames, serverArguments, type Server, type Servers } from './proxy-backends.js'
+import { backendNames, protocolInKey, serverArguments, type Server, type Servers } from './proxy-backends.js'
 import {
   certificateListFile,
   defaultCertificateFile,
@@ -230,7 +230,7 @@ function parseServers(
   slots: ReadonlyMap<string, string>,
   nowMs: number,
 ): Pick<Contents, 'servers' | 'retired'> {
-  const http2Slots = new Set([...slots].filter(([key]) => key.endsWith(':h2')).map(([, slot]) => Number(slot)))
+  const protocols = new Map([...slots].map(([key, slot]) => [Number(slot), protocolInKey(key)]))
   const servers = new Map<string, Map<string, Server>>()
   const retired: Contents['retired'] = new Map()
   for (const line of answer.split('\n')) {
@@ -238,7 +238,7 @@ function parseServers(
     const [, backend = '', , name = '', address = '', operationalState, adminState, weight] = columns
     if (!/^[kf]\d+$/.test(backend)) continue
     const slot = Number(backend.slice(1))
-    const target = serverArguments(address, Number(columns[18]), http2Slots.has(slot))
+    const target = serverArguments(address, Number(columns[18]), protocols.get(slot) ?? 'h1')
     // A server that is not running (state 2), or that is drained, gets no requests whatever its weight is.
     const share = operationalState === '2' && adminState === '0' ? Number(weight) : 0
     // The lowest bit is maintenance that a command has set.

@@ -14,6 +14,7 @@ import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import { httpSettingsIn } from './rules/http-settings.js'
+import { olderProxyProblem } from './rules/older-proxies.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -98,7 +99,7 @@ export function proxyProblems(tx: ReadTx): HttpProxyProblem[] {
     const { description, status } = node
     if (!description || status.state === NodeState.down) return []
     const error = runsAtLeast(node, httpRoutesSince)
-      ? description.proxyProblem
+      ? description.proxyProblem || olderProxyProblem(tx, node)
       : `it runs skep ${description.engineVersion}, which has no proxy: upgrade it to ${httpRoutesSince}`
     return error ? [{ NodeID: node.id, NodeName: nodeName(node), Error: error }] : []
   })

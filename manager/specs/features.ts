@@ -1,3 +1,4 @@
+import { httpOptionsSince, newerOptionOf } from '#model/http-route.js'
 import { pinnedIdsOf, pinnedImagesSince } from '#model/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
@@ -25,7 +26,12 @@ const fieldFeatures: readonly ServiceFeature[] = [
 ]
 
 export function featuresOf(spec: ServiceSpec): Omit<ServiceFeature, 'isUsedBy'>[] {
-  return [...featuresIn(labelSetsOf(spec)), ...fieldFeatures.filter((feature) => feature.isUsedBy(spec))]
+  const option = newerOptionOf(spec.labels)
+  return [
+    ...(option === undefined ? [] : [{ name: option, since: httpOptionsSince }]),
+    ...featuresIn(labelSetsOf(spec)),
+    ...fieldFeatures.filter((feature) => feature.isUsedBy(spec)),
+  ]
 }
 
 /** All managers know the spec's features. A rollback brings nothing that they have not stored before. */

@@ -38,8 +38,9 @@ export function chainWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
 }
 
 /** Browsers and OpenSSL match a wildcard in a certificate only if two labels follow it. */
-function checkWildcard({ name, https }: HttpRoute): void {
-  if (https !== 'off' && /^\*\.[^.]+$/.test(name))
+function checkWildcard(route: HttpRoute): void {
+  const name = namesOf(route).find((one) => /^\*\.[^.]+$/.test(one))
+  if (route.https !== 'off' && name !== undefined)
     throw invalid(
       `clients accept no certificate for ${name}: use a longer name such as *.app${name.slice(1)}, list the names, or add https=off`,
     )

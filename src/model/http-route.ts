@@ -1,6 +1,8 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { parseDuration } from '#base/values.js'
 import { familyOf } from './address-text.js'
+import { headerNamesMax, withHeader, type ResponseHeader } from './http-headers.js'
+import { quote, splitAtEquals, splitHttpRoutes, splitWords } from './http-route-text.js'
 import { parseSubnet, prefixText } from './subnet.js'
 
 /**
@@ -15,7 +17,7 @@ export const httpOptionsSince = '0.3.0'
 
 /**
  * A name and path that the proxies send to a port of a service's tasks. No text in it has a space, a quote, a backslash,
- * `#`, `$`, `%` or a control character.
+ * `#`, `$`, `%` or a control character, except the values of headers.
  */
 export interface HttpRoute {
   /**
@@ -31,9 +33,15 @@ export interface HttpRoute {
   stripsPrefix: boolean
   /** `redirect` sends plain HTTP to HTTPS, `optional` serves both, and `off` serves plain HTTP without a certificate. */
   https: 'redirect' | 'optional' | 'off'
-  /** Whether `www.NAME` redirects to the name, for the same path. */
-  redirectsWww: boolean
-  /** Whether the proxy speaks HTTP/2 without TLS to the tasks, as gRPC needs. */
+  /** The other names that redirect to this one, for the same path. */
+  redirectedNames: string[]
+  /** Whether `/app` redirects to `/app/`. */
+  addsSlash?: true
+  /** Whether the proxy speaks TLS to the tasks. It does not verify their certificates. */
+  usesTls?: true
+  compresses?: true
+  responseHeaders?: ResponseHeader[]
+  /** Whether the proxy speaks HTTP/2 to the tasks, as gRPC needs. */
   usesHttp2: boolean
   /** Whether a cookie keeps a client with one task. */
   isSticky: boolean
@@ -43,6 +51,10 @@ export interface HttpRoute {
   allowedSubnets: string[]
   /** The name of a secret with lines of `USER:HASH`. */
   basicAuthSecret?: string
+  /** Whether the task gets the user's name instead of the `Authorization` header. */
+  stripsAuth?: true
+  /** Whether a CORS preflight needs no password. */
+  passesPreflights?: true
   /** The name of a secret with the certificate chain and the key in PEM. It serves all routes of the name. */
   certificateSecret?: string
   /** How long both ends of a request or WebSocket may be silent. */
@@ -57,6 +69,7 @@ const routesMax = 1000
 const labelLengthMax = 256 * 1024
 const pathLengthMax = 256
 const allowedSubnetsMax = 64
+const redirectedNamesMax = 16
 /** RFC 1035, section 2.3.4. */
 const nameLengthMax = 253
 
@@ -89,6 +102,11 @@ export function parseHttpRoutes(label: string): HttpRoute[] {
   const texts = splitHttpRoutes(label)
   if (texts.length > routesMax) throw invalid(`a service can have at most ${routesMax} HTTP routes`)
   const routes = texts.map(parseHttpRoute)
+  if (routes.flatMap(namesOf).length > 2 * routesMax)
+    throw invalid(`the HTTP routes of a service can have at most ${2 * routesMax} names, with those that redirect`)
+  if (headerNamesOf(routes).length > headerNamesMax)
+    throw invalid(`the HTTP routes of a service can set at most ${headerNamesMax} different headers`)
+  // An address either redirects or has tasks, so redirects cannot form a loop.
   const claimed = new Set<string>()
   for (const address of routes.flatMap(addressesOf)) {
     if (claimed.has(address)) throw invalid(`the HTTP route ${address} is given twice: keep one`)
@@ -97,12 +115,27 @@ export function parseHttpRoutes(label: string): HttpRoute[] {
   return routes
 }
 
-/** The text of each route in the value of the label. */
-export function splitHttpRoutes(label: string): string[] {
-  return label
-    .split(/[,\n]/)
-    .map((text) => text.trim())
-    .filter((text) => text !== '')
+const newerOptions = new Set([
+  'redirect-from',
+  'add-slash',
+  'task-https',
+  'header',
+  'compress',
+  'strip-auth',
+  'pass-preflight',
+])
+
+/** Names the first option of the routes that releases before `httpOptionsSince` cannot read. */
+export function newerOptionOf(labels: Labels): string | undefined {
+  if (httpRoutesOf(labels).length === 0) return undefined
+  const options = splitHttpRoutes(labels[httpLabel] ?? '').flatMap((text) => splitWords(text).slice(1))
+  const key = options.map((word) => splitAtEquals(word)[0]).find((one) => newerOptions.has(one))
+  return key && `the route option ${key}`
+}
+
+/** The names of the headers that the routes set or remove, sorted. */
+export function headerNamesOf(routes: readonly HttpRoute[]): string[] {
+  return [...new Set(routes.flatMap(({ responseHeaders = [] }) => responseHeaders.map(({ name }) => name)))].sort()
 }
 
 /** Parses `NAME[/PATH]=PORT [OPTION...]`. Throws `invalid`. */
@@ -120,8 +153,8 @@ export function routeAddress({ name, path }: Pick<HttpRoute, 'name' | 'path'>): 
 }
 
 /** The names for which the route answers, and needs a certificate unless `https` is `off`. */
-export function namesOf({ name, redirectsWww }: HttpRoute): string[] {
-  return redirectsWww ? [name, `www.${name}`] : [name]
+export function namesOf({ name, redirectedNames }: HttpRoute): string[] {
+  return [name, ...redirectedNames]
 }
 
 /** The addresses that no other route can have. */
@@ -155,9 +188,11 @@ export function parseClientSubnet(text: string): string {
 }
 
 function readRoute(text: string): HttpRoute {
-  const [target = '', ...options] = text.trim().split(/\s+/)
+  const [target = '', ...options] = splitWords(text)
   const [address, port] = splitAtEquals(target)
-  if (routeOptions.has(address) || (port === undefined && familyOf(address.split('/', 1)[0] ?? '') !== 0))
+  // A stored route may have the name of a newer option, as in `compress=80`.
+  const isOption = routeOptions.has(address) && !(newerOptions.has(address) && /^\d+$/.test(port ?? ''))
+  if (isOption || (port === undefined && familyOf(address.split('/', 1)[0] ?? '') !== 0))
     throw invalid('a route begins with NAME[/PATH]=PORT, and a comma ends it: separate its options by spaces')
   if (port === undefined) throw invalid('write NAME[/PATH]=PORT with the port of the tasks, as in app.example.com=3000')
   if (!/^[1-9]\d{0,4}$/.test(port) || Number(port) > 65535) throw invalid('the port must be a number from 1 to 65535')
@@ -166,7 +201,7 @@ function readRoute(text: string): HttpRoute {
     port: Number(port),
     stripsPrefix: false,
     https: 'redirect',
-    redirectsWww: false,
+    redirectedNames: [],
     usesHttp2: false,
     isSticky: false,
     allowedSubnets: [],
@@ -175,9 +210,14 @@ function readRoute(text: string): HttpRoute {
   const given = new Set<string>()
   for (const [key, value] of options.map(splitAtEquals)) {
     const readOption = routeOptions.get(key)
+    if (!readOption && options.some((word) => /^header=[^"]/.test(word)))
+      throw invalid(
+        `unknown option ${quote(key)}: a header with spaces needs double quotes, as in header="NAME: VALUE"`,
+      )
     if (!readOption && key.includes('.')) throw invalid(`put a comma before the next route, ${quote(key)}`)
     if (!readOption) throw invalid(`unknown option ${quote(key)}: use ${[...routeOptions.keys()].join(', ')}`)
-    if (given.has(key) && key !== 'allow') throw invalid(`the option ${key} is given twice`)
+    if (given.has(key) && !['allow', 'header', 'redirect-from'].includes(key))
+      throw invalid(`the option ${key} is given twice`)
     given.add(key)
     Object.assign(route, readOption(value, key, route))
   }
@@ -197,7 +237,12 @@ const switchOn =
 const routeOptions = new Map<string, ReadOption>([
   ['strip-prefix', switchOn({ stripsPrefix: true })],
   ['https', (value) => ({ https: parseHttpsMode(value) })],
-  ['redirect-www', switchOn({ redirectsWww: true })],
+  ['redirect-www', (value, key, route) => switchOn(redirectFrom(wwwNameOf(route), route))(value, key, route)],
+  ['redirect-from', (value = '', _, route) => redirectFrom(value, route)],
+  ['add-slash', switchOn({ addsSlash: true })],
+  ['task-https', switchOn({ usesTls: true })],
+  ['compress', switchOn({ compresses: true })],
+  ['header', (value = '', _, route) => ({ responseHeaders: withHeader(route.responseHeaders ?? [], value) })],
   ['http2', switchOn({ usesHttp2: true })],
   ['grpc', switchOn({ usesHttp2: true })],
   ['sticky', switchOn({ isSticky: true })],
@@ -209,19 +254,39 @@ const routeOptions = new Map<string, ReadOption>([
   ],
   ['allow', (value = '', _, route) => ({ allowedSubnets: withSubnet(route.allowedSubnets, value) })],
   ['basic-auth', (value, key) => ({ basicAuthSecret: parseSecretName(key, value) })],
+  ['strip-auth', switchOn({ stripsAuth: true })],
+  ['pass-preflight', switchOn({ passesPreflights: true })],
   ['cert', (value, key) => ({ certificateSecret: parseSecretName(key, value) })],
   ['idle-timeout', (value = '', key) => ({ idleTimeoutMs: parseSeconds(key, value, 1, idleTimeoutMaxSeconds) * 1000 })],
 ])
 
 function checkCombination(route: HttpRoute): void {
-  const { name } = route
+  if (route.addsSlash && route.path === '') throw invalid('add-slash needs a path, as in example.com/app=3001')
   if (route.stripsPrefix && route.path === '') throw invalid('strip-prefix needs a path, as in example.com/api=3001')
   if (route.https === 'off' && (route.hstsSeconds !== undefined || route.certificateSecret !== undefined))
     throw invalid('hsts and cert have no effect with https=off: leave them out')
-  if (!route.redirectsWww) return
+  if ((route.stripsAuth || route.passesPreflights) && route.basicAuthSecret === undefined)
+    throw invalid('strip-auth and pass-preflight need basic-auth=SECRET')
+  if (route.hstsSeconds !== undefined && headerNamesOf([route]).includes('strict-transport-security'))
+    throw invalid('hsts sets the header strict-transport-security too: keep one of them')
+}
+
+function wwwNameOf({ name }: HttpRoute): string {
   if (isWildcardName(name) || isAddressName(name) || name.startsWith('www.'))
     throw invalid('redirect-www needs a name without www or a wildcard, such as example.com')
-  parseName(`www.${name}`)
+  return `www.${name}`
+}
+
+function redirectFrom(text: string, { name, redirectedNames }: HttpRoute): Partial<HttpRoute> {
+  if (text === '' || text.includes('/'))
+    throw invalid('redirect-from needs a name without scheme or path, as in redirect-from=example.com')
+  if (isWildcardName(name))
+    throw invalid('a redirect cannot lead to a wildcard: give redirect-from to a route with one name')
+  const from = parseName(text)
+  if (from === name) throw invalid(`${name} would redirect to itself in a loop: give redirect-from another name`)
+  if (redirectedNames.length >= redirectedNamesMax)
+    throw invalid(`at most ${redirectedNamesMax} names can redirect to a route`)
+  return { redirectedNames: [...redirectedNames, from] }
 }
 
 function parseName(text: string): string {
@@ -275,10 +340,3 @@ function withSubnet(subnets: string[], text: string): string[] {
   if (subnets.length >= allowedSubnetsMax) throw invalid(`a route can allow at most ${allowedSubnetsMax} subnets`)
   return [...new Set([...subnets, parseClientSubnet(text)])]
 }
-
-function splitAtEquals(word: string): [key: string, value: string | undefined] {
-  const at = word.indexOf('=')
-  return at < 0 ? [word, undefined] : [word.slice(0, at), word.slice(at + 1)]
-}
-
-const quote = (text: string): string => JSON.stringify(text.length > 100 ? `${text.slice(0, 100)}...` : text)

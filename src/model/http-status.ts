@@ -18,7 +18,7 @@ export interface HttpRouteStatus {
   DesiredTasks: number
   /** Present while the service sleeps: the next request wakes it. */
   Asleep?: true
-  /** One for the name, and one for `www.NAME` if that redirects. None with `https=off`. */
+  /** One for the name, and one for each name that redirects to it. None with `https=off`. */
   Certificates: HttpCertificateStatus[]
   /** Why the route serves nobody, whatever its tasks do. */
   Error?: string

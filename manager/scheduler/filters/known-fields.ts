@@ -1,6 +1,6 @@
 import { newestFieldOf } from '#model/container-spec.js'
 import { httpAddressOf } from '#model/http-network.js'
-import { httpRoutesSince } from '#model/http-route.js'
+import { httpOptionsSince, httpRoutesSince, newerOptionOf } from '#model/http-route.js'
 import { isOneOff, oneOffsSince } from '#model/one-off.js'
 import { runsAtLeast } from '#model/release.js'
 import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
@@ -14,6 +14,8 @@ export const knownFieldsFilter: Filter = {
   prepare({ spec, serviceAnnotations, networks }) {
     if (!spec.container) return undefined
     if (isOneOff(serviceAnnotations)) return needs(oneOffsSince, 'one-off commands')
+    const option = newerOptionOf(serviceAnnotations.labels)
+    if (option !== undefined) return needs(httpOptionsSince, option)
     const features = featuresIn(labelSetsOf({ labels: serviceAnnotations.labels, task: spec }))
     const feature = features.find(({ isForAgents }) => isForAgents)
     // 0.2.0 knows all fields too.

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { Service } from '#compose/specification.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { addressesOf, httpLabel, httpRoutesOf, parseHttpRoutes } from '#model/http-route.js'
+import { replaceOptionValues } from '#model/http-route-text.js'
 import { respellRoutes } from '#model/settings/spelling.js'
 
 /**
@@ -13,7 +14,7 @@ export function routeLabel(service: Service, secrets: ReadonlyMap<string, { name
   if (written.length === 0) return {}
   parseHttpRoutes(written.join(','))
   const routes = written.map((text) =>
-    text.trim().replaceAll(/(?<=\s(?:basic-auth|cert)=)[^\s,]+/g, (key) => {
+    replaceOptionValues(text.trim(), ['basic-auth', 'cert'], (key) => {
       const name = secrets.get(key)?.name
       if (name === undefined) throw invalid(`undefined secret "${key}": add it to the top-level secrets`)
       return name

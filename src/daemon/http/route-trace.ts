@@ -44,7 +44,7 @@ export async function traceRoute(deps: RouteTraceDeps, text: string): Promise<Ht
     ({ ServiceID, Name, Path }) => ServiceID === service.id && Name === route.name && Path === route.path,
   )
   const { step: nameStep, addresses } = await traceName(deps, name)
-  const certificateName = namesOf(route).includes(name) ? name : route.name
+  const certificateName = namesOf(route).includes(name) ? name : wildcardOf(name)
   const ofAddresses = await Promise.all(
     addresses.map((address) => traceAddress(deps, { name, address, port, usesTls }, url, certificateName)),
   )
@@ -67,14 +67,17 @@ function parseUrl(text: string): URL {
   return new URL(url.origin + url.pathname)
 }
 
+const wildcardOf = (name: string): string => name.replace(/^[^.]+/, '*')
+
 /** The name itself comes before its wildcard, and a longer path before a shorter one. */
 function findRoute(routes: readonly ServiceRoute[], name: string, path: string): ServiceRoute | undefined {
   const onPath = routes
     .filter(({ route }) => `${path}/`.startsWith(`${route.path}/`))
     .sort((a, b) => b.route.path.length - a.route.path.length)
-  const wildcard = name.replace(/^[^.]+/, '*')
+  const wildcard = wildcardOf(name)
   return (
-    onPath.find(({ route }) => namesOf(route).includes(name)) ?? onPath.find(({ route }) => route.name === wildcard)
+    onPath.find(({ route }) => namesOf(route).includes(name)) ??
+    onPath.find(({ route }) => namesOf(route).includes(wildcard))
   )
 }
 
@@ -158,7 +161,7 @@ function certificateStep({ view, clock }: RouteTraceDeps, name: string): Finding
 }
 
 function routeStep({ route, service }: ServiceRoute, name: string, status: HttpRouteStatus | undefined): Finding {
-  if (route.redirectsWww && name !== route.name) return ok('route', `${name} redirects to ${route.name}`)
+  if (route.redirectedNames.length > 0 && name !== route.name) return ok('route', `${name} redirects to ${route.name}`)
   const message = `${routeAddress(route)} leads to port ${route.port} of service ${service.spec.name}`
   return status?.Error === undefined ? ok('route', message) : problem('route', `${message}, but ${status.Error}`)
 }

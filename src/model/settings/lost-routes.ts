@@ -43,6 +43,7 @@ function lostAccessRules(old: HttpRoute, next: HttpRoute, name: string): string[
   return [
     ...lostAllowList(old.allowedSubnets, next.allowedSubnets, name),
     ...(losesPassword ? [`the basic-auth of ${name}`] : []),
+    ...(old.stripsAuth && !next.stripsAuth && !losesPassword ? [`the strip-auth of ${name}`] : []),
   ]
 }
 

@@ -1,5 +1,6 @@
 import { shortDuration } from '#base/human-duration.js'
 import { parseDuration } from '#base/values.js'
+import { replaceOptionValues } from '../http-route-text.js'
 
 /*
  * People type `1d` or `70 %`, which nodes of older releases cannot read. Such values are rewritten where they enter, to `24h`
@@ -44,9 +45,9 @@ export function respellPairs(...durationKeys: string[]): (text: string) => strin
   return (text) => text.split(',').map(respellPair).join(',')
 }
 
-/** For HTTP routes, whose options cannot contain spaces. */
+/** For HTTP routes, whose durations cannot contain spaces. */
 export function respellRoutes(text: string): string {
-  return text.replaceAll(/(?<=\s(?:hsts|idle-timeout)=)[^\s,]+/g, respellDuration)
+  return replaceOptionValues(text, ['hsts', 'idle-timeout'], respellDuration)
 }
 
 /** For one schedule, or several with `;` between them. */

@@ -79,6 +79,21 @@ describe('http logs', () => {
     assert.match(bufferedText(stderr), /node b is down\nnode b is back/)
   })
 
+  it('names the limit of headers for a request or response that the proxy could not read', async () => {
+    const Entries = [
+      { ...entry(1), Method: '<BADREQ>', Status: 400, Termination: 'PR' },
+      { ...entry(2), Status: 502, Termination: 'PH' },
+    ]
+    await using daemon = await FakeDaemon.start({
+      'GET /info': { Swarm: { NodeID: 'n1' } },
+      'GET /nodes': [{ ID: 'n1', Description: { Hostname: 'h1' } }],
+      'GET /skep/v1/http/routes': [],
+      'GET /skep/v1/http/logs': { Entries, Warnings: [], Next: 9, End: 9 },
+    })
+    const { stdout } = await runLine('http logs', { host: daemon.host, clock: new ManualClock() })
+    assert.match(stdout, /the request .*--http-max-header-size\)\n.*the response .*--http-max-header-size\)\n$/)
+  })
+
   it('prints a line with the service and the gaps, and refuses what it cannot select', async () => {
     await using daemon = await FakeDaemon.start({
       'GET /info': { Swarm: { NodeID: 'n1' } },

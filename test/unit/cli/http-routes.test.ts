@@ -2,8 +2,10 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { must } from '#base/assert.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
+import { proxyProblems } from '#manager/http/status.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -100,6 +102,63 @@ secrets: {users: {content: "ann:$$6$$salt$$${'h'.repeat(86)}"}}`
     await succeed('service rollback -d shop_web')
     await succeed('stack rm shop')
     assert.equal(await succeed('secret ls -q'), '')
+  })
+
+  it('keep a quoted header as it is, in flags, labels and x-http', async () => {
+    const route = 'a.test=80 header="A: b, c hsts=1d cert=d" compress'
+    for (const given of [`--http '${route}'`, `-l 'skep.http=${route}'`]) {
+      await succeed(`${create} ${given} x:1`)
+      await succeed(`service update -d --http-add 'b.test=80 hsts=1d' web`)
+      assert.equal(await labelOf('web'), `${route}, b.test=80 hsts=24h`)
+      await succeed('service rm web')
+    }
+    await succeed(deploy, `services: {web: {image: x, x-http: '${route}'}}`)
+    assert.equal(await labelOf('shop_web'), route)
+  })
+
+  it('cannot redirect in a loop through two services', async () => {
+    await succeed(`${create} --http 'a.test=80 redirect-from=b.test' x:1`)
+    await fail(`${create}2 --http 'b.test=80 redirect-from=a.test' x:1`, /b.test is already in use by service 'web'/)
+  })
+
+  it('have settings for load balancers and large headers', async () => {
+    await fail('swarm update --http-max-header-size 64', /from 16k to 256k/)
+    await fail('swarm update --http-proxy-protocol-from all', /"all" is not an IP address/)
+    await succeed('swarm update --http-max-header-size 64k --http-proxy-protocol-from 10.0.0.1,10.1.0.0/16')
+    await succeed('swarm update --https-port 8443')
+    const { http } = (await daemon.control.getCluster()).spec
+    assert.deepEqual([http?.headerBytesMax, http?.proxyProtocolSources], [65_536, ['10.0.0.1', '10.1.0.0/16']])
+  })
+
+  it('refuse what a node of 0.2.0 would not serve, and name such a node if it comes later', async () => {
+    const setRelease = (engineVersion: string) =>
+      daemon.manager.setNode('n2', (node) => ({
+        ...node,
+        description: { ...must(node.description, 'test nodes have one'), engineVersion },
+      }))
+    const problems = () =>
+      proxyProblems(daemon.manager.store.view())
+        .map((problem) => problem.Error)
+        .join()
+    await setRelease('0.2.0')
+    await succeed(`${create} --http 'a.test=80 redirect-www' x:1`)
+    assert.equal(problems(), '')
+    for (const [line, problem] of [
+      ['swarm update --http-proxy-protocol-from 10.0.0.1', /ignores --http-proxy-protocol-from: upgrade it/],
+      [`service update -d --http 'a.test=80 compress' web`, /serves no route of web, .* option compress: upgrade it/],
+    ] as const) {
+      await fail(line, /needs skep 0.3.0 on all nodes: first upgrade .*0.2.0/)
+      await setRelease('0.3.0')
+      await succeed(line)
+      await setRelease('0.2.0')
+      assert.match(problems(), problem)
+    }
+    await succeed('service update -d --force --replicas 2 web')
+    await daemon.manager.pass(30_000, 500)
+    assert.deepEqual(
+      daemon.manager.running((await daemon.control.getService('web')).id).map(({ nodeId }) => nodeId),
+      ['n1', 'n1'],
+    )
   })
 
   it('move from one service of a stack to another in one deployment', async () => {

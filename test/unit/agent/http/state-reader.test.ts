@@ -68,9 +68,12 @@ describe("the proxy's state from the network tables", () => {
     })
     const { tasks } = read(service('web', 'a.test=8080'), task('new', 'web', 'n1'), { action: 'update', endpoint: old })
     const targetsOf = (port: number) =>
-      [...serversOf({ slot: 0, serviceId: 'web', port, usesHttp2: false }, tasks.get('web') ?? []).values()].map(
-        ({ target }) => target.split(' ')[0],
-      )
+      [
+        ...serversOf(
+          { slot: 0, serviceId: 'web', port, protocol: 'h1', compresses: false },
+          tasks.get('web') ?? [],
+        ).values(),
+      ].map(({ target }) => target.split(' ')[0])
     assert.deepEqual(targetsOf(8080), ['10.0.1.5:8080', '10.0.1.6:80'])
     assert.deepEqual(targetsOf(9000), ['10.0.1.5:9000', '10.0.1.6:9000'])
   })
