@@ -2,6 +2,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { autoscaleWarningsOf } from '#model/autoscale-warnings.js'
 import type { AppliedChange, ApplyResult, ChangeRequest } from '#model/change-plan.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import type { NetworkSpec } from '#model/network.js'
@@ -176,7 +177,8 @@ class ChangeWriter {
     if (this.request.rollbackTo !== undefined)
       return this.recordService(old ? 'update' : 'create', restoreService(tx, id, old, next, origin), old)
     const { service, warnings } = old ? updateService(tx, old, next, origin) : createService(tx, id, next, origin)
-    const ofReplicas = autoscaleWarningsOf(spec, service.spec, old?.spec)
+    // A file without `replicas` asks for one.
+    const ofReplicas = slotCountOf(spec) === 1 ? [] : autoscaleWarningsOf(spec, service.spec, old?.spec)
     this.recordService(old ? 'update' : 'create', { service, warnings: [...warnings, ...ofReplicas] }, old)
   }
 

@@ -125,7 +125,9 @@ export class SwarmImages {
       if (!isComplete) throw new TemporaryError('waiting for nodes to report their images')
       if (waitedMs >= reportWaitMs) {
         const old = oldNodes.length > 0 ? ` Nodes before 0.2.0 cannot send images: ${oldNodes.join(', ')}.` : ''
-        throw notFound(`no node that is up has ${id}.${old} Build or load it again, and update the service`)
+        throw notFound(
+          `no node that is up has ${id}.${old} Start a node that has it, or build or load it again and update the service`,
+        )
       }
       await delay(clock, pauseMs, signal)
     }

@@ -100,7 +100,7 @@ describe('automatic scaling on the command line', () => {
     await scale('shop_web', 6)
     assert.equal((await plan(file('x:1'))).code, 0)
     assert.match((await plan(file('x:2'))).stdout, /^web: image x:1 → x:2: replaces 6 tasks/)
-    await succeed(deploy, file('x:2'))
+    assert.doesNotMatch(await succeed(deploy, file('x:2')), /replicas, not 1/)
     assert.equal(await replicasOf('shop_web'), 6)
     assert.match((await plan(file('x:2', 4))).stdout, /replicas 6 → 4/)
     await succeed(deploy, file('x:2', 4))
