@@ -17,6 +17,10 @@ const scopeOf = ({ trustedProxies }: ProxySettings): string => (trustedProxies.l
 /** HAProxy's expression for the client's address as text. It is `unknown` if a trusted proxy sent an unreadable one. */
 export const clientOf = (settings: ProxySettings): string => `var(${scopeOf(settings)}.client)`
 
+/** HAProxy's expression for the client as an IP address. It has no value for an unknown client. */
+export const clientAddressOf = ({ trustedProxies }: ProxySettings): string =>
+  trustedProxies.length > 0 ? 'var(txn.address)' : 'src'
+
 /** The frontend's ACLs, and its rules for new connections. */
 export function connectionLines(settings: ProxySettings): string[] {
   const { trustedProxies, proxyProtocolSources = [] } = settings
@@ -53,6 +57,7 @@ export function forwardingRules({ trustedProxies }: ProxySettings): string[] {
   return [
     'set-var(txn.scheme) var(sess.scheme)',
     'set-var(txn.client) var(sess.client)',
+    'set-var(txn.address) src',
     ...onlyIf('!trusted', directRules),
     ...onlyIf('trusted', [...translationRules, ...clientRules, ...originRules, ...rewritingRules]),
   ]
@@ -98,10 +103,12 @@ const clientRules = [
   // An entry that is no address gives an empty text, which ends the walk.
   ...Array.from(
     { length: trustedHopsMax },
-    (_, at) => `set-var-fmt(txn.client) %[req.hdr_ip(x-forwarded-for,-${at + 1})] if ${hasHop(at + 1)}`,
+    (_, at) =>
+      `set-var-fmt(txn.client) %[req.hdr_ip(x-forwarded-for,-${at + 1}),set-var(txn.address)] if ${hasHop(at + 1)}`,
   ),
   `set-var(txn.client) str(unknown) if ${hasHop(trustedHopsMax + 1)}`,
   'set-var(txn.client) str(unknown) if { var(txn.client) -m len le 1 }',
+  'unset-var(txn.address) if { var(txn.client) -m str unknown }',
 ]
 
 /** The port is the one in `X-Forwarded-Host`, else `X-Forwarded-Port`, else the one in `Host`, else the scheme's own. */

@@ -1,7 +1,7 @@
 import { accessLogFormat } from './access-log-format.js'
 import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
-import { clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
+import { clientAddressOf, clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
 import { responseHeaderRules } from './proxy-headers.js'
 import { accessRules, stripAuthRules } from './proxy-logins.js'
 import { mapFiles, routeField, routeFlags } from './proxy-maps.js'
@@ -46,7 +46,7 @@ export function frontend(input: FrontendInput): string {
     `return ${page(404)} if https ${hasFlag('httpOnly')}`,
     `set-var(txn.hsts) ${routeField('hstsSeconds')} if https ${hasFlag('hsts')}`,
     ...redirectRules(settings),
-    ...accessRules(input.users, client),
+    ...accessRules(input.users, clientAddressOf(settings)),
     ...wakeRules(),
     ...stripAuthRules,
     ...optionRules(),

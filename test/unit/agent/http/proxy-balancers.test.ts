@@ -97,7 +97,15 @@ describe('the proxy behind a load balancer', () => {
     for (const chain of ['[2001:db8::1]:5123', '[2001:db8::1]', '127.0.0.2:80', 'x, 127.0.0.2, 127.0.0.9'])
       assert.equal(await statusFor(chain), 200, chain)
     const tooLong = `192.0.2.7${', 127.0.0.9'.repeat(4)}`
-    for (const chain of ['[2001:db8::2]:5123', 'unknown', '', '127.0.0.2x', '127.0.0.2, _hidden, 127.0.0.9', tooLong])
+    for (const chain of [
+      '[2001:db8::2]:5123',
+      '2002:7f00:2::1',
+      'unknown',
+      '',
+      '127.0.0.2x',
+      '127.0.0.2, _hidden, 127.0.0.9',
+      tooLong,
+    ])
       assert.equal(await statusFor(chain), 403, chain)
     const { headers } = await proxy.echo('a.test', forwarding({ for: '_hidden' }))
     assert.deepEqual([headers['x-real-ip'], headers.forwarded], [undefined, 'for=unknown;proto=http;host="a.test"'])
