@@ -1,3 +1,4 @@
+import { dnsChallengeKeyPrefix, swarmMarkerOf, type DnsChallengeRow } from '#model/dns-challenge.js'
 import type { HttpCertificate } from '#model/http-certificate.js'
 import { httpRoutesOf } from '#model/http-route.js'
 import {
@@ -28,8 +29,16 @@ function rowsOfName(tx: ReadTx, name: string): Row[] {
   const record = tx.get('httpCertificate', name)
   return [
     certificateRow(name, record),
+    dnsChallengeRow(tx, name, record),
     [notOrderedKeyPrefix + name, record && record.source !== 'acme' ? 'true' : undefined],
   ]
+}
+
+function dnsChallengeRow(tx: ReadTx, name: string, record: HttpCertificate | undefined): Row {
+  const key = dnsChallengeKeyPrefix + name
+  if (!record?.delegation || record.unusedSinceMs > 0) return [key, undefined]
+  const texts = [swarmMarkerOf(tx.list('cluster')[0]?.id), record.order?.challengeText ?? []].flat()
+  return [key, JSON.stringify({ ...record.delegation, texts } satisfies DnsChallengeRow)]
 }
 
 function certificateRow(name: string, record: HttpCertificate | undefined): Row {

@@ -13,7 +13,7 @@ import { httpSigner, type HttpSigner } from '#pki/http-authority.js'
 import { checkCoversName } from '#pki/own-certificate.js'
 import type { SigningCa } from '#pki/root-ca.js'
 import { certificateIn } from './rules/route-secrets.js'
-import { extraDomainsOf, wantedCertificates, type WantedCertificate } from './wanted-certificates.js'
+import { extraDomainsOf, namesToSign, wantedCertificates, type WantedCertificate } from './wanted-certificates.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
 import { managersBefore, useRelease } from '../store/releases.js'
@@ -140,10 +140,10 @@ class CertificateKeeper implements LoopHandler {
     const root = await this.ensureRoot(view, this.extraDomains, nowMs)
     const signed = new Map<string, IssuedCertificate>()
     for (const name of names) {
-      const want = this.wanted.get(name)
-      if (want?.source !== 'swarm') continue
-      const origin = want.names.join(' ')
       const issued = view.get('httpCertificate', name)?.issued
+      const subjects = namesToSign(name, this.wanted.get(name), issued)
+      if (!subjects) continue
+      const origin = subjects.join(' ')
       const isCurrent = issued?.source === 'swarm' && issued.origin === origin && issued.notBeforeMs <= nowMs
       if (isCurrent && nowMs < renewalMomentOf(issued)) continue
       if (signed.size >= signaturesMax) this.dueNames.add(name)
@@ -151,7 +151,7 @@ class CertificateKeeper implements LoopHandler {
         signed.set(name, {
           source: 'swarm',
           origin,
-          ...(await this.deps.signer.issueHttpCertificate(root, want.names, nowMs)),
+          ...(await this.deps.signer.issueHttpCertificate(root, subjects, nowMs)),
         })
     }
     return signed
@@ -209,7 +209,8 @@ function nextRecord(
       : { id: name, source: want.source, ...noAttempts, ...(old?.issued && { issued: old.issued }) }
   const next = {
     ...kept,
-    ...(signed && { issued: signed }),
+    // An order may have ended while the swarm's authority signed.
+    ...(signed && namesToSign(name, want, old?.issued) && { issued: signed }),
     ...(want.source === 'secret' && readSecret(tx, want.secret, name)),
   }
   return { ...next, unusedSinceMs: 0, isExpiring: next.issued !== undefined && nowMs >= warningMomentOf(next.issued) }

@@ -1,3 +1,4 @@
+import type { IssuedCertificate } from '#model/http-certificate.js'
 import { isAddressName, isWildcardName, namesOf, type HttpRoute } from '#model/http-route.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { isPrivateName, isSwarmName } from '#model/private-names.js'
@@ -34,13 +35,22 @@ export function wantedCertificates(
 }
 
 function isForAcme(name: string, hasOwnDirectory: boolean): boolean {
-  // HTTP-01 cannot prove a wildcard.
-  if (isWildcardName(name) || isSwarmName(name)) return false
+  if (isSwarmName(name)) return false
   return hasOwnDirectory || (!isPrivateName(name) && (isAddressName(name) || name.includes('.')))
+}
+
+/** The names in the certificate that the swarm's authority signs, if any. A wildcard has one until ACME delivers. */
+export function namesToSign(
+  name: string,
+  want: WantedCertificate | undefined,
+  issued?: IssuedCertificate,
+): readonly string[] | undefined {
+  if (want?.source === 'swarm') return want.names
+  return want?.source === 'acme' && isWildcardName(name) && issued?.source !== 'acme' ? [name] : undefined
 }
 
 /** The domains outside the private ones for which the swarm's authority has to sign, sorted. */
 export function extraDomainsOf(wanted: ReadonlyMap<string, WantedCertificate>): string[] {
-  const names = [...wanted].flatMap(([name, { source }]) => (source === 'swarm' && !isPrivateName(name) ? [name] : []))
+  const names = [...wanted].flatMap(([name, want]) => (namesToSign(name, want) && !isPrivateName(name) ? [name] : []))
   return [...new Set(names.map((name) => name.replace(/^\*\./, '')))].sort()
 }

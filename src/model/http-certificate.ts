@@ -1,3 +1,4 @@
+import type { Delegation } from './dns-challenge.js'
 import { letsEncryptStagingUrl } from './http-settings.js'
 import type { Meta } from './object.js'
 
@@ -18,6 +19,8 @@ export interface HttpCertificate {
   issued?: IssuedCertificate
   /** An ACME order in progress, which the next leader continues. */
   order?: AcmeOrder
+  /** For a wildcard whose owner has delegated its challenge. Nodes run no name server without it. */
+  delegation?: Delegation
   /** When the ACME authority wants `issued` renewed (RFC 9773). */
   renewal?: RenewalWindow
   /** Why the last attempt to get a certificate failed. Empty after a success. */
@@ -53,6 +56,8 @@ export interface AcmeOrder {
   keyPem: string
   /** When the order was placed, and later when it was finalized. The authority has a day for each step. */
   startedAtMs: number
+  /** The TXT record for a wildcard's challenge. It is stored before the challenge starts. */
+  challengeText?: string
 }
 
 export interface RenewalWindow {

@@ -1,4 +1,5 @@
 import { rfc3339 } from '#base/clock.js'
+import { notDelegatedError } from './dns-challenge.js'
 import type { Finding } from './doctor-report.js'
 import type { AcmeAccount, CertificateSource, HttpCertificate } from './http-certificate.js'
 import { isWildcardName } from './http-route.js'
@@ -86,9 +87,11 @@ export function certificateStatusOf(
   }
 }
 
-function wildcardErrorOf({ id, source }: HttpCertificate): string {
-  if (source !== 'swarm' || !isWildcardName(id) || isPrivateName(id)) return ''
-  return `browsers do not trust the swarm's certificate for ${id}, and HTTP-01 cannot prove a wildcard: add cert=SECRET to the route, or list the names`
+/** The swarm's certificate is valid, but browsers do not trust it. */
+function wildcardErrorOf({ id, source, issued, delegation }: HttpCertificate): string {
+  const isWaiting = source === 'acme' ? issued?.source === 'swarm' : source === 'swarm' && !isPrivateName(id)
+  if (!isWildcardName(id) || !isWaiting) return ''
+  return delegation ? 'a certificate that browsers trust is being ordered' : notDelegatedError(id)
 }
 
 /** The attributes of the events `certificate` for a change of a record. */

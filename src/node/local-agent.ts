@@ -7,6 +7,7 @@ import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
+import { ChallengeServer, listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
 import { NodeProxy } from '#agent/http/node-proxy.js'
 import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
 import { KeptLogs } from '#agent/logs/kept-logs.js'
@@ -95,6 +96,7 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly images: SwarmImages
   readonly puller: TaskPuller
   readonly proxy: NodeProxy
+  private readonly challenges: ChallengeServer
   private readonly cluster: ClusterNetworking
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch
@@ -161,6 +163,12 @@ export class LocalAgent implements AgentSide, Disposable {
       rng: deps.rng,
       log: deps.log.child({ part: 'http' }),
     })
+    this.challenges = new ChallengeServer({
+      port: 53,
+      listAddresses: listOuterAddresses,
+      clock: deps.clock,
+      log: deps.log.child({ part: 'http' }),
+    })
     this.dataPath = new DataPathWatch({
       controller: deps.parts.networks,
       tables: deps.parts.networkTables,
@@ -211,6 +219,7 @@ export class LocalAgent implements AgentSide, Disposable {
           deps.parts.networkTables.nodeCount = nodeCount
           await this.cluster.apply(kind, changes, dataPathPort)
           await this.proxy.update()
+          if (this.worker) await this.challenges.update(this.nodeId, deps.parts.networkTables.http?.httpRows ?? [])
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return
           deps.parts.attached.reachable()
@@ -266,6 +275,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.images.end()
     await this.transfers.end()
     await this.proxy.end()
+    await this.challenges.close()
     this.usage?.[Symbol.dispose]()
     await worker?.close()
   }
@@ -294,6 +304,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.moveImages.end()
     this.images.end()
     await this.proxy.clear()
+    await this.challenges.close()
     await this.cluster.end()
     this.deps.parts.attached.follow('none')
     this.swarm = undefined

@@ -11,6 +11,9 @@ import { freePort } from './free-port.js'
 export class NameServer implements Disposable {
   private readonly sockets: { close(): unknown }[] = []
 
+  /** NS and CNAME records. */
+  records: dns.StringAnswer[] = []
+
   constructor(private readonly addressesOf: (name: string) => readonly string[]) {}
 
   /** Serves UDP and TCP on loopback, and returns `ADDRESS:PORT`. */
@@ -46,7 +49,7 @@ export class NameServer implements Disposable {
   }
 
   /** Creates the socket before it returns, and so in the caller's namespace. */
-  private bindUdp(address: string, port: number): Promise<unknown> {
+  bindUdp(address: string, port: number): Promise<unknown> {
     const family = isIP(address)
     const socket = createSocket({
       type: family === 6 ? 'udp6' : 'udp4',
@@ -71,12 +74,15 @@ export class NameServer implements Disposable {
   }
 
   private answer({ id, questions = [] }: dns.Packet): dns.Packet {
-    const answers = questions.flatMap(({ name, type }) =>
+    const found = this.records.filter(({ name }) => name === questions[0]?.name.toLowerCase())
+    if (found[0]?.type === 'NS' && questions[0]?.type === 'TXT')
+      return { id, type: 'response', questions, authorities: found }
+    const answers = questions.flatMap(({ name, type }): dns.Answer[] =>
       type === 'A' || type === 'AAAA'
         ? this.addressesOf(name.toLowerCase())
             .filter((address) => isIP(address) === (type === 'A' ? 4 : 6))
             .map((data) => ({ name, type, ttl: 0, data }))
-        : [],
+        : found,
     )
     return { id, type: 'response', flags: dns.AUTHORITATIVE_ANSWER | dns.RECURSION_AVAILABLE, questions, answers }
   }

@@ -36,6 +36,8 @@ export interface PebbleOptions {
 export class Pebble implements AsyncDisposable {
   /** Its log since the last start. */
   log = ''
+  /** Called when the log has grown. */
+  onLog: (() => void) | undefined
   private child: ChildProcess | undefined
 
   private constructor(
@@ -118,7 +120,11 @@ export class Pebble implements AsyncDisposable {
     this.child = child
     this.log = ''
     child.once('error', (thrown) => (this.log += `${thrown.message}: run scripts/setup.sh --test`))
-    for (const output of [child.stdout, child.stderr]) output?.on('data', (chunk) => (this.log += String(chunk)))
+    for (const output of [child.stdout, child.stderr])
+      output?.on('data', (chunk) => {
+        this.log += String(chunk)
+        this.onLog?.()
+      })
     await eventually('pebble answers', () =>
       this.curl(this.directoryUrl).catch((cause: unknown) => Promise.reject(new Error(this.log, { cause }))),
     )

@@ -132,7 +132,8 @@ class AcmeLoop implements LoopHandler {
     this.loop.signal.throwIfAborted()
     const scope = new Scope()
     const { signal } = scope
-    setMaxListeners(2 * namesAtOnce, signal)
+    // Each name may ask many addresses at once.
+    setMaxListeners(0, signal)
     const transport = scope.use(network.createTransport())
     const client = new AcmeClient({ directoryUrl: authority.directoryUrl, trust, transport, clock, signal })
     const waitForProxies = this.proxyWaiter(authority, signal)

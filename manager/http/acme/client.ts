@@ -33,10 +33,12 @@ export interface Order {
   retryAfterMs: number
 }
 
-/** RFC 8555, 7.1.4, with only the challenge of type `http-01`. */
+export type ChallengeType = 'http-01' | 'dns-01'
+
+/** RFC 8555, 7.1.4, with only the challenge of one type. */
 export interface Authorization {
   status: string
-  challenge: { url: string; status: string; error: unknown } | undefined
+  challenge: { url: string; status: string; token: string; error: unknown } | undefined
   retryAfterMs: number
 }
 
@@ -145,18 +147,23 @@ export class AcmeClient {
   }
 
   /** RFC 8555, 7.5. */
-  async readAuthorization(account: Account, url: string): Promise<Authorization> {
+  async readAuthorization(account: Account, url: string, wanted: ChallengeType): Promise<Authorization> {
     const { members, headers } = await this.post(account, url)
     const { status, challenges } = members
-    const found = (Array.isArray(challenges) ? challenges : []).map(membersOf).find(({ type }) => type === 'http-01')
+    const found = (Array.isArray(challenges) ? challenges : []).map(membersOf).find(({ type }) => type === wanted)
     return {
       status: printable(String(status), 20),
       retryAfterMs: retryAfterMs(headers, this.deps.clock.nowMs()),
-      challenge: found && { url: checkUrl(found.url, 'challenge'), status: String(found.status), error: found.error },
+      challenge: found && {
+        url: checkUrl(found.url, 'challenge'),
+        status: String(found.status),
+        token: String(found.token),
+        error: found.error,
+      },
     }
   }
 
-  /** Asks the authority to fetch the token now (7.5.1). */
+  /** Asks the authority to verify the challenge now (7.5.1). */
   async startChallenge(account: Account, url: string): Promise<void> {
     await this.post(account, url, {})
   }

@@ -1,16 +1,18 @@
 import { messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import type { AcmeOrder, HttpCertificate, IssuedCertificate } from '#model/http-certificate.js'
+import { isWildcardName } from '#model/http-route.js'
 import type { HttpSettings } from '#model/http-settings.js'
 import { nodeName } from '#model/node.js'
 import { AccountRefused, StoredAccount } from './account.js'
 import type { AcmeNetwork } from './acme-network.js'
 import { renewalIdOf } from './chain.js'
 import type { AcmeClient, RenewalInfo } from './client.js'
+import { DnsChallenges, type DnsChallengesDeps } from './dns-challenges.js'
 import { createKeyPem } from './jws.js'
 import { checkName } from './name-check.js'
 import { completeOrder, OrderPending } from './order.js'
-import { AcmeProblem, AuthorityAway } from './problem.js'
+import { AcmeProblem, AuthorityAway, NameUnreachable } from './problem.js'
 import {
   addFailure,
   afterIssue,
@@ -29,7 +31,7 @@ import {
 import type { WriteTx } from '../../store/store.js'
 import type { LoopDeps } from '../../store/store-loop.js'
 
-export interface IssuerDeps extends LoopDeps {
+export interface IssuerDeps extends LoopDeps, Pick<DnsChallengesDeps, 'waitForNodes'> {
   client: AcmeClient
   network: AcmeNetwork
   settings: HttpSettings
@@ -40,18 +42,17 @@ export interface IssuerDeps extends LoopDeps {
   signal: AbortSignal
 }
 
-/** The name does not lead to the swarm. */
-class NameUnreachable extends Error {}
-
 /** A limit may be one name's or the whole account's, so the other names pause too, but not for long. */
 const limitPauseMaxMs = 60_000
 
 /** Gets certificates from one authority, and records in the store each step that the next leader has to know. */
 export class Issuer {
   private readonly account: StoredAccount
+  private readonly dns: DnsChallenges
 
   constructor(private readonly deps: IssuerDeps) {
     this.account = new StoredAccount(deps)
+    this.dns = new DnsChallenges(deps)
   }
 
   /** Places or continues the name's order. Resolves with false after a failure, which it has recorded. */
@@ -88,6 +89,9 @@ export class Issuer {
 
   private async runOrder(name: string): Promise<void> {
     const { store, client, authority, clock, log, signal } = this.deps
+    const usesDns = isWildcardName(name)
+    // This comes first, so that a wildcard without a delegation creates no account.
+    if (usesDns) await this.dns.checkDelegation(name)
     const before = await this.account.ensureKey()
     await this.deps.waitForProxies()
     const record = store.view().get('httpCertificate', name)
@@ -97,7 +101,15 @@ export class Issuer {
     const account = { keyPem: before.keyPem, url: order.accountUrl }
     const saveOrder = (change: Partial<AcmeOrder>): Promise<void> =>
       this.change(name, (current) => ({ ...current, order: { ...order, ...current.order, ...change } }))
-    const chain = await completeOrder({ client, account, saveOrder, clock, signal }, name, order)
+    const publishText = async (challengeText: string): Promise<void> => {
+      await saveOrder({ challengeText })
+      await this.dns.waitForText(name, challengeText)
+    }
+    const chain = await completeOrder(
+      { client, account, saveOrder, ...(usesDns && { publishText }), clock, signal },
+      name,
+      order,
+    )
     const issued: IssuedCertificate = { source: 'acme', origin: authority.directoryUrl, keyPem: order.keyPem, ...chain }
     await this.change(name, ({ order: _order, renewal: _renewal, ...rest }) => ({
       ...rest,
@@ -112,7 +124,7 @@ export class Issuer {
   private async placeOrder(record: HttpCertificate, thumbprint: string): Promise<AcmeOrder | undefined> {
     const { store, client, settings, authority, clock, log, signal } = this.deps
     const name = record.id
-    if (!settings.acmeSkipCheck) await this.checkName(record, thumbprint)
+    if (!settings.acmeSkipCheck && !isWildcardName(name)) await this.checkName(record, thumbprint)
     const account = await this.account.ensureRegistered()
     // The nodes have yet to get the thumbprint of a key that has just been replaced.
     if (account.thumbprint !== thumbprint) return undefined

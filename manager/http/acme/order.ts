@@ -1,7 +1,9 @@
+import { createHash } from 'node:crypto'
 import { delay, type Clock } from '#base/clock.js'
 import type { AcmeOrder } from '#model/http-certificate.js'
 import { checkChain, createRequest, type IssuedChain } from './chain.js'
 import type { Account, AcmeClient, Order } from './client.js'
+import { thumbprintOf } from './jws.js'
 import { AcmeProblem, readProblem } from './problem.js'
 
 export interface OrderDeps {
@@ -9,6 +11,8 @@ export interface OrderDeps {
   account: Account
   /** Stores a change of the order for the next leader. */
   saveOrder: (change: Partial<AcmeOrder>) => Promise<void>
+  /** Chooses DNS-01 instead of HTTP-01. Resolves when the swarm's name servers have the TXT record. */
+  publishText?: (text: string) => Promise<void>
   clock: Clock
   signal: AbortSignal
 }
@@ -72,24 +76,33 @@ export async function completeOrder(deps: OrderDeps, name: string, stored: AcmeO
  * challenge that the authority tries again (RFC 8555, 8.2).
  */
 async function advanceChallenges(
-  { client, account }: OrderDeps,
+  { client, account, publishText }: OrderDeps,
   order: Order,
   started: Set<string>,
 ): Promise<{ retryAfterMs: number; problem: AcmeProblem | undefined }> {
+  const type = publishText ? 'dns-01' : 'http-01'
   let longestPauseMs = 0
   let problem: AcmeProblem | undefined
   for (const url of order.authorizationUrls) {
-    const { status, challenge, retryAfterMs } = await client.readAuthorization(account, url)
+    const { status, challenge, retryAfterMs } = await client.readAuthorization(account, url, type)
     if (status === 'valid') continue
     const { text } = readProblem(challenge?.error)
     const failure = new AcmeProblem(`the authority cannot verify the name: ${text || `its authorization is ${status}`}`)
     if (status !== 'pending' && status !== 'processing') throw failure
-    if (!challenge) throw new AcmeProblem('the authority offers no HTTP-01 challenge for this name')
+    if (!challenge) throw new AcmeProblem(`the authority offers no ${type.toUpperCase()} challenge for this name`)
     if (text !== '') problem = failure
     longestPauseMs = Math.max(longestPauseMs, retryAfterMs)
     if (challenge.status !== 'pending' || started.has(url)) continue
     started.add(url)
+    await publishText?.(challengeTextOf(challenge.token, account))
     await client.startChallenge(account, challenge.url)
   }
   return { retryAfterMs: longestPauseMs, problem }
+}
+
+/** RFC 8555, 8.4. */
+function challengeTextOf(token: string, { keyPem }: Account): string {
+  return createHash('sha256')
+    .update(`${token}.${thumbprintOf(keyPem)}`)
+    .digest('base64url')
 }

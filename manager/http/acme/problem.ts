@@ -32,6 +32,9 @@ export class AuthorityAway extends Error {
   }
 }
 
+/** The name does not lead to the swarm. Finding that out has cost no order. */
+export class NameUnreachable extends Error {}
+
 /** The members of a JSON object. Any other value has none. */
 export function membersOf(value: unknown): Record<string, unknown> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}

@@ -6,7 +6,6 @@ import {
   type IssuedCertificate,
   type RenewalWindow,
 } from '#model/http-certificate.js'
-import { isWildcardName } from '#model/http-route.js'
 import type { RenewalInfo } from './client.js'
 
 /*
@@ -28,9 +27,8 @@ export type Attempts = Pick<HttpCertificate, 'error' | 'failures' | 'nextAttempt
 
 export const noAttempts: Attempts = { error: '', failures: 0, nextAttemptAtMs: 0, failedSettings: '' }
 
-/** HTTP-01 cannot prove a wildcard. */
-export function wantsAcme({ id, source, unusedSinceMs }: HttpCertificate): boolean {
-  return source === 'acme' && unusedSinceMs === 0 && !isWildcardName(id)
+export function wantsAcme({ source, unusedSinceMs }: HttpCertificate): boolean {
+  return source === 'acme' && unusedSinceMs === 0
 }
 
 /** The name's certificate, if it is from this authority. */

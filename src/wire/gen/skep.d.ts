@@ -4839,6 +4839,9 @@ export namespace skep {
             /** HttpCertificate failedSettings. */
             failedSettings: string;
 
+            /** HttpCertificate delegation. */
+            delegation?: (skep.v1.Delegation.$Properties|null);
+
             /**
              * Creates a new HttpCertificate instance using the specified properties.
              * @param [properties] Properties to set
@@ -4907,12 +4910,92 @@ export namespace skep {
                 /** HttpCertificate failedSettings */
                 failedSettings?: (string|null);
 
+                /** HttpCertificate delegation */
+                delegation?: (skep.v1.Delegation.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a HttpCertificate. */
             type $Shape = skep.v1.HttpCertificate.$Properties;
+        }
+
+        /**
+         * Properties of a Delegation.
+         * @deprecated Use skep.v1.Delegation.$Properties instead.
+         */
+        interface IDelegation extends skep.v1.Delegation.$Properties {
+        }
+
+        /** Represents a Delegation. */
+        class Delegation {
+
+            /**
+             * Constructs a new Delegation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Delegation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Delegation zone. */
+            zone: string;
+
+            /** Delegation nameServers. */
+            nameServers: string[];
+
+            /** Delegation nodeIds. */
+            nodeIds: string[];
+
+            /**
+             * Creates a new Delegation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Delegation instance
+             */
+            static create(properties: skep.v1.Delegation.$Shape): skep.v1.Delegation & skep.v1.Delegation.$Shape;
+            static create(properties?: skep.v1.Delegation.$Properties): skep.v1.Delegation;
+
+            /**
+             * Encodes the specified Delegation message. Does not implicitly {@link skep.v1.Delegation.verify|verify} messages.
+             * @param message Delegation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Delegation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Delegation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Delegation & skep.v1.Delegation.$Shape} Delegation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Delegation & skep.v1.Delegation.$Shape;
+        }
+
+        namespace Delegation {
+
+            /** Properties of a Delegation. */
+            interface $Properties {
+
+                /** Delegation zone */
+                zone?: (string|null);
+
+                /** Delegation nameServers */
+                nameServers?: (string[]|null);
+
+                /** Delegation nodeIds */
+                nodeIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Delegation. */
+            type $Shape = skep.v1.Delegation.$Properties;
         }
 
         /**
@@ -5041,6 +5124,9 @@ export namespace skep {
             /** AcmeOrder startedAtMs. */
             startedAtMs: number;
 
+            /** AcmeOrder challengeText. */
+            challengeText?: (string|null);
+
             /**
              * Creates a new AcmeOrder instance using the specified properties.
              * @param [properties] Properties to set
@@ -5084,6 +5170,9 @@ export namespace skep {
 
                 /** AcmeOrder startedAtMs */
                 startedAtMs?: (number|null);
+
+                /** AcmeOrder challengeText */
+                challengeText?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -7338,6 +7338,7 @@ export const skep = $root.skep = (() => {
             HttpCertificate.prototype.unusedSinceMs = 0;
             HttpCertificate.prototype.isExpiring = false;
             HttpCertificate.prototype.failedSettings = "";
+            HttpCertificate.prototype.delegation = null;
 
             HttpCertificate.create = function(properties) {
                 return new HttpCertificate(properties);
@@ -7374,6 +7375,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(88).bool(message.isExpiring);
                 if (message.failedSettings != null && message.failedSettings !== "")
                     writer.uint32(98).string(message.failedSettings);
+                if (message.delegation != null)
+                    $root.skep.v1.Delegation.encode(message.delegation, writer.uint32(106).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7503,6 +7506,12 @@ export const skep = $root.skep = (() => {
                                 delete message.failedSettings;
                             continue;
                         }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.delegation = $root.skep.v1.Delegation.decode(reader, reader.size(), $undefined, _depth + 1, message.delegation);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7521,6 +7530,118 @@ export const skep = $root.skep = (() => {
             };
 
             return HttpCertificate;
+        })();
+
+        v1.Delegation = (function() {
+
+            const Delegation = function (properties) {
+                this.nameServers = [];
+                this.nodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Delegation.prototype.zone = "";
+            Delegation.prototype.nameServers = $util.emptyArray;
+            Delegation.prototype.nodeIds = $util.emptyArray;
+
+            Delegation.create = function(properties) {
+                return new Delegation(properties);
+            };
+
+            Delegation.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.zone != null && message.zone !== "")
+                    writer.uint32(10).string(message.zone);
+                if (message.nameServers != null && message.nameServers.length)
+                    for (let i = 0; i < message.nameServers.length; ++i)
+                        writer.uint32(18).string(message.nameServers[i]);
+                if (message.nodeIds != null && message.nodeIds.length)
+                    for (let i = 0; i < message.nodeIds.length; ++i)
+                        writer.uint32(26).string(message.nodeIds[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Delegation.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Delegation();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.zone = value;
+                            else
+                                delete message.zone;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.nameServers && message.nameServers.length))
+                                message.nameServers = [];
+                            message.nameServers.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.nodeIds && message.nodeIds.length))
+                                message.nodeIds = [];
+                            message.nodeIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Delegation;
         })();
 
         v1.IssuedCertificate = (function() {
@@ -7682,6 +7803,15 @@ export const skep = $root.skep = (() => {
             AcmeOrder.prototype.url = "";
             AcmeOrder.prototype.keyPem = "";
             AcmeOrder.prototype.startedAtMs = 0;
+            AcmeOrder.prototype.challengeText = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AcmeOrder.prototype, "_challengeText", {
+                get: $util.oneOfGetter($oneOfFields = ["challengeText"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AcmeOrder.create = function(properties) {
                 return new AcmeOrder(properties);
@@ -7702,6 +7832,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(26).string(message.keyPem);
                 if (message.startedAtMs != null && !$Object.is(message.startedAtMs, 0))
                     writer.uint32(33).double(message.startedAtMs);
+                if (message.challengeText != null)
+                    writer.uint32(42).string(message.challengeText);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7769,6 +7901,13 @@ export const skep = $root.skep = (() => {
                                 message.startedAtMs = value;
                             else
                                 delete message.startedAtMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.challengeText = reader.stringVerify();
+                            message._challengeText = "challengeText";
                             continue;
                         }
                     }

@@ -35,8 +35,13 @@ describe("the error of a route's certificate", () => {
     assert.deepEqual(names.map(errorOf), ['away', 'away', undefined, 'no DNS record'])
   })
 
-  it('asks for an own certificate for a public wildcard', () => {
-    assert.match(errorOf({ id: '*.example.com', source: 'swarm' }) ?? '', /cannot prove a wildcard: add cert=SECRET/)
+  it('names the record to add for a public wildcard', () => {
+    for (const source of ['swarm', 'acme'] as const)
+      assert.match(
+        errorOf({ id: '*.example.com', source, issued: { ...issued, source: 'swarm' } }) ?? '',
+        /"_acme-challenge.example.com. NS skep-ns.example.com.".*cert=SECRET/,
+      )
+    assert.equal(errorOf({ id: '*.example.com', issued }), undefined)
     assert.equal(errorOf({ id: '*.example.com', source: 'secret' }), undefined)
     assert.equal(errorOf({ id: '*.app.internal', source: 'swarm' }), undefined)
   })

@@ -22,7 +22,7 @@ export type ResponseCode = (typeof ResponseCode)[keyof typeof ResponseCode]
 /** The maximum length of an answer over UDP without EDNS. */
 const udpBytesDefault = 512
 /** The longest message over UDP in both directions: IP would split longer ones. */
-const udpBytesMax = 1232
+export const udpBytesMax = 1232
 
 /** A query with its single question. */
 export interface Query {
@@ -73,7 +73,7 @@ export function headerOnly(bytes: Uint8Array, code: ResponseCode): Buffer {
 }
 
 /** The maximum length that the client accepts over UDP, from its EDNS option (RFC 6891). */
-function udpBytesOf({ packet: { additionals } }: Query): number {
+export function udpBytesOf({ packet: { additionals } }: Query): number {
   const option = additionals?.find((one) => one.type === 'OPT')
   const asked = option && 'udpPayloadSize' in option ? option.udpPayloadSize : udpBytesDefault
   return Math.max(udpBytesDefault, Math.min(asked, udpBytesMax))

@@ -41,9 +41,9 @@ describe('the source of a certificate', () => {
       assert.equal(sourceOf(name, false), 'acme', name)
   })
 
-  it("is the user's own directory for all but wildcards, internal and localhost", () => {
-    for (const name of ['a.test', 'nas', '10.1.2.3']) assert.equal(sourceOf(name, true), 'acme', name)
-    for (const name of ['a.internal', 'a.localhost', '*.example.com']) assert.equal(sourceOf(name, true), 'swarm', name)
+  it("is the user's own directory for all but internal and localhost", () => {
+    for (const name of ['a.test', 'nas', '10.1.2.3', '*.a.test']) assert.equal(sourceOf(name, true), 'acme', name)
+    for (const name of ['a.internal', 'a.localhost', '*.a.internal']) assert.equal(sourceOf(name, true), 'swarm', name)
   })
 
   it('is the secret of any route of the name, also for www, and none with https=off', () => {
@@ -101,6 +101,23 @@ describe('the loop for certificates of routes', () => {
     await swarm.changeLeader()
     await swarm.changeLeader()
     assert.equal(swarm.store.view().index, index)
+  })
+
+  it("keeps and renews the swarm's certificate for a public wildcard until ACME delivers", async () => {
+    await using swarm = await CertificateFixture.start()
+    const name = '*.example.com'
+    await swarm.route('web', `${name}=80`)
+    const [first, root] = [await swarm.issued(name), swarm.rootPem]
+    // A leader of 0.2.0 has stored this source.
+    await swarm.changeRecord(name, { source: 'swarm' })
+    assert.deepEqual([swarm.record(name)?.source, swarm.record(name)?.issued, swarm.rootPem], ['acme', first, root])
+    await swarm.passDays(61)
+    assert.equal((await swarm.issued(name, first)).source, 'swarm')
+    const issued = fromAcme(swarm.clock.nowMs(), 90)
+    await swarm.changeRecord(name, { issued })
+    await swarm.passDays(70)
+    await eventually('its renewal is overdue', () => swarm.record(name)?.isExpiring)
+    assert.deepEqual(swarm.record(name)?.issued, issued)
   })
 
   it('takes a domain out of the root when no route needs it any more', async () => {

@@ -49,7 +49,7 @@ describe('the ACME loop with pebble', () => {
     assert.deepEqual(swarm.orders, [{ identifiers, ...(isCurrentPebble && { profile: 'shortlived' }) }])
   })
 
-  it('orders nothing for wildcards, unused names and other sources, and reuses the certificate of a name that returns', async () => {
+  it('orders nothing for undelegated wildcards, unused names and other sources, and reuses the certificate of a name that returns', async () => {
     await start()
     await swarm.addName('*.example.test')
     await swarm.addName('app.internal', { source: 'swarm' })

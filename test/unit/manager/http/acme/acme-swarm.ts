@@ -2,9 +2,11 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Readable } from 'node:stream'
+import { ChallengeServer } from '#agent/http/name-server/challenge-server.js'
 import type { Clock } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
+import { certificateRows } from '#manager/dispatcher/http-secret-rows.js'
 import { acmeLoop } from '#manager/http/acme/acme-loop.js'
 import { noAttempts } from '#manager/http/acme/schedule.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
@@ -18,6 +20,9 @@ import { createTestStore } from '#test/support/memory-cluster.js'
 import { NameServer } from '#test/support/name-server.js'
 import { cluster } from '#test/support/objects.js'
 import { Pebble, type PebbleOptions } from '#test/support/pebble.js'
+
+/** Where the swarm answers DNS-01. */
+export const nodeAddress = '127.0.0.2'
 
 /** An answer in place of the authority's. */
 export function answerWith(call: Call, status: number, body: unknown, headers = {}): Answer {
@@ -48,11 +53,19 @@ export class AcmeSwarm implements AsyncDisposable {
   /** Whether the leader's own requests reach the proxies. */
   isOpenToLeader = true
   pebble!: Pebble
-  /** Short pauses pass ten times as fast. Time limits do not. */
+  /** The name server of all domains, at 127.0.0.1. */
+  readonly names = new NameServer((name) => this.addressesOf(name))
+  /** Whether the node with the name server for challenges gets changes. */
+  isNodeConnected = true
+  /** The name servers that the leader's resolver gives for the domain `test`. */
+  domainServers = ['ns.test']
+  dnsPort = 0
+  private challenges!: ChallengeServer
+  /** Short pauses pass ten times as fast. Time limits do not, like the 2.5 s of a DNS query. */
   readonly clock: Clock = {
     monotonicMs: () => systemClock.monotonicMs(),
     nowMs: () => systemClock.nowMs() + this.aheadMs,
-    setTimer: (ms, callback) => systemClock.setTimer(ms <= 5_000 ? ms / 10 : ms, callback),
+    setTimer: (ms, callback) => systemClock.setTimer(ms <= 5_000 && ms !== 2_500 ? ms / 10 : ms, callback),
   }
   private aheadMs = 0
   private readonly made = createTestStore({ codec: wireChangeCodec })
@@ -64,9 +77,13 @@ export class AcmeSwarm implements AsyncDisposable {
   /** The thumbprint that the proxies have. They get it only when the loop waits for them. */
   private thumbprint = ''
 
-  static async start(options: Partial<PebbleOptions> = {}): Promise<AcmeSwarm> {
+  /** pebble follows no delegation, so for DNS-01 it asks the node itself. */
+  static async start(
+    options: Partial<PebbleOptions> = {},
+    challenge: 'http-01' | 'dns-01' = 'http-01',
+  ): Promise<AcmeSwarm> {
     const swarm = new AcmeSwarm()
-    const names = new NameServer((name) => swarm.addressesOf(name))
+    const { names, clock } = swarm
     const proxy = await swarm.startProxy()
     swarm.ends.push(
       () => names[Symbol.dispose](),
@@ -74,6 +91,10 @@ export class AcmeSwarm implements AsyncDisposable {
     )
     swarm.httpPort = (proxy.address() as AddressInfo).port
     swarm.nameServer = await names.serveLoopback()
+    const port = (swarm.dnsPort = Number(swarm.nameServer.split(':')[1]))
+    swarm.challenges = new ChallengeServer({ port, listAddresses: () => [nodeAddress], clock, log: nullLogger })
+    swarm.ends.push(() => swarm.challenges.close())
+    if (challenge === 'dns-01') swarm.nameServer = `${nodeAddress}:${port}`
     await swarm.store.update((tx) => tx.create('cluster', cluster()))
     swarm.pebble = await swarm.useNewAuthority(options)
     await swarm.changeLeader()
@@ -171,9 +192,14 @@ export class AcmeSwarm implements AsyncDisposable {
         createTransport: () => this.createTransport(),
         readHostRoots: async () => [],
         resolve: async (name) => this.addressesOf(name),
+        resolveNameServers: async (name) => (name === 'test' ? this.domainServers : []),
+        dnsPort: this.dnsPort,
         challengePort: this.httpPort,
       },
-      waitForNodes: async () => void (this.thumbprint = this.account.thumbprint),
+      waitForNodes: async () => {
+        this.thumbprint = store.view().list('acmeAccount')[0]?.thumbprint ?? ''
+        if (this.isNodeConnected) await this.challenges.update('n1', certificateRows.all(store.view()))
+      },
     })
     this.loop.start()
   }

@@ -1,0 +1,99 @@
+import { strict as assert } from 'node:assert'
+import { X509Certificate } from 'node:crypto'
+import { must } from '#base/assert.js'
+import { testNode } from '#test/support/manager-loops.js'
+import { NameServer } from '#test/support/name-server.js'
+import { AcmeSwarm, nodeAddress } from './acme-swarm.js'
+
+const wildcard = '*.shop.test'
+const zone = '_acme-challenge.shop.test'
+const server = 'skep-ns.shop.test'
+const deadAddress = '127.0.0.3'
+
+describe('the order of a wildcard from pebble', () => {
+  let swarm: AcmeSwarm
+  const delegate = (...addresses: string[]): void => {
+    swarm.names.records = [{ type: 'NS', name: zone, data: server }]
+    swarm.addresses.set(server, addresses)
+  }
+  beforeEach(async () => void (swarm = await AcmeSwarm.start({}, 'dns-01')))
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  it('says what the delegation lacks without contacting the authority, and needs only one server that answers', async () => {
+    await swarm.addName(wildcard)
+    await swarm.waitForError(wildcard, /add the DNS record "_acme-challenge.shop.test. NS skep-ns.shop.test."/)
+    delegate()
+    assert.equal((await swarm.waitForError(wildcard, /which has no address/)).delegation, undefined)
+    delegate(deadAddress)
+    await swarm.waitForError(wildcard, /no node answers at 127.0.0.3: open port 53/)
+    assert.deepEqual([swarm.calls.length, swarm.store.view().count('acmeAccount')], [0, 0])
+    await swarm.changeLeader()
+    delegate(deadAddress, nodeAddress)
+    const { chainPem } = await swarm.waitForCertificate(wildcard)
+    assert.equal(new X509Certificate(chainPem).subjectAltName, `DNS:${wildcard}`)
+
+    swarm.names.records = []
+    await swarm.skip(70 * 86_400_000)
+    const { delegation, issued } = await swarm.waitForError(wildcard, /add the DNS record/)
+    assert.deepEqual([delegation, issued?.chainPem, swarm.orders.length], [undefined, chainPem, 1])
+  })
+
+  it("starts no name server for another server's zone, a loop of aliases, or an alias of the domain", async () => {
+    using other = new NameServer(() => [])
+    await other.bindUdp('127.0.0.4', swarm.dnsPort)
+    delegate('127.0.0.4')
+    swarm.names.records.push(
+      { type: 'CNAME', name: '_acme-challenge.loop.test', data: '_acme-challenge.loop.test' },
+      { type: 'CNAME', name: '_acme-challenge.alias.test', data: 'alias.test' },
+      { type: 'NS', name: 'alias.test', data: 'ns.test' },
+    )
+    const errors = {
+      [wildcard]: /127.0.0.4 is no name server of this swarm/,
+      '*.loop.test': /^for a/,
+      '*.alias.test': /^for a/,
+    }
+    for (const [name, error] of Object.entries(errors)) {
+      await swarm.addName(name)
+      assert.equal((await swarm.waitForError(name, error)).delegation, undefined)
+    }
+  })
+
+  it('starts the challenge only when the node has its value, also under the next leader', async () => {
+    delegate(nodeAddress)
+    swarm.intercept = () => void (swarm.isNodeConnected = false)
+    await swarm.addName(wildcard)
+    await swarm.waitForError(wildcard, /127.0.0.2 does not have the challenge yet/)
+    assert.ok(!swarm.calls.some(({ url }) => url.pathname.startsWith('/chalZ/')))
+    swarm.intercept = () => undefined
+    await swarm.changeLeader()
+    swarm.isNodeConnected = true
+    await swarm.waitForCertificate(wildcard)
+    assert.equal(swarm.orders.length, 1)
+  })
+
+  it('orders without the check if the leader cannot ask the domain, but not if the record is missing', async () => {
+    swarm.domainServers = []
+    swarm.addresses.set(server, [deadAddress])
+    await swarm.addName(wildcard)
+    await swarm.waitForError(wildcard, /reaches no name server of the domain.*--acme-skip-check/)
+    await swarm.configure({ acmeSkipCheck: true })
+    await swarm.waitForCertificate(wildcard)
+    swarm.domainServers = ['ns.test']
+    await swarm.addName('*.other.test')
+    await swarm.waitForError('*.other.test', /add the DNS record/)
+    assert.equal(swarm.orders.length, 1)
+  })
+
+  it('waits for a manager of 0.2.0', async () => {
+    const node = testNode('old')
+    const description = { ...must(node.description, 'it has one'), engineVersion: '0.2.0' }
+    await swarm.store.update((tx) =>
+      tx.create('node', { ...node, spec: { ...node.spec, role: 'manager' }, description }),
+    )
+    delegate(nodeAddress)
+    await swarm.addName(wildcard)
+    assert.equal((await swarm.waitForError(wildcard, /needs skep 0.3.0 on all managers/)).delegation, undefined)
+    await swarm.store.update((tx) => tx.remove('node', node.id))
+    await swarm.waitForCertificate(wildcard)
+  })
+})
