@@ -67,6 +67,7 @@ describe('requests for a sleeping service', () => {
   })
 
   it('do not wake it if the proxy answers them itself', async () => {
+    await apply('asleep', { orderedNames: ['plain.test'] })
     const addresses = ['redirect.test', 'closed.test', 'staff.test', 'plain.test/.well-known/acme-challenge/token']
     assert.deepEqual(await Promise.all(addresses.map((address) => proxy.status(address))), [308, 403, 401, 200])
     assert.deepEqual(woken, [])
