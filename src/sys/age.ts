@@ -13,6 +13,8 @@ const saltLabel = Buffer.from('age-encryption.org/v1/scrypt')
 /** The binary logarithm of scrypt's cost. 18 is the default of `age`, and takes 256 MiB. */
 const workFactorDefault = 18
 const workFactorMax = 20
+/** A header with a passphrase has 150 bytes. This also fits those with keys, which get a better error. */
+const headerBytesMax = 64 * 1024
 const keyNonce = Buffer.alloc(12)
 const tagOptions = { authTagLength: 16 }
 /** One at a time, for their memory. */
@@ -48,7 +50,7 @@ export async function* decryptWithPassphrase(
   const age = await import('age-encryption')
   const decrypter = new age.Decrypter()
   decrypter.addIdentity({ unwrapFileKey: (stanzas: Stanza[]) => unwrapFileKey(stanzas, passphrase) })
-  yield* await decrypter.decrypt(toWebStream(checkMagic(file)))
+  yield* await decrypter.decrypt(toWebStream(limitHeader(checkMagic(file))))
 }
 
 async function unwrapFileKey([stanza, second]: Stanza[], passphrase: string): Promise<Uint8Array> {
@@ -88,6 +90,20 @@ async function* checkMagic(file: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
     yield chunk
   }
   if (seen === 0) throw invalid('it is empty')
+}
+
+/** The library has no limit for the header either, which ends with the line of its MAC. */
+async function* limitHeader(file: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let start = ''
+  let hasEnded = false
+  for await (const chunk of file) {
+    if (!hasEnded) {
+      start += Buffer.from(chunk.subarray(0, headerBytesMax - start.length)).toString('latin1')
+      hasEnded = /\n--- \S{43}\n/.test(start)
+      if (!hasEnded && start.length === headerBytesMax) throw new Error('its header has no end')
+    }
+    yield chunk
+  }
 }
 
 function toWebStream(source: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {

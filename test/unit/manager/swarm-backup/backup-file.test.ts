@@ -47,6 +47,16 @@ describe('the file of a backup of the swarm', () => {
     file = await write()
   })
 
+  it('is refused early if its header has no end', async () => {
+    let chunks = 0
+    async function* endless(): AsyncGenerator<Buffer> {
+      yield Buffer.from('age-encryption.org/v1\n')
+      while (++chunks < 100) yield Buffer.alloc(65_536)
+    }
+    await assert.rejects(readBackup(endless(), passphrase), /damaged/)
+    assert.ok(chunks < 5, `${chunks} chunks were read`)
+  })
+
   it("is what age's own passphrase code reads and writes", async () => {
     const content = await decrypt(file)
     assert.match(gunzipSync(content).toString('latin1'), /^\{"format":"skep swarm backup","formatVersion":1,/)
