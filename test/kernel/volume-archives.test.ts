@@ -92,6 +92,17 @@ describe('export and import of a volume', function () {
     assert.equal(describeTree(volumes.folder('empty')), describeTree(volumes.folder('full')))
   })
 
+  it('keeps the ACLs that tar writes as text, and refuses one with an unknown name', async () => {
+    const rules = 'setfacl -m u:72:rw,u:nobody:r,g:daemon:x in/sub/file; setfacl -d -m g:73:rx in/sub'
+    runShell(root, `mkdir -p in/sub; touch in/sub/file in/sub/plain; ${rules}; tar --acls -cf acls.tar -C in .`)
+    const archive = readFileSync(join(root, 'acls.tar'))
+    const unknown = Buffer.from(archive.toString('latin1').replace(':nobody:', ':n0b0dy:'), 'latin1')
+    await assert.rejects(importInto('empty', unknown), /ACL entry "user:n0b0dy:r--".* "tar --xattrs"/)
+    await importInto('empty', archive)
+    const listAcls = (folder: string): string => runShell(folder, 'getfacl -n sub sub/file sub/plain')
+    assert.equal(listAcls(volumes.folder('empty')), listAcls(join(root, 'in')))
+  })
+
   it("merges, and the archive's files win", async () => {
     await importInto('full', tarOf({ name: 'sub/file', content: 'two\n' }, { name: 'new', content: 'three\n' }))
     assert.equal(

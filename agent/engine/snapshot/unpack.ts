@@ -2,6 +2,7 @@ import { DiskReserve } from './disk-reserve.js'
 import { TarReader, layerLimits, type TarLimits } from '#base/tar/reader.js'
 import { byteString, type ByteString } from './paths.js'
 import { TimeSlice } from '#sys/time-slice.js'
+import { TextAcls } from './text-acls.js'
 import { TreeWriter, type WhiteoutMode } from './tree-writer.js'
 
 export interface UnpackOptions {
@@ -35,6 +36,7 @@ export async function unpackTar(
   const reader = new TarReader(source, options.limits ?? layerLimits)
   const writer = new TreeWriter(byteString(folder), options.whiteouts).withReserve(new DiskReserve(folder))
   if (options.isExact) writer.keepExact()
+  const acls = options.isExact ? new TextAcls() : undefined
   const slice = new TimeSlice()
   let entries = 0
   let bytes = 0
@@ -48,7 +50,7 @@ export async function unpackTar(
   try {
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
       options.signal?.throwIfAborted()
-      await writer.add(entry, read)
+      await writer.add(acls?.apply(entry) ?? entry, read)
       entries++
       bytes += entry.size
       const pause = slice.pause()

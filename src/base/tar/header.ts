@@ -40,6 +40,8 @@ export interface TarEntry {
   device: { major: number; minor: number }
   /** Extended attributes by name. */
   xattrs: ReadonlyMap<string, Buffer>
+  /** The texts of `tar --acls`, of which one may be empty. They are only read. */
+  acls?: { access: string; default: string }
 }
 
 /** The archive is malformed. The message is for users. */

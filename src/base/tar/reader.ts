@@ -229,6 +229,8 @@ export class TarReader {
       device: raw.device,
       xattrs: plain ? emptyXattrs : xattrsOf(records),
     }
+    const [access, inherited] = [records.get('SCHILY.acl.access'), records.get('SCHILY.acl.default')]
+    if (access || inherited) entry.acls = { access: access?.toString() ?? '', default: inherited?.toString() ?? '' }
     // Tar of the seventh edition had no type for directories, only a slash at the end of the name. The whole name
     // counts: the part of a long name that fits into the header may end with a slash too.
     if (type === TarType.file && raw.flag !== '7' && entry.name.endsWith('/')) entry.type = TarType.directory
