@@ -191,6 +191,19 @@ describe('a moment of volumes', function () {
       assert.deepEqual([engine.find('late').status, engine.find('killed').status], ['running', 'exited'])
     })
 
+    it('lets an exec begin that the pause meets in its start', async () => {
+      await run('entered', ['data:/data'])
+      for (let n = 0; n < 20; n++) {
+        const id = await engine.execs.create('entered', { Cmd: ['true'], AttachStdout: true })
+        const ended = engine.execs.start(id, {}).then(({ output }) => collect(output))
+        await engine.whileWritersFrozen(['data'], never, async () =>
+          assert.notEqual((await engine.execs.inspect(id)).Pid, 0),
+        )
+        await ended
+        assert.equal((await engine.execs.inspect(id)).ExitCode, 0)
+      }
+    })
+
     it('does not count the pause for health checks', async () => {
       const Test = ['CMD-SHELL', 'touch /data/checking; until test -e /data/go; do sleep 0.01; done']
       await run('checked', ['data:/data'], { Healthcheck: { Test, Interval: 1e7, Timeout: 1e12, Retries: 1 } })

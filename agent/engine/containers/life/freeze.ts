@@ -1,8 +1,14 @@
+import { delay } from '#base/clock.js'
 import { startThawGuard } from '../../kernel/thaw-guard.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
+import { execPid } from '../io/exec.js'
 import { cgroupPath } from './set-up.js'
+
+/** An exec that hangs in its start must not keep a backup from being made. */
+const execStartTimeoutMs = 5_000
+const execPollMs = 5
 
 /** Runs `work` while a running container is frozen. A paused one stays paused. */
 export function whileFrozen<T>(context: EngineContext, container: Container, work: () => Promise<T>): Promise<T> {
@@ -40,6 +46,7 @@ export async function whileAllFrozen<T>(
     container.thawed = thawed
   }
   try {
+    await waitForStartingExecs(context, running)
     await setFrozen(true)
     return await work()
   } finally {
@@ -51,6 +58,15 @@ export async function whileAllFrozen<T>(
       announceThaw()
     })
   }
+}
+
+/** The runtime refuses a frozen container. New execs wait for the thaw, but some may be past that point. */
+async function waitForStartingExecs(context: EngineContext, containers: readonly Container[]): Promise<void> {
+  const { clock } = context
+  const deadlineMs = clock.monotonicMs() + execStartTimeoutMs
+  for (const session of containers.flatMap(({ execs }) => [...execs.values()]))
+    while (session.status === 'running' && execPid(context, session) === 0 && clock.monotonicMs() < deadlineMs)
+      await delay(clock, execPollMs)
 }
 
 /** Thaws a running container that the last daemon may have left frozen. */
