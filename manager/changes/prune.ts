@@ -1,9 +1,11 @@
-import { messageOf } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import type { AppliedChange, ChangeRequest } from '#model/change-plan.js'
+import { describeKeptSecret } from '#model/data/volume-backup.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import { httpRoutesOf, secretsOf } from '#model/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
+import { findBackupOpenedBy } from '../control/backups.js'
 import { retireFile } from '../control/file-versions.js'
 import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
@@ -50,6 +52,8 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
 /** It lives on as an earlier version, for as long as a revision of the stack has it. */
 function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret' | 'config']): void {
   checkRemovable(tx, table, file)
+  const backup = table === 'secret' && findBackupOpenedBy(tx, file.spec.name)
+  if (backup) throw invalid(describeKeptSecret(file.spec.name, backup.volume))
   retireFile(tx, table, file)
 }
 

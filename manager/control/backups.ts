@@ -1,10 +1,12 @@
 import { invalid } from '#base/errors.js'
+import { autoscaleOf } from '#model/autoscale.js'
 import { backupSchedulesSince } from '#model/data/backup-labels.js'
-import type { ManualBackup } from '#model/data/backup-record.js'
+import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
 import { newerBackup } from '#model/data/backup-schedule.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
+import type { ServiceSpec } from '#model/service.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
@@ -18,6 +20,25 @@ export function checkUnusedByBackups(tx: ReadTx, name: string): void {
         throw invalid(
           `secret '${name}' is in use by the backups of volume ${mount.source} of service ${service.spec.name}`,
         )
+}
+
+/** A record whose last backup needs the secret. It outlives its service. */
+export function findBackupOpenedBy(tx: ReadTx, secret: string): BackupRecord | undefined {
+  return tx.list('volumeBackup').find(({ last }) => last?.secret.toLowerCase() === secret.toLowerCase())
+}
+
+/** The command that stops a service's tasks. `service scale` refuses one that scales by itself, or sleeps. */
+function stopCommandOf(spec: ServiceSpec): string {
+  return autoscaleOf(spec)
+    ? `skep service update --autoscale none --replicas 0 ${spec.name}`
+    : `skep service scale ${spec.name}=0`
+}
+
+/** The command that stops all services with a volume of this name. Undefined if there are none. */
+export function findStopCommand(tx: ReadTx, volume: string): string | undefined {
+  const ids = new Set(tx.tasksWithLocalVolume(volume).map(({ serviceId }) => serviceId))
+  const services = [...ids].flatMap((id) => tx.get('service', id) ?? [])
+  return services.map(({ spec }) => stopCommandOf(spec)).join('; ') || undefined
 }
 
 /** Notes the backup for each service that uses the volume on that node. Does nothing while a manager is too old. */

@@ -1,12 +1,13 @@
 import { conflict } from '#base/errors.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
-import type { RestoredVolumes } from '#model/data/volume-backup.js'
+import { generalStopCommand, type RestoredVolumes } from '#model/data/volume-backup.js'
 import { volumeLocationId, volumeLocationsSince } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { findStopCommand } from './backups.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
@@ -95,7 +96,7 @@ function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): v
     const volume = localVolumesOf(task).find(({ name }) => names.includes(name))
     if (volume && task.status.state <= TaskState.running)
       throw conflict(
-        `volume ${volume.name} is in use by task ${taskName(task)} on ${nodeName(source)}: stop it with "skep service scale ${task.serviceAnnotations.name}=0", and restore again`,
+        `volume ${volume.name} is in use by task ${taskName(task)} on ${nodeName(source)}: stop it with "${findStopCommand(tx, volume.name) ?? generalStopCommand}", and restore again`,
       )
   }
 }

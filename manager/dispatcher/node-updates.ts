@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { isSubnet } from '#model/address-text.js'
 import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
 import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
-import { copiedVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
+import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/equality.js'
 import { encryptionKeysMax } from '#model/network-table.js'
 import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
@@ -100,12 +100,20 @@ function sanitizeDescription({
   proxyProblem,
   csi,
   copied,
+  restored,
   ...rest
 }: NodeDescription): NodeDescription {
   return {
     ...rest,
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
     ...(copied && { copied: { volumes: copied.volumes.filter(isCopiedVolume).slice(0, copiedVolumesMax) } }),
+    ...(restored && {
+      restored: {
+        volumes: restored.volumes
+          .filter(({ name, atMs }) => volumeNamePattern.test(name) && atMs > 0)
+          .slice(-restoredVolumesMax),
+      },
+    }),
     ...(hostNetworks && {
       hostNetworks: { subnets: hostNetworks.subnets.filter(isHostSubnet).slice(0, hostSubnetsMax) },
     }),
@@ -115,8 +123,10 @@ function sanitizeDescription({
   }
 }
 
+const volumeNamePattern = /^[a-zA-Z0-9][\w.-]{1,254}$/
+
 function isCopiedVolume({ name, everyMs }: CopiedVolume): boolean {
-  return /^[a-zA-Z0-9][\w.-]{1,254}$/.test(name) && everyMs >= copyEveryMinMs && everyMs <= copyEveryMaxMs
+  return volumeNamePattern.test(name) && everyMs >= copyEveryMinMs && everyMs <= copyEveryMaxMs
 }
 
 /** The specification allows a driver 4 KiB for the place of a node, and 256 bytes for its id. */

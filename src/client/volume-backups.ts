@@ -1,4 +1,4 @@
-import { internal, unavailable } from '#base/errors.js'
+import { internal, messageOf, StatusError, unavailable } from '#base/errors.js'
 import {
   backupPath,
   credentialsHeader,
@@ -32,8 +32,17 @@ export class VolumeBackupsClient {
     return direct.json('GET', backupPath(volume, 'backups'), callOptions(options, node))
   }
 
-  restore(volume: string, options: BackupOptions, onProgress?: OnProgress): Promise<RestoreResult> {
-    return this.follow(volume, 'restore', options, onProgress)
+  async restore(volume: string, options: BackupOptions, onProgress?: OnProgress): Promise<RestoreResult> {
+    if (options.as === undefined) return this.follow(volume, 'restore', options, onProgress)
+    try {
+      return await this.follow(volume, 'restore-as', options, onProgress)
+    } catch (thrown) {
+      if (messageOf(thrown) !== 'page not found') throw thrown
+      throw new StatusError(
+        'unsupported',
+        'this daemon cannot restore under another name: upgrade it to skep 0.3.0 or later',
+      )
+    }
   }
 
   private async follow<T>(

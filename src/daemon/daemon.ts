@@ -164,7 +164,7 @@ export async function startDaemon(
       log: log.child({ part: 'swarm' }),
     })
     await moments.recover()
-    const backups = await openBackups({ parts, moments, swarm, config, engineId: id, ids, clock })
+    const backups = await openBackups({ parts, agent, moments, swarm, config, engineId: id, ids, clock })
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() =>

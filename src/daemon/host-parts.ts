@@ -34,6 +34,7 @@ import type { NetworkStore } from '#engine/network/store.js'
 import { PluginManager } from '#engine/plugin/plugin-manager.js'
 import { pluginFolders } from '#engine/plugin-protocol/plugin-discovery.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
+import { BackgroundGroup } from '#engine/runtime/cgroup/background-group.js'
 import type { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { findProgram, isExecutable } from '#engine/runtime/programs.js'
 import type { ImageScans } from '#engine/scan/image-scans.js'
@@ -70,6 +71,8 @@ export interface HostParts extends AgentHost {
   outside?: OutsideNetwork
   builder: Builder
   volumeArchives: VolumeArchives
+  /** The cgroup of restic. */
+  backupGroup: BackgroundGroup
 }
 
 interface HostPartsDeps {
@@ -334,6 +337,11 @@ export async function openHostParts(
     unitGroup,
     builder,
     volumeArchives,
+    backupGroup: new BackgroundGroup(
+      engine.context.cgroups,
+      `${config['cgroup-parent'] ?? engine.context.paths.cgroupParent}/backups`,
+      log,
+    ),
   }
 }
 

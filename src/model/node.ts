@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { isSameDriver, type CsiDriver } from './data/csi.js'
-import type { CopiedVolume } from './data/volume-standby.js'
+import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
 import type { NodeId } from './ids.js'
 import type { NodeEncryption } from './network-table.js'
 import type { Meta } from './object.js'
@@ -96,6 +96,8 @@ export interface NodeDescription {
   peerPort?: number
   /** Its volumes whose own labels ask for a standby copy. Absent if there are none. */
   copied?: { volumes: CopiedVolume[] }
+  /** Its latest restores, each of which outdates a standby copy. */
+  restored?: { volumes: RestoredVolume[] }
 }
 
 /** The start of the message of a node whose disk is full. */

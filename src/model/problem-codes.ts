@@ -137,6 +137,18 @@ export const problemCodes = {
     meaning: 'A standby copy has failed, or is overdue.',
     remedy: 'remove the cause: the copy is tried again by itself',
   },
+  'standby-freezes': {
+    section: 'services',
+    check: 'standby copy',
+    meaning: 'The rounds of a standby copy freeze a task for more than 2 % of its time.',
+    remedy: 'raise the volume label skep.copy-every, or keep the data root on btrfs',
+  },
+  'standby-mismatch': {
+    section: 'services',
+    check: 'standby copy',
+    meaning: 'A full comparison has found, and repaired, a difference between a volume and its standby copy.',
+    remedy: 'check the disks and clocks of both nodes: this ends once a daily comparison finds nothing',
+  },
   'standby-kept-aside': {
     section: 'services',
     check: 'standby copy',

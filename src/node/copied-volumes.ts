@@ -1,16 +1,24 @@
+import type { Clock } from '#base/clock.js'
+import type { Bucket } from '#base/key-value.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
-import type { CopiedVolume } from '#model/data/volume-standby.js'
+import { restoredVolumesMax, type CopiedVolume, type RestoredVolume } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/equality.js'
 import type { NodeDescription } from '#model/node.js'
 import type { AgentHost } from './agent-host.js'
 
-/** Lists in the node's description its volumes whose labels ask for a standby copy. */
+/** Lists in the node's description its volumes whose labels ask for a standby copy, and those that were restored. */
 export class CopiedVolumes {
   private described: CopiedVolume[] = []
   private onChange: (() => void) | undefined
   private changes: ReturnType<AgentHost['events']['subscribe']> | undefined
+  private readonly restores: Bucket<RestoredVolume[]>
 
-  constructor(private readonly deps: Pick<AgentHost, 'volumes' | 'events'>) {}
+  constructor(
+    private readonly deps: Pick<AgentHost, 'volumes' | 'events' | 'db'>,
+    private readonly clock: Clock,
+  ) {
+    this.restores = deps.db.bucket('restored-volumes')
+  }
 
   list(): CopiedVolume[] {
     return [...this.deps.volumes.listLabels()].flatMap(([name, labels]) => {
@@ -19,9 +27,21 @@ export class CopiedVolumes {
     })
   }
 
-  describe(): Pick<NodeDescription, 'copied'> {
+  describe(): Pick<NodeDescription, 'copied' | 'restored'> {
     this.described = this.list()
-    return this.described.length > 0 ? { copied: { volumes: this.described } } : {}
+    const restored = this.restores.get('latest')
+    return {
+      ...(this.described.length > 0 && { copied: { volumes: this.described } }),
+      ...(restored && { restored: { volumes: restored } }),
+    }
+  }
+
+  /** Has the leader renew the standby copy of these volumes at once, wherever the restore was asked for. */
+  async noteRestored(names: readonly string[]): Promise<void> {
+    const others = (this.restores.get('latest') ?? []).filter(({ name }) => !names.includes(name))
+    const latest = [...others, ...names.map((name) => ({ name, atMs: this.clock.nowMs() }))]
+    await this.restores.put('latest', latest.slice(-restoredVolumesMax))
+    this.onChange?.()
   }
 
   /** Calls `onChange` from now on when the description is out of date. */

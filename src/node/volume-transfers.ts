@@ -49,7 +49,7 @@ export class VolumeTransfers {
       clock: deps.clock,
       log: deps.log.child({ part: 'volumes' }),
     })
-    this.copiedVolumes = new CopiedVolumes(deps.parts)
+    this.copiedVolumes = new CopiedVolumes(deps.parts, deps.clock)
   }
 
   begin(describeAgain: () => void): void {

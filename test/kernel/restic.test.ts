@@ -17,6 +17,7 @@ describe('faults of backups with restic', function () {
   let root: string
   let host: BackupHost
   let call: BackupCall
+  let clock: typeof systemClock
   let clockAheadMs = 0
   let last: VolumeBackup
   const readBoth = (): string[] => ['data', 'wal'].map((name) => host.read(name))
@@ -25,7 +26,7 @@ describe('faults of backups with restic', function () {
     root = mkdtempSync('/tmp/skep-backups-')
     mkdirSync(join(root, 'bin'))
     const environment = { PATH: [join(root, 'bin'), process.env['PATH']].join(delimiter) }
-    const clock = Object.create(systemClock, {
+    clock = Object.create(systemClock, {
       nowMs: { value: () => systemClock.nowMs() + clockAheadMs },
     }) as typeof systemClock
     host = await new BackupHost(join(root, 'host'), { engineId: 'one', hostname: 'one' }, environment).start(clock)
@@ -76,6 +77,19 @@ describe('faults of backups with restic', function () {
       keptAside.map((name) => host.read(name)),
       ['present', 'present'],
     )
+  })
+
+  it('finds a changed byte by reading the repository back, until it is repaired', async () => {
+    await host.backups.check(call)
+    const pack = shell(`find ${call.repository}/data -type f -size +400k`)
+    const content = readFileSync(pack)
+    writeFileSync(pack, Buffer.from(content).fill(0, 200_000, 200_100))
+    clockAheadMs = dayMs
+    await host.start(clock)
+    for (let n = 0; n < 2; n++) await assert.rejects(host.backups.check(call), /the repository is damaged .*pack/i)
+    writeFileSync(pack, content)
+    await host.backups.check(call)
+    clockAheadMs = 0
   })
 
   it('changes nothing if the backup is damaged', async () => {

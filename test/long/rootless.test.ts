@@ -85,6 +85,16 @@ describe('a daemon without root', function () {
     assert.equal(await skep('run', '--rm', '127.0.0.1:9/built', 'find', '/a', '/c'), '/a\n/a/new\n/c')
   })
 
+  it('backs a volume up, and restores it under another name', async () => {
+    const [credentials, repository] = [join(host.folder, 'restic.env'), join(user.home, 'repository')]
+    writeFileSync(credentials, 'RESTIC_PASSWORD=correct horse\n', { mode: 0o644 })
+    await skep('run', '--rm', '-v', 'saved:/v', image, 'sh', '-c', 'echo rows >/v/file')
+    await skep('volume', 'backup', 'saved', '--to', repository, '--credentials-file', credentials)
+    await skep('volume', 'restore', 'saved', '--as', 'drill', '--from', repository, '--credentials-file', credentials)
+    assert.equal(await skep('run', '--rm', '-v', 'drill:/v', image, 'cat', '/v/file'), 'rows')
+    await skep('volume', 'rm', 'saved', 'drill')
+  })
+
   it('connects containers by name, with volumes', async () => {
     await skep('network', 'create', 'inner')
     await skep('run', '-d', '--name', 'server', '--network', 'inner', '-v', 'data:/data', image)

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HostBackups } from '#agent/data/backups/host-backups.js'
+import { LockOwners } from '#agent/data/backups/lock-owners.js'
 import type { BackupIdentity } from '#agent/data/backups/snapshots.js'
 import type { Clock } from '#base/clock.js'
 import { idSource } from '#base/id.js'
@@ -46,6 +47,8 @@ export class BackupHost {
       moments: new VolumeMoments({ volumes, engine, environment, clock, ids, log: nullLogger }),
       restores: store.bucket('volume-restores'),
       usedRepositories: store.bucket('backup-repositories'),
+      checks: store.bucket('backup-checks'),
+      lockOwners: new LockOwners(join(this.folder, 'cache/lock-owners'), { ids, clock }),
       runningUsers: (volume) => this.running.get(volume) ?? [],
       identity: async () => this.identity,
       workFolder: join(this.folder, 'work'),

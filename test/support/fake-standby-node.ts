@@ -22,6 +22,10 @@ export class FakeStandbyNode {
   readonly moments = new Map<string, { roundId: string; volumes: Map<string, number[]> }>()
   /** The volumes whose own labels ask for copies. */
   readonly labelled = new Set<string>()
+  /** How long a capture freezes, and may freeze. */
+  pauseMs = 0
+  pauseMaxMs = 30_000
+  mismatch: string | undefined
   private readonly adoptions = new Set<string>()
   private readonly rounds = new Map<string, { roundId: string; timeMs: number; hasBegun: boolean }>()
 
@@ -44,9 +48,10 @@ export class FakeStandbyNode {
       case 'capture': {
         const missing = step.volumes.find((name) => !disk.volumes.has(name))
         if (missing !== undefined) throw notFound(`volume ${missing} no longer exists`)
+        if (this.pauseMs > this.pauseMaxMs) throw conflict('the copy was given up after a pause of 30s')
         const volumes = new Map([...disk.volumes].filter(([name]) => step.volumes.includes(name)))
         this.moments.set(id, { roundId: step.roundId, volumes })
-        return { isDone: true, afterMs: 0 }
+        return { isDone: true, afterMs: 0, pauseMs: this.pauseMs, ...(this.mismatch && { mismatch: this.mismatch }) }
       }
       case 'receive':
         return this.receive(step)
@@ -62,7 +67,12 @@ export class FakeStandbyNode {
           createdMs: first ?? 0,
           isEmpty: first === undefined,
         }))
-        return { isDone: true, originals, isLabelled: present.some(([name]) => this.labelled.has(name)) }
+        return {
+          isDone: true,
+          originals,
+          pauseMaxMs: this.pauseMaxMs,
+          isLabelled: present.some(([name]) => this.labelled.has(name)),
+        }
       }
       case 'discard':
         this.rounds.delete(id)

@@ -15,6 +15,7 @@ export class ScheduledHost {
   readonly events: string[] = []
   backupMs = 1_000
   error: string | undefined
+  checkError: string | undefined
   running = 0
   scheduler: BackupScheduler
 
@@ -34,6 +35,9 @@ export class ScheduledHost {
     return new BackupScheduler({
       backups: {
         backUp: (request) => this.backUp(request),
+        check: async () => {
+          if (this.checkError !== undefined) throw new Error(this.checkError)
+        },
         forget: async ({ volume, keep }) => {
           this.calls.push(`forget ${volume} ${keep}`)
           return []

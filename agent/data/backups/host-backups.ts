@@ -19,10 +19,10 @@ import {
   type VolumeBackups,
 } from '#model/data/volume-backup.js'
 import { backupsBeforeLosses, lossesOf, withLosses } from '#model/data/volume-loss.js'
-import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { checkLinkTargets } from './link-targets.js'
-import { ResticRepository } from './repository.js'
-import type { ResticDeps } from './restic.js'
+import { readManifest } from './manifest.js'
+import { ResticRepository, type RepositoryDeps } from './repository.js'
+import { checkRepository, type CheckDeps } from './repository-checks.js'
 import { Restorer, type RestorerDeps } from './restorer.js'
 import {
   chooseBackup,
@@ -39,7 +39,7 @@ import {
   type StoredBackup,
 } from './snapshots.js'
 
-export interface HostBackupsDeps extends ResticDeps, RestorerDeps {
+export interface HostBackupsDeps extends RepositoryDeps, RestorerDeps, CheckDeps {
   /** The repositories that this host has backed up to. One that is missing later is not created again unasked. */
   usedRepositories: Bucket<true>
   moments: Pick<VolumeMoments, 'capture'>
@@ -58,20 +58,6 @@ const idsPerCommandMax = 1_000
 
 /** Two restics that create a repository within a second or two damage it, and hosts' schedules often have the same time. */
 const creationSpreadMs = 120_000
-
-const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
-  volumes: listOf(
-    shape<Partial<ManifestVolume>>({
-      name: text,
-      labels: mapOf(text),
-      driver: text,
-      options: mapOf(text),
-      bytes: count,
-      apparentBytes: count,
-      inodes: count,
-    }),
-  ),
-})
 
 /** Backs up and restores the volumes of this host with restic. */
 export class HostBackups implements VolumeBackups {
@@ -148,7 +134,14 @@ export class HostBackups implements VolumeBackups {
     })
   }
 
+  /** Throws if the repository is damaged. See `checkRepository`. */
+  async check(request: BackupCall): Promise<void> {
+    const repository = await this.prepare(request)
+    await this.writes.run(repository.name, () => checkRepository(this.deps, repository))
+  }
+
   async restore(request: RestoreRequest): Promise<RestoreResult> {
+    if (request.as !== undefined) return this.restoreAs(request.as, request)
     const { volume } = request
     const repository = await this.prepare(request)
     this.restorer.checkReplaceable(volume)
@@ -185,6 +178,22 @@ export class HostBackups implements VolumeBackups {
     return { Backup: backup, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
   }
 
+  /** The new volume has no labels: they would give it the original's schedule, series, standby copy and stack. */
+  private async restoreAs(name: string, request: RestoreRequest): Promise<RestoreResult> {
+    const { volume } = request
+    checkVolumeName(name)
+    if (name === volume) throw invalid(`--as needs another name than ${volume}: leave it out to replace the volume`)
+    this.restorer.checkNew(name)
+    const repository = await this.prepare(request)
+    const all = (await this.listStored(repository, volume)).filter(isComplete)
+    const chosen = chooseBackup(all, request, this.labelsOf(volume)[backupSeriesLabel], this.deps.clock.nowMs())
+    const result = { Backup: chosen.backup, Hostname: (await this.deps.identity()).hostname }
+    if (request.isDryRun) return { ...result, Volumes: [{ Name: name }] }
+    const volumes = (await readManifest(repository, chosen, [volume])).map((one) => ({ ...one, labels: {} }))
+    const source = { repository, snapshotId: chosen.backup.ID, volumes }
+    return { ...result, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
+  }
+
   private async prepare(call: BackupCall): Promise<ResticRepository> {
     checkVolumeName(call.volume)
     const repository = await ResticRepository.prepare(this.deps, call)
@@ -217,6 +226,7 @@ export class HostBackups implements VolumeBackups {
 
   private async save(repository: ResticRepository, moment: Moment, request: BackupRequest): Promise<VolumeBackup> {
     const { volumes: sources, signal } = moment
+    request.onCaptured?.(moment.pauseMs)
     const manifest: Manifest = { volumes: [] }
     const names = sources.map(({ name }) => name)
     for (const source of sources)
@@ -307,26 +317,4 @@ export class HostBackups implements VolumeBackups {
   private newSeries(): string {
     return this.deps.ids.hexId().slice(0, 16)
   }
-}
-
-async function readManifest(
-  repository: ResticRepository,
-  { manifestId = '', backup }: StoredBackup,
-  names: readonly string[],
-): Promise<ManifestVolume[]> {
-  let content: unknown = {}
-  const id = backup.ID.slice(0, 8)
-  await repository.run(
-    `read backup ${id}, so nothing was changed`,
-    ['dump', '--no-lock', manifestId, `/${manifestFile}`],
-    {
-      onJson: (value) => (content = value),
-    },
-  )
-  const { volumes = [] } = manifestShape(content, 'manifest')
-  return names.map((name) => {
-    const found = volumes.find((volume) => volume.name === name)
-    if (!found) throw internal(`backup ${id} does not describe volume ${name}: restore an earlier one with --at`)
-    return { labels: {}, driver: 'local', options: {}, bytes: 0, apparentBytes: 0, inodes: 0, ...found, name }
-  })
 }

@@ -5,6 +5,8 @@ import { delay, TimeLimit } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { parseCredentials, parseRepository, type Credentials, type Repository } from '#model/data/backup-repository.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
+import { DeadLocks, lockWatchMs } from './dead-locks.js'
+import type { LockOwners } from './lock-owners.js'
 import { checkRestic, runRestic, type ResticDeps, type ResticEnd, type ResticOptions } from './restic.js'
 import { findUnmountedDisk } from './unmounted-disk.js'
 
@@ -13,6 +15,12 @@ const openTimeoutMs = 60_000
 /** Hosts that share a repository lock each other out while one of them forgets backups. */
 const lockWaitMs = 120_000
 const lockRetryMs = 5_000
+/** A restore is urgent, and the lock may be that of the dead host whose volume it brings back. */
+const readerWaitMs = 20_000
+
+const lockedPattern = /repository is already locked/
+/** restic would try for up to 15 minutes to write its lock into a repository that is read-only or full. */
+const unwritablePattern = /Save\(<lock\/.*(read-only|denied|forbidden|not permitted|no space|quota)/i
 
 /** restic's errors for a missing repository. Before 0.17, its exit code is 1 for every error. */
 const absentPattern =
@@ -26,17 +34,21 @@ const damagedKeyPattern = /config or key \w+ is damaged/
 
 type RunOptions = Partial<ResticOptions>
 
+export interface RepositoryDeps extends ResticDeps {
+  lockOwners: LockOwners
+}
+
 /** A repository for the time of one request. Exit codes are those of "Scripting" in restic's manual. */
 export class ResticRepository {
   private constructor(
-    private readonly deps: ResticDeps,
+    private readonly deps: RepositoryDeps,
     private readonly access: { repository: Repository; credentials: Credentials },
     private readonly signal: AbortSignal,
     readonly resticVersion: string,
   ) {}
 
   /** Checks the request and restic. Does not touch the repository. */
-  static async prepare(deps: ResticDeps, call: BackupCall): Promise<ResticRepository> {
+  static async prepare(deps: RepositoryDeps, call: BackupCall): Promise<ResticRepository> {
     const repository = parseRepository(call.repository)
     const credentials = parseCredentials(call.credentials, repository.kind)
     return new ResticRepository(deps, { repository, credentials }, call.signal, await checkRestic(deps.environment))
@@ -85,22 +97,67 @@ export class ResticRepository {
     if (end.code !== 0) throw this.explain(goal, end)
   }
 
-  /** Removes the locks of processes that have died, and waits for the others. */
-  async attemptUnlocked(args: readonly string[], options: RunOptions): Promise<ResticEnd> {
-    const { clock } = this.deps
-    const deadlineMs = clock.monotonicMs() + lockWaitMs
+  /** Removes the locks that are surely dead, and waits for the others. Throws `conflict` if one stays. */
+  async attemptUnlocked(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
+    const end = await this.waitForLock(args, options, lockWaitMs, lockWatchMs)
+    if (!isLockedOut(end)) return end
+    throw conflict(
+      `the repository ${this.name} is locked: try again later. The lock of a host that has died ends after 30 minutes (${end.messages})`,
+    )
+  }
+
+  /**
+   * Runs a command that only reads, under a lock that keeps every prune away. If it cannot get one, it goes on without,
+   * so the command has to verify what it reads. `reset` undoes an attempt before the next one.
+   */
+  async attemptReading(args: readonly string[], options: RunOptions, reset: () => Promise<void>): Promise<ResticEnd> {
+    const first = await this.waitForLock(args, { ...options, stopAt: unwritablePattern }, readerWaitMs, 0)
+    const hadNoLock = [lockedPattern, unwritablePattern, /unable to create lock/].some((one) =>
+      one.test(first.messages),
+    )
+    if (first.code === 0 || !hadNoLock) return first
+    await reset()
+    const second = await this.attempt([...args, '--no-lock'], options)
+    if (second.code === 0 || !isLockedOut(first)) return second
+    // The prune that has the lock may have moved the data.
+    await reset()
+    return this.attemptUnlocked(args, options)
+  }
+
+  /** Tries for `waitMs`, and for `watchMs` more once it has met a lock that seems expired. */
+  private async waitForLock(
+    args: readonly string[],
+    options: RunOptions,
+    waitMs: number,
+    watchMs: number,
+  ): Promise<ResticEnd> {
+    const { clock, lockOwners: owners } = this.deps
+    const deadLocks = new DeadLocks({ attempt: (...call) => this.attempt(...call), owners, clock })
+    const startMs = clock.monotonicMs()
+    let limitMs = waitMs
     for (let tries = 0; ; tries++) {
-      const end = await this.attempt(args, options)
-      if (end.code === 0 || !/repository is already locked/.test(end.messages)) return end
-      if (clock.monotonicMs() > deadlineMs)
-        throw conflict(
-          `the repository ${this.name} is locked: try again later. The lock of a host that has died ends after 30 minutes (${end.messages})`,
-        )
-      if (tries > 0) await delay(clock, lockRetryMs, this.signal)
-      await this.attempt(['unlock'])
+      const end = await this.attemptAsOwner(args, options)
+      if (!isLockedOut(end) || clock.monotonicMs() - startMs > limitMs) return end
+      const outcome = await deadLocks.remove()
+      if (outcome === 'watching') limitMs = waitMs + watchMs
+      if (tries > 0 || outcome !== 'removed') await delay(clock, lockRetryMs, options.signal ?? this.signal)
     }
   }
 
+  private async attemptAsOwner(args: readonly string[], options: RunOptions): Promise<ResticEnd> {
+    const { lockOwners } = this.deps
+    const hostname = await lockOwners.begin()
+    let isClean = false
+    try {
+      const end = await this.attempt(args, { ...options, hostname })
+      isClean = (end.code === 0 && end.messages === '') || isLockedOut(end)
+      return end
+    } finally {
+      await lockOwners.end(hostname, !isClean)
+    }
+  }
+
+  /** For commands that take no lock. */
   attempt(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
     return runRestic(this.deps, this.access, args, { signal: this.signal, ...options })
   }
@@ -115,6 +172,10 @@ export class ResticRepository {
       )
     return internal(`${cause}. If ${this.name} can be reached, look for damage with "restic check --read-data"`)
   }
+}
+
+function isLockedOut({ code, messages }: ResticEnd): boolean {
+  return code !== 0 && lockedPattern.test(messages)
 }
 
 async function checkNewFolder(path: string, isForced: boolean): Promise<void> {

@@ -17,21 +17,24 @@ const messageCharactersMax = 4_000
 /** The list of snapshots is one line, of about 1 kB for each. */
 const lineCharactersMax = 64 * 1024 * 1024
 
-const inheritedVariables = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'http_proxy', 'https_proxy', 'no_proxy']
+/** The commands that start restic. Each replaces itself with the next, so the kernel kills restic when the daemon dies. */
+const launcher =
+  'setpriv --pdeathsig KILL nice -n 10 ionice -t -c 2 -n 7 unshare --uts --mount --propagation slave'.split(' ')
 
-/**
- * The commands that start restic. Each replaces itself with the next, so the kernel kills restic when the daemon dies.
- * There is no PID namespace, because restic recognizes a stale lock by its process id.
- */
-const launcher = 'setpriv --pdeathsig KILL nice -n 10 ionice -t -c 2 -n 7 unshare --mount --propagation slave'.split(
-  ' ',
-)
+/** More flags of `unshare`. restic tests the process of a lock by sending SIGHUP to its id, which may be in use again. */
+const isolation = ['--pid', '--fork', '--kill-child']
 
 /**
  * Arguments: a directory, pairs of a name and a source, `--`, and restic's arguments. The directory becomes a tmpfs that
  * only restic sees. It has the key for ssh, and each source under its name, so that snapshots always have the same paths.
+ *
+ * When memory runs out, the kernel kills restic before any database. In a user namespace only the program `hostname`
+ * can set the name. Without it, restic keeps the real name, which is safe unless it runs isolated, as process 1.
  */
 const setUpScript = `set -e
+echo 1000 >/proc/self/oom_score_adj
+{ echo 0 >"$CGROUP_PROCS"; } 2>/dev/null || :
+[ -z "$OWN_NAME" ] || { echo "$OWN_NAME" >/proc/sys/kernel/hostname || hostname "$OWN_NAME"; } 2>/dev/null || [ $$ != 1 ]
 mount -n -t tmpfs -o mode=700 skep "$1"
 cd "$1"
 shift
@@ -47,6 +50,10 @@ export interface ResticDeps {
   /** For restic's cache and temporary files, which are encrypted. */
   cacheFolder: string
   environment: NodeJS.ProcessEnv
+  /** The daemon's proxy for outgoing traffic, as `https_proxy` and its like. */
+  proxyVariables?: Readonly<Record<string, string>>
+  /** The cgroup with a low CPU weight that restic joins. */
+  cgroup?: { acquire(): { processesFile: string | undefined } & Disposable }
   clock: Clock
 }
 
@@ -55,10 +62,15 @@ export interface ResticOptions {
   /** Directories that restic finds in its working directory, under their names. */
   sources?: readonly { name: string; folder: string }[]
   input?: string
+  /** The host name that restic sees. */
+  hostname?: string
+  /** Hides all other processes from restic. */
+  isIsolated?: boolean
   /** Ends restic once its standard error matches. */
   stopAt?: RegExp
   /** Gets each line of standard output that is JSON. */
   onJson?(value: unknown): void
+  onLine?(line: string): void
 }
 
 export interface ResticEnd {
@@ -87,22 +99,26 @@ export async function runRestic(
   deps: ResticDeps,
   { repository, credentials }: { repository: Repository; credentials: Credentials },
   args: readonly string[],
-  { signal, sources = [], input = '', stopAt, onJson }: ResticOptions,
+  { signal, sources = [], input = '', hostname = '', isIsolated, stopAt, onJson, onLine }: ResticOptions,
 ): Promise<ResticEnd> {
   const temporary = join(deps.cacheFolder, 'tmp')
   for (const folder of [deps.workFolder, temporary]) await mkdir(folder, { recursive: true, mode: 0o700 })
   signal.throwIfAborted()
+  using cgroup = deps.cgroup?.acquire()
   const env = {
-    ...Object.fromEntries(inheritedVariables.map((name) => [name, deps.environment[name] ?? ''])),
+    ...deps.proxyVariables,
     ...programEnvironment(deps.environment),
     ...credentials,
     RESTIC_REPOSITORY: repository.text,
     RESTIC_CACHE_DIR: deps.cacheFolder,
     RESTIC_PROGRESS_FPS: '2',
     TMPDIR: temporary,
+    OWN_NAME: hostname,
+    CGROUP_PROCS: cgroup?.processesFile ?? '/dev/null',
   }
   const script = ['sh', '-c', setUpScript, 'sh', deps.workFolder, ...sources.flatMap((one) => [one.name, one.folder])]
-  const child = spawnWithFds(envProgram, [...launcher, ...script, '--', ...sshOptions(repository), ...args], {
+  const start = [...launcher, ...(isIsolated ? isolation : []), ...script]
+  const child = spawnWithFds(envProgram, [...start, '--', ...sshOptions(repository), ...args], {
     env,
     cwd: '/',
     descriptors: ['input', 'output', 'output'],
@@ -127,13 +143,16 @@ export async function runRestic(
     .reader(1)
     .setEncoding('utf8')
     .on('data', (text: string) => {
-      if (failure || !onJson) return
+      if (failure || !(onJson || onLine)) return
       const lines = text.split('\n')
       lines[0] = `${line}${lines[0]}`
       line = lines.pop() ?? ''
       try {
         if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
-        for (const whole of lines) if (/^(\{|\[[{\]])/.test(whole)) onJson(JSON.parse(whole))
+        for (const whole of lines) {
+          onLine?.(whole)
+          if (/^(\{|\[[{\]])/.test(whole)) onJson?.(JSON.parse(whole))
+        }
       } catch (thrown) {
         failure = thrown as Error
         stop()

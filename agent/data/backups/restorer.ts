@@ -10,7 +10,7 @@ import { isCapture } from '#engine/volume/volume-moments.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asideName } from '#model/data/kept-volume.js'
-import type { RestoreRequest, RestoreResult } from '#model/data/volume-backup.js'
+import { generalStopCommand, type RestoreRequest, type RestoreResult } from '#model/data/volume-backup.js'
 import { isAtLeast } from '#model/release.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { ResticRepository } from './repository.js'
@@ -27,6 +27,8 @@ export interface RestorerDeps {
   restores: Bucket<RestoreRecord>
   /** The names of the containers that run, or are about to, with the volume. */
   runningUsers(volume: string): string[]
+  /** Called when these volumes have other data than before. After a crash, it may be called again. */
+  onRestored?(volumes: readonly string[]): Promise<void>
 }
 
 /** Replaces volumes with their content in a snapshot: all of them or none. */
@@ -53,22 +55,30 @@ export class Restorer {
       running.length > 0 ? running : volumes.holdersOf(name).filter((holder) => isLast || !isCapture(holder))
     if (users.length > 0)
       throw conflict(
-        `volume ${name} is in use by container ${users.join(', ')}: stop it with "skep stop", or its service with "skep service scale SERVICE=0", and restore again`,
+        `volume ${name} is in use by container ${users.join(', ')}: stop it with "skep stop", or its service with "${generalStopCommand}", and restore again`,
       )
   }
 
+  checkNew(name: string): void {
+    if (this.deps.volumes.has(name))
+      throw conflict(`volume ${name} exists already: remove it, or give --as another name`)
+  }
+
+  /** With `request.as`, the one volume of the source gets that name. */
   async restore(
     id: string,
     source: { repository: ResticRepository; snapshotId: string; volumes: ManifestVolume[] },
     request: RestoreRequest,
   ): Promise<RestoreResult['Volumes']> {
     const { volumes, restores } = this.deps
-    const record = { volumes: source.volumes.map(({ name, labels }) => ({ name, labels })), isVerified: false }
+    const restored = source.volumes.map((one) => ({ ...one, name: request.as ?? one.name }))
+    const record = { volumes: restored.map(({ name, labels }) => ({ name, labels })), isVerified: false }
     await restores.put(id, record)
     try {
       for (const { name } of record.volumes) {
         await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
         this.checkReplaceable(name)
+        if (request.as !== undefined) this.checkNew(name)
       }
       await this.download(id, source, request)
       // The lock does not keep a container from binding the directory.
@@ -82,7 +92,7 @@ export class Restorer {
     await restores.put(id, { ...record, isVerified: true })
     await this.replace(id, record)
     await this.cleanUp(id, record)
-    return source.volumes.map(({ name, driver, options }) => ({
+    return restored.map(({ name, driver, options }) => ({
       Name: name,
       // A rename cannot replace the content of a share, and the original may still be in use there.
       ...((driver !== 'local' || 'device' in options) && { FormerDriver: options['type'] ?? driver }),
@@ -108,20 +118,19 @@ export class Restorer {
     request.onProgress?.({ phase: 'restoring' })
     const args = ['restore', snapshotId, '--target', target, '--verify', '--json', ...(keepsHoles ? ['--sparse'] : [])]
     const includes = volumes.flatMap(({ name }) => ['--include', `/${name}`])
-    // Without a lock, because a dead host may have left one. Data that vanishes meanwhile fails the restore.
-    const end = await repository.attempt([...args, '--no-lock', ...includes], {
-      onJson(value) {
-        const { bytes_restored: doneBytes, total_bytes: totalBytes = 0 } = value as Record<string, number | undefined>
-        if (doneBytes !== undefined) request.onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
-      },
-    })
+    const onJson = (value: unknown): void => {
+      const { bytes_restored: doneBytes, total_bytes: totalBytes = 0 } = value as Record<string, number | undefined>
+      if (doneBytes !== undefined) request.onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
+    }
+    const end = await repository.attemptReading([...args, ...includes], { onJson }, () => removeTree(target))
     if (end.code !== 0 || /ignoring error/.test(end.messages))
       throw repository.explain(`restore backup ${snapshotId.slice(0, 8)}, so nothing was changed`, end)
     for (const { name } of volumes) {
       if (!(await lstat(join(target, name)).catch(() => undefined))?.isDirectory())
         throw internal(`backup ${snapshotId.slice(0, 8)} lacks volume ${name}: restore an earlier one with --at`)
-      await mkdir(join(this.folderOf(id), name), { mode: 0o755 })
-      await moveToDataFolder(join(target, name), join(this.folderOf(id), name, '_data'), process.env, request.signal)
+      const folder = join(this.folderOf(id), request.as ?? name)
+      await mkdir(folder, { mode: 0o755 })
+      await moveToDataFolder(join(target, name), join(folder, '_data'), process.env, request.signal)
     }
     await syncFileSystem(target)
   }
@@ -134,6 +143,7 @@ export class Restorer {
       if (volumes.has(name)) await volumes.setAside(name, asideName(name, id))
       await volumes.adopt(name, join(incomingFolder, id, name), labels)
     }
+    await this.deps.onRestored?.(record.volumes.map(({ name }) => name))
   }
 
   private async cleanUp(id: string, record: RestoreRecord): Promise<void> {

@@ -7,7 +7,7 @@ import { asksForBackups, type Labels } from '#model/data/backup-labels.js'
 import type { BackupOrder, BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#model/data/backup-schedule.js'
 import { parseBackupLabels, type BackupSettings } from '#model/data/backup-settings.js'
-import { backupEventsOf, backupStatusOf, type BackupStatus } from '#model/data/backup-status.js'
+import { backupEventsOf, backupStatusOf, damagedRepositoryText, type BackupStatus } from '#model/data/backup-status.js'
 import type { BackupCall, BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
 import { deepEqual } from '#model/equality.js'
 
@@ -22,6 +22,7 @@ export interface ScheduleEntry {
 export interface SchedulerDeps {
   backups: {
     backUp(request: BackupRequest): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes'>>
+    check?(request: BackupCall): Promise<void>
     forget(request: BackupCall & { keep: number }): Promise<unknown>
   }
   entries: Bucket<ScheduleEntry>
@@ -195,19 +196,35 @@ export class BackupScheduler implements AsyncDisposable {
     using limit = new TimeLimit(clock, runTimeoutMs, tooLong, this.stopped.signal)
     let last: LastBackup | undefined
     let error = ''
+    let errorPrefix = ''
+    let pauseMs = 0
     try {
       const call = { volume, repository, credentials: await readCredentials(), signal: limit.signal }
-      const { ID: id, Time, Volumes } = await backups.backUp({ ...call, isScheduled: true })
+      const onCaptured = (ms: number): void => void (pauseMs = Math.round(ms))
+      const { ID: id, Time, Volumes } = await backups.backUp({ ...call, isScheduled: true, onCaptured })
       const secret = started.isOfService ? credentialsFrom : ''
-      last = { repository, secret, series: Volumes[0]?.Series ?? '', id, timeMs: Date.parse(Time) }
+      last = {
+        repository,
+        secret,
+        series: Volumes[0]?.Series ?? '',
+        id,
+        timeMs: Date.parse(Time),
+        ...(pauseMs > 0 && { pauseMs }),
+      }
+      // In a damaged repository, an old backup may be the only whole one, so the check comes before forgetting.
+      errorPrefix = 'it was made, but its check has failed: '
+      await backups.check?.(call)
+      errorPrefix = 'it was made, but old backups were not removed: '
       // The schedule may have been changed or removed meanwhile.
       if (keep > 0 && deepEqual(entries.get(volume)?.schedule.settings, started.schedule.settings))
         await backups.forget({ ...call, keep })
     } catch (thrown) {
       if (!this.stopped.signal.aborted) {
-        error = `${last ? 'it was made, but old backups were not removed: ' : ''}${messageOf(thrown)}`
+        error = `${errorPrefix}${messageOf(thrown)}`
         log.warn('a scheduled backup has failed', { volume, err: thrown })
       } else if (!last) return
+      // A check that was interrupted has not shown that the damage is gone.
+      else if (started.schedule.error.includes(damagedRepositoryText)) error = started.schedule.error
     }
     const run = { startedMs, endedMs: clock.nowMs(), isMade: last !== undefined, error: error.slice(0, errorLengthMax) }
     await this.changes.run(async () => {

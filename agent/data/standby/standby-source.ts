@@ -3,7 +3,7 @@ import { conflict, invalid, notFound, StatusError, unavailable } from '#base/err
 import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { isEmptyFolder, measureTree } from '#engine/volume/tree-size.js'
-import type { Moment } from '#engine/volume/volume-moments.js'
+import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 import { shape, text } from '#model/json-check.js'
@@ -36,7 +36,7 @@ export class StandbySource {
   async inspect(
     names: readonly string[],
     signal: AbortSignal,
-  ): Promise<Pick<StandbyReport, 'originals' | 'isLabelled'>> {
+  ): Promise<Pick<StandbyReport, 'originals' | 'isLabelled' | 'pauseMaxMs'>> {
     const { volumes } = this.deps
     const originals: VolumeMark[] = []
     let isLabelled = false
@@ -47,7 +47,7 @@ export class StandbySource {
       await volumes.contents.refresh(name, signal)
       originals.push({ name, createdMs: volumes.createdMsOf(name), isEmpty: await isEmptyFolder(volumes.folder(name)) })
     }
-    return { originals, isLabelled }
+    return { originals, isLabelled, pauseMaxMs: this.readPauseMaxMs(names) }
   }
 
   async capture(
@@ -142,6 +142,13 @@ export class StandbySource {
     offer.idleTimer?.cancel()
     if (!offer.revoked.signal.aborted)
       offer.idleTimer = this.deps.clock.setTimer(idleMaxMs, () => void this.release(standbyId, offer.roundId))
+  }
+
+  private readPauseMaxMs(names: readonly string[]): number {
+    const { volumes } = this.deps
+    const [first = ''] = names
+    if (!volumes.has(first) || names.every((name) => this.deps.runningUsers(name).length === 0)) return 0
+    return parsePauseMax(first, volumes.labelsOf(first))
   }
 
   private checkCopiable(name: string): void {

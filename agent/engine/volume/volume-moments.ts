@@ -289,7 +289,7 @@ const holderOf = (id: string): string => `backup-${id}`
 /** Whether a holder of a volume is a capture, which gives way to a lock. */
 export const isCapture = (holder: string): boolean => holder.startsWith(holderOf(''))
 
-function parsePauseMax(name: string, labels: Record<string, string>): number {
+export function parsePauseMax(name: string, labels: Record<string, string>): number {
   const text = labels[maxPauseLabel]
   return text === undefined ? defaultPauseMaxMs : parseMaxPauseMs(text, ` of volume ${name}`)
 }

@@ -28,6 +28,7 @@ export function readReports({ reports, idleMs }: BackupReports): { reports: Map<
       series: limitText(last.series, 64),
       id: limitText(last.id, 64),
       timeMs: limitNumber(last.timeMs),
+      ...(last.pauseMs !== undefined && { pauseMs: limitNumber(last.pauseMs) }),
     }
     return [volume, { progress, isRunning, ...(made && { last: made }) }]
   })

@@ -136,6 +136,10 @@ export function switchToStandby(
     throw conflict(
       `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or run "skep volume promote"`,
     )
+  if (cause === 'auto-promote' && tx.get('volumeStandby', standbyId)?.last?.isBeforeRestore)
+    throw conflict(
+      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or run "skep volume restore --node"`,
+    )
   useRelease(tx, volumeMovesSince, 'promoting standby copies')
   const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
   relocateVolumes(tx, move)

@@ -20,6 +20,14 @@ export function changeStandby(
   if (next && !deepEqual(next, old)) tx.update('volumeStandby', next)
 }
 
+/** Ends the hold that follows a freeze which ran into its limit. */
+export function clearOverrun(tx: WriteTx, id: string): void {
+  const record = tx.get('volumeStandby', id)
+  if (!record?.overrun) return
+  const { overrun: _, ...rest } = record
+  tx.update('volumeStandby', rest)
+}
+
 /**
  * Creates or updates the record of wanted volumes, and returns its id. `takenIds` belong to other volumes, which matters
  * when a group has been split. `avoidedIds` are targets on which copies keep failing.
@@ -57,9 +65,18 @@ export function recordWanted(
     volumes: group.volumes,
     primaryName,
     everyMs,
+    ...noteRestore(tx, wanted, record),
     ...decideTarget(tx, wanted, record, avoidedIds(id)),
   }))
   return id
+}
+
+/** Marks the copy as outdated if the primary reports a restore that the record does not know yet. */
+function noteRestore(tx: ReadTx, { primaryId, group }: WantedStandby, record: VolumeStandby): Partial<VolumeStandby> {
+  const restores = tx.get('node', primaryId)?.description?.restored?.volumes ?? []
+  const latest = restores.findLast(({ name }) => group.volumes.includes(name))
+  if (!latest || latest.atMs === record.restoredAtMs) return {}
+  return { restoredAtMs: latest.atMs, ...(record.last && { last: { ...record.last, isBeforeRestore: true } }) }
 }
 
 function decideTarget(

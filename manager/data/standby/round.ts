@@ -1,13 +1,19 @@
 import { delay } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
+import { freezesKept, overrunHoldMs } from '#model/data/freezes.js'
+import { copyOverdueAtMs, goodCopyOf, type StandbyCopy, type VolumeStandby } from '#model/data/volume-standby.js'
+import {
+  isPauseLimit,
+  type StandbyReport,
+  type StandbyStep,
+  type VolumeMark,
+} from '#model/data/volume-standby-steps.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { changeStandby } from './records.js'
+import { changeStandby, clearOverrun } from './records.js'
 import type { WriteTx } from '../../store/store.js'
 import type { StepDeps } from '../moves/steps.js'
 
@@ -21,6 +27,7 @@ type Step<S = StandbyStep> = S extends unknown ? Omit<S, 'standbyId'> : never
 const pollDelayMs = 20
 /** The texts come from nodes. */
 export const textLengthMax = 2_000
+const reportedPauseMaxMs = 24 * 3_600_000
 
 /** A step has failed on this node. */
 export class StepError extends StatusError {
@@ -41,37 +48,61 @@ export class StandbyRound {
     private readonly signal: AbortSignal,
   ) {}
 
+  /** After a freeze has run into its limit, the next waits long, unless the limit has changed or no container runs. */
+  async isHeld(): Promise<boolean> {
+    const { overrun, primaryId, everyMs } = this.record
+    if (overrun?.primaryId !== primaryId) return false
+    // The time may come from a leader whose clock was ahead.
+    if (Math.abs(this.deps.clock.nowMs() - overrun.atMs) >= Math.max(everyMs, overrunHoldMs(overrun))) return false
+    // A node that cannot answer cannot copy either, and its error must not hide the reason for the hold.
+    const report = await this.inspectPrimary().catch(() => undefined)
+    return report?.pauseMaxMs === undefined || (report.pauseMaxMs > 0 && report.pauseMaxMs === overrun.pauseMaxMs)
+  }
+
   /** Makes a copy on the target, and records it with what `readError` then returns. Only then do older copies go. */
   async copy(readError: () => string): Promise<void> {
     const { clock, ids } = this.deps
     const { id, primaryId, targetId, targetName, volumes } = this.record
     const roundId = ids.objectId()
     await this.runStep(targetId, { step: 'prepare', roundId })
+    let captured: StandbyReport
     let received: StandbyReport
     let momentMs = clock.nowMs()
     let originals: VolumeMark[]
     try {
       const askedAtMs = clock.monotonicMs()
-      const captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
+      captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
       const afterMs = Math.max(0, Math.min(captured.afterMs ?? 0, clock.monotonicMs() - askedAtMs))
       // The primary reports a duration instead of a time, so that no two clocks are compared.
       momentMs = Math.floor(momentMs + afterMs)
       ;({ originals = [] } = await this.inspectPrimary())
       const { details } = captured
       received = await this.runStep(targetId, { step: 'receive', roundId, primaryId, afterMs, details, originals })
+    } catch (thrown) {
+      if (isPauseLimit(messageOf(thrown))) await this.recordOverrun(thrown)
+      throw thrown
     } finally {
-      this.release(roundId)
+      this.cleanUpPrimary({ step: 'release', roundId })
     }
-    const last = { nodeId: targetId as NodeId, nodeName: targetName, volumes, momentMs }
+    const mismatch = (captured.mismatch ?? received.mismatch)?.slice(0, textLengthMax)
+    const last = {
+      nodeId: targetId as NodeId,
+      nodeName: targetName,
+      volumes,
+      momentMs,
+      ...this.addFreeze(momentMs, captured.pauseMs),
+      ...(mismatch && { mismatch }),
+    }
     const notice = describeKept(targetName, received)
-    await this.change((tx) =>
+    await this.change((tx) => {
+      clearOverrun(tx, id)
       changeStandby(tx, id, (record) => ({
         last,
         notice,
         error: readError(),
         isOverdue: clock.nowMs() >= copyOverdueAtMs({ ...record, last }),
-      })),
-    )
+      }))
+    })
     for (const nodeId of this.record.holderIds)
       if (nodeId !== targetId)
         // The next round tries again.
@@ -90,6 +121,7 @@ export class StandbyRound {
     const { originals = [], isLabelled } = view.get('node', primaryId) ? await this.inspectPrimary() : {}
     // After a move or a promotion, the new primary may not have reported its labels yet.
     if (isLabelled && !heir) return
+    this.cleanUpPrimary({ step: 'forget' })
     for (const nodeId of holderIds) await this.discardOn(nodeId, originals)
     await this.change((tx) => {
       if (tx.get('volumeStandby', id)?.holderIds.length === 0) tx.remove('volumeStandby', id)
@@ -99,6 +131,24 @@ export class StandbyRound {
   private inspectPrimary(): Promise<StandbyReport> {
     const { primaryId, volumes, last } = this.record
     return this.runStep(primaryId, { step: 'inspect', volumes: [...new Set([...volumes, ...(last?.volumes ?? [])])] })
+  }
+
+  /** The freezes begin anew with another target, as after a promotion. A node of 0.2.0 reports none. */
+  private addFreeze(momentMs: number, pauseMs: number | undefined): Pick<StandbyCopy, 'freezes'> {
+    if (pauseMs === undefined) return {}
+    const { last, targetId } = this.record
+    const earlier = (last?.nodeId === targetId && last.freezes?.recent) || []
+    const freeze = { momentMs, pauseMs: Math.max(0, Math.min(Math.round(pauseMs), reportedPauseMaxMs)) }
+    return { freezes: { recent: [...earlier, freeze].slice(-freezesKept) } }
+  }
+
+  private async recordOverrun(thrown: unknown): Promise<void> {
+    const { id, primaryId, overrun: old } = this.record
+    const { pauseMaxMs = 0 } = await this.inspectPrimary()
+    const overrun = { primaryId, pauseMaxMs, atMs: this.deps.clock.nowMs(), count: (old?.count ?? 0) + 1 }
+    await this.change((tx) =>
+      changeStandby(tx, id, () => ({ overrun, error: messageOf(thrown).slice(0, textLengthMax) })),
+    )
   }
 
   private async discardOn(nodeId: string, originals: VolumeMark[]): Promise<void> {
@@ -120,9 +170,9 @@ export class StandbyRound {
   }
 
   /** In the background, and also after an abort. If it is lost, the next round or the node's own limit does its work. */
-  private release(roundId: string): void {
-    const step: StandbyStep = { standbyId: this.record.id, step: 'release', roundId }
-    ask(this.deps, this.record.primaryId, questions.volumeStandby, step).catch(() => undefined)
+  private cleanUpPrimary(step: Step): void {
+    const question: StandbyStep = { standbyId: this.record.id, ...step }
+    ask(this.deps, this.record.primaryId, questions.volumeStandby, question).catch(() => undefined)
   }
 
   /** Throws unless the record still asks for this work: the loop may not have seen its change yet. */
@@ -154,8 +204,8 @@ export class StandbyRound {
 }
 
 /** Work that was begun for a record is void once this changes. */
-export function workKeyOf({ primaryId, targetId, volumes, everyMs }: VolumeStandby): string {
-  return JSON.stringify([primaryId, targetId, volumes, everyMs > 0])
+export function workKeyOf({ primaryId, targetId, volumes, everyMs, restoredAtMs }: VolumeStandby): string {
+  return JSON.stringify([primaryId, targetId, volumes, everyMs > 0, restoredAtMs])
 }
 
 function describeKept(node: string, { kept = [] }: StandbyReport): string {

@@ -26,6 +26,8 @@ const tickMs = 500
 const planEveryMs = 30_000
 /** It doubles with each failure in a row, up to the time between two copies. */
 const retryMs = 5_000
+/** How often the primary is asked whether the reason for holding its rounds is gone. */
+const heldCheckMs = 30_000
 /** After so many failures in a row on the target, another node is preferred. */
 const targetFailuresMax = 3
 /** For first copies and for later ones each, so that a long first copy holds up no other. */
@@ -172,16 +174,17 @@ class StandbyLoop implements LoopHandler {
   }
 
   /** On the monotonic clock. */
-  private dueAtMs({ id, everyMs, last, targetId }: VolumeStandby): number {
+  private dueAtMs({ id, everyMs, last, targetId, overrun }: VolumeStandby): number {
     const { clock } = this.deps
     const progress = this.progress.get(id)
     if (this.rounds.has(id)) return Infinity
     if (!progress) {
-      const waitMs = last?.nodeId === targetId ? last.momentMs + everyMs - clock.nowMs() : 0
+      const waitMs = last?.nodeId === targetId && !last.isBeforeRestore ? last.momentMs + everyMs - clock.nowMs() : 0
       // A moment in the future comes from a leader whose clock was ahead.
       return clock.monotonicMs() + (waitMs > everyMs ? 0 : waitMs) - 1
     }
     const { startedMs, endedMs, failures } = progress
+    if (overrun && failures === 0 && everyMs > 0) return endedMs + heldCheckMs
     if (failures > 0 || everyMs === 0)
       return endedMs + Math.min(retryMs * 2 ** (failures - 1), Math.max(everyMs, retryMs))
     // Rounds that take longer than planned must not keep the tasks paused most of the time.
@@ -202,7 +205,7 @@ class StandbyLoop implements LoopHandler {
   private async runRound({ record, progress }: Round, signal: AbortSignal): Promise<void> {
     const round = new StandbyRound(this.deps, record, signal)
     if (record.everyMs === 0) await round.retire()
-    else {
+    else if (!(await round.isHeld())) {
       await round.copy(() => progress.imageError)
       this.avoided.delete(record.id)
     }
@@ -244,6 +247,9 @@ class StandbyLoop implements LoopHandler {
 function mayWork(tx: ReadTx, { volumes, primaryId, targetId, everyMs }: VolumeStandby): boolean {
   const isReady = (id: string): boolean => tx.get('node', id)?.status.state === NodeState.ready
   if (volumes.some((name) => tx.movesOfVolume(name).some(isPausing))) return false
+  // A restored swarm may yet choose the standby copy.
+  const locations = volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity))
+  if (locations.some(({ nodeId, restore }) => restore && nodeId === primaryId)) return false
   if (everyMs === 0) return isReady(primaryId) || !tx.get('node', primaryId)
   return primaryId !== targetId && isReady(primaryId) && isReady(targetId)
 }

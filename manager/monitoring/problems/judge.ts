@@ -14,6 +14,7 @@ import { cleanupFaults } from './cleanup-faults.js'
 import { routeFaults } from './route-faults.js'
 import { deploymentFaults, serviceFaults } from './service-faults.js'
 import type { ServiceFacts } from './task-faults.js'
+import { freezeFaults, mismatchFaults } from './round-faults.js'
 import { backupFaults, moveFaults, standbyFaults } from './volume-faults.js'
 
 const restartMaxMs = 45_000
@@ -25,6 +26,8 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   moveFaults,
   backupFaults,
   standbyFaults,
+  freezeFaults,
+  mismatchFaults,
   routeFaults,
   cleanupFaults,
 ]

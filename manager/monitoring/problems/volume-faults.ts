@@ -1,4 +1,5 @@
 import { backupRemedy, describeBackupFault } from '#model/data/backup-status.js'
+import { isPauseLimit } from '#model/data/volume-standby-steps.js'
 import { describeStandbyFault, standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
 import { byCreation } from '#model/data/volume-move.js'
 import {
@@ -79,5 +80,7 @@ function standbyRemedy({ volumes: [volume], primary, status }: VolumeStandbyStat
   if (primary.isDown)
     return `bring ${primary.name} back${status.LastNode === undefined ? '' : `, or run "skep volume promote ${volume}"`}`
   if (status.State === 'overdue') return 'a round may still run. If rounds take this long, raise --copy-every'
+  if (isPauseLimit(status.Error ?? ''))
+    return `run "skep --node ${primary.name} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next try waits for an hour or more`
   return 'remove the cause: the copy is tried again by itself'
 }

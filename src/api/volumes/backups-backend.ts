@@ -12,7 +12,9 @@ export interface ClusterBackups {
   /** The repositories and secrets of the schedules of volumes of this name, or else of their last backups. */
   findRepositories(volume: string): { nodeId: string; repository: string; secret: string }[]
   /** The last good backup of each volume, scheduled or made by hand with a secret. */
-  listLastBackups(): { volume: string; nodeId: string; timeMs: number }[]
+  listLastBackups(): { volume: string; nodeId: string; timeMs: number; secret?: string }[]
+  /** The command that stops the services which use the volume. Undefined if there are none. */
+  findStopCommand(volume: string): string | undefined
   /** The other local volumes that the services with this volume on that node write to. */
   findVolumesBeside(volume: string, nodeId: string): string[]
   /** Whether the last recorded backup of a volume of this name is of that series. */

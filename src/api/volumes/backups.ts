@@ -2,6 +2,7 @@ import { conflict, invalid, kindOf, messageOf, unavailable } from '#base/errors.
 import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import {
   credentialsHeader,
+  generalStopCommand,
   type BackupCall,
   type BackupProgress,
   type RestoreRequest,
@@ -24,6 +25,11 @@ export function volumeBackupRoutes(deps: Deps): Route[] {
     { method: 'POST', path: `${path}/backup`, handle: (exchange) => new BackupExchange(deps, exchange).backUp() },
     { method: 'GET', path: `${path}/backups`, handle: (exchange) => new BackupExchange(deps, exchange).list() },
     { method: 'POST', path: `${path}/restore`, handle: (exchange) => new BackupExchange(deps, exchange).restore() },
+    {
+      method: 'POST',
+      path: `${path}/restore-as`,
+      handle: (exchange) => new BackupExchange(deps, exchange).restoreAs(),
+    },
   ]
 }
 
@@ -81,6 +87,33 @@ class BackupExchange {
   }
 
   async restore(): Promise<void> {
+    if (this.exchange.query.text('as') !== undefined) throw invalid('use the route restore-as for another name')
+    const { node, request } = await this.prepareRestore()
+    await this.stream((onProgress) =>
+      this.cluster?.isOfService(request.volume)
+        ? this.restoreForService(this.cluster, node, { ...request, onProgress }).catch((thrown: unknown) => {
+            throw this.withStopCommand(thrown)
+          })
+        : this.backupsOn(node).restore({ ...request, onProgress }),
+    )
+  }
+
+  /** No task follows the new volume, so the services of the original do not matter. */
+  async restoreAs(): Promise<void> {
+    const as = this.exchange.query.text('as')
+    if (!as) throw invalid('--as is empty: name the new volume')
+    const { node, request } = await this.prepareRestore()
+    await this.stream((onProgress) => this.backupsOn(node).restore({ ...request, as, onProgress }))
+  }
+
+  /** A node knows neither the service that is in the way, nor whether it scales by itself. */
+  private withStopCommand(thrown: unknown): unknown {
+    const [message, command] = [messageOf(thrown), this.cluster?.findStopCommand(this.volume)]
+    if (command === undefined || !message.includes(generalStopCommand)) return thrown
+    return conflict(message.replace(generalStopCommand, command), thrown)
+  }
+
+  private async prepareRestore(): Promise<{ node: VolumeNode | undefined; request: RestoreRequest }> {
     const { call } = await this.prepareCall()
     const { query } = this.exchange
     const [atMs, id] = [query.timeMs('at'), query.text('id')]
@@ -94,11 +127,7 @@ class BackupExchange {
       isDryRun: query.flag('dryRun'),
       takesOver: query.flag('takeOver'),
     }
-    await this.stream((onProgress) =>
-      this.cluster?.isOfService(request.volume)
-        ? this.restoreForService(this.cluster, node, { ...request, onProgress })
-        : this.backupsOn(node).restore({ ...request, onProgress }),
-    )
+    return { node, request }
   }
 
   /** Only the backup says which volumes it holds, so it is chosen before their tasks are checked. */

@@ -28,6 +28,8 @@ export function nodeBackups(name: string, connect: () => Promise<Duplex>): Backu
     } catch (thrown) {
       connection.destroy()
       call.signal.throwIfAborted()
+      if (verb === 'restore-as' && messageOf(thrown).startsWith('page not found'))
+        throw new StatusError('unsupported', `${name} is too old for --as: upgrade it, or choose another with --node`)
       if (thrown instanceof StatusError) throw new StatusError(thrown.kind, `on ${name}: ${thrown.message}`)
       throw unavailable(`the connection to ${name} broke (${messageOf(thrown)}): run the command again`, thrown)
     }
@@ -36,7 +38,8 @@ export function nodeBackups(name: string, connect: () => Promise<Duplex>): Backu
     backUp: (request) => send('backup', request, { init: request.forceInit, beside: request.beside?.join(',') }),
     list: (request) => send('backups', request),
     restore: (request) =>
-      send('restore', request, {
+      send(request.as === undefined ? 'restore' : 'restore-as', request, {
+        as: request.as,
         at: request.atMs === undefined ? undefined : (request.atMs / 1000).toFixed(3),
         id: request.id,
         alone: request.isAlone,

@@ -22,9 +22,10 @@ function listStatuses({ backups, standbys }: StatusDeps): VolumeStatusJson[] {
   }
   for (const { volume, node, status } of backups.schedules.list())
     add(volume, node.id ?? cluster?.ownNodeId ?? '', { Backup: status, LastBackupTime: status.LastTime })
-  for (const { volume, nodeId, timeMs } of cluster?.listLastBackups() ?? []) {
+  for (const { volume, nodeId, timeMs, secret } of cluster?.listLastBackups() ?? []) {
     const scheduledMs = Date.parse(statuses.get(`${nodeId}/${volume}`)?.LastBackupTime ?? '') || 0
     add(volume, nodeId, { LastBackupTime: new Date(Math.max(timeMs, scheduledMs)).toISOString() })
+    if (secret) add(volume, nodeId, { LastBackupSecret: secret })
   }
   for (const { volumes, primary, status } of standbys.list())
     for (const volume of volumes) add(volume, primary.id, { Standby: status })

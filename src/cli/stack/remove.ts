@@ -1,6 +1,7 @@
 import { delay } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
+import { describeKeptSecret } from '#model/data/volume-backup.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
 import { ofStack } from './names.js'
@@ -66,7 +67,9 @@ export async function removeStack(context: Context, stack: string, wait: boolean
     failed = undefined
     for (const object of found) {
       try {
-        await removeObject(context, object)
+        const volume = object.kind === 'secret' ? await findVolumeBackedUpWith(api, object.name) : undefined
+        if (volume === undefined) await removeObject(context, object)
+        else stderr.write(`${describeKeptSecret(object.name, volume)}\n`)
         removed.set(object.id, object)
       } catch (thrown) {
         failed ??= { ids: new Set(), why: thrown }
@@ -77,6 +80,17 @@ export async function removeStack(context: Context, stack: string, wait: boolean
   // Networks are removed with the last task. The services are gone, so their tasks are found by the label only.
   while (wait && removed.size > 0 && (await api.tasks.list(ofStack(stack))).some(isUnfinished))
     await delay(clock, pollPeriodMs, signal)
+}
+
+/** The secret may be the only copy of the repository's password. Docker and skep 0.1.0 lack the route, and backups. */
+async function findVolumeBackedUpWith(api: EngineApi, secret: string): Promise<string | undefined> {
+  try {
+    const statuses = await api.volumes.listStatuses()
+    return statuses.find(({ LastBackupSecret }) => LastBackupSecret?.toLowerCase() === secret.toLowerCase())?.Name
+  } catch (thrown) {
+    if (kindOf(thrown) === 'notFound' || kindOf(thrown) === 'unsupported') return undefined
+    throw thrown
+  }
 }
 
 function isUnfinished({ Status: status }: { Status?: { State?: string } }): boolean {

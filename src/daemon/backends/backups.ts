@@ -1,27 +1,39 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { HostBackups } from '#agent/data/backups/host-backups.js'
+import { LockOwners } from '#agent/data/backups/lock-owners.js'
 import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
-import { findRepositories, findVolumesBeside, hasSeries } from '#manager/control/backups.js'
+import {
+  findBackupOpenedBy,
+  findRepositories,
+  findStopCommand,
+  findVolumesBeside,
+  hasSeries,
+} from '#manager/control/backups.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { currentNameOf } from '#model/file-version.js'
 import { NodeState, nodeName } from '#model/node.js'
-import type { AgentHost, AgentSettings } from '#node/agent-host.js'
+import type { AgentHost } from '#node/agent-host.js'
+import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { findRunningUsers } from '#node/volume-users.js'
+import { Proxies } from '#registry/proxies.js'
+import { proxySettings, type DaemonConfig } from '../config.js'
+import type { HostParts } from '../host-parts.js'
 
 interface BackupsDeps {
-  parts: AgentHost
+  parts: HostParts
+  agent: Pick<LocalAgent, 'copiedVolumes'>
   moments: VolumeMoments
   swarm: SwarmNode
-  config: AgentSettings
+  config: DaemonConfig
   engineId: string
   ids: IdSource
   clock: Clock
@@ -30,6 +42,7 @@ interface BackupsDeps {
 /** The backups of this host's volumes, after it has recovered from a restore that was interrupted. */
 export async function openBackups({
   parts,
+  agent,
   moments,
   swarm,
   config,
@@ -42,6 +55,9 @@ export async function openBackups({
     volumes,
     restores: db.bucket('volume-restores'),
     usedRepositories: db.bucket('backup-repositories'),
+    checks: db.bucket('backup-checks'),
+    lockOwners: new LockOwners(join(config['data-root'], 'backup-cache/lock-owners'), { ids, clock }),
+    onRestored: (names) => agent.copiedVolumes.noteRestored(names),
     runningUsers: (volume) => findRunningUsers(parts, volume, () => false).map(({ name }) => name),
     moments,
     async identity() {
@@ -57,6 +73,8 @@ export async function openBackups({
     workFolder: join(config['exec-root'], 'backup'),
     cacheFolder: join(config['data-root'], 'backup-cache'),
     environment: process.env,
+    proxyVariables: new Proxies(proxySettings(config, process.env)).environment(),
+    cgroup: parts.backupGroup,
     ids,
     clock,
   })
@@ -85,8 +103,11 @@ export function backupsBackend(
           store
             .view()
             .list('volumeBackup')
-            .flatMap(({ volume, nodeId, last }) => (last ? { volume, nodeId, timeMs: last.timeMs } : [])),
+            .flatMap(({ volume, nodeId, last }) =>
+              last ? { volume, nodeId, timeMs: last.timeMs, secret: last.secret } : [],
+            ),
         findVolumesBeside: (volume, nodeId) => findVolumesBeside(store.view(), volume, nodeId),
+        findStopCommand: (volume) => findStopCommand(store.view(), volume),
         hasSeries: (volume, series) => hasSeries(store.view(), volume, series),
         findNode: (ref) =>
           describeNode(store.view(), ref === 'self' ? identity.nodeId : resolve(store.view(), 'node', ref).id),
@@ -108,6 +129,8 @@ export function backupsBackend(
 }
 
 function readSecretText(tx: ReadTx, ref: string): string {
+  if (!tx.byName('secret', ref) && findBackupOpenedBy(tx, ref))
+    throw notFound(`secret ${ref} not found: create it again with the repository's password, or use --credentials-file`)
   const { spec, internal } = resolve(tx, 'secret', ref)
   if (internal) throw notFound(`secret ${ref} not found`)
   if (spec.driver || spec.templating)

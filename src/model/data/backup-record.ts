@@ -25,6 +25,8 @@ export interface LastBackup {
   series: string
   id: string
   timeMs: number
+  /** For how long a scheduled backup has frozen containers. */
+  pauseMs?: number
 }
 
 /** A backup that was made by hand with a secret. */

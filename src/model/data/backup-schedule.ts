@@ -1,5 +1,6 @@
 import type { LastBackup, ScheduleState } from './backup-record.js'
 import type { BackupSettings } from './backup-settings.js'
+import { isPauseLimit } from './volume-standby-steps.js'
 import { parseSchedule } from '../cron.js'
 import { deepEqual } from '../equality.js'
 
@@ -37,6 +38,8 @@ export function afterRun(
     const tookMs = Math.max(0, endedMs - startedMs)
     return { ...state, endedMs, goodMs: endedMs, tookMs, tries: retryDelaysMs.length, error, isOverdue: false }
   }
+  // A retry would freeze the containers in vain again.
+  if (isPauseLimit(error)) return { ...state, endedMs, tries: retryDelaysMs.length, error }
   const isRetry = startedMs < nextTimeMs(state.settings, state.endedMs)
   return { ...state, endedMs, tries: isRetry ? state.tries + 1 : 1, error }
 }

@@ -13,9 +13,13 @@ export interface BackupStatus {
   NextTime?: string
   LastID?: string
   LastTime?: string
+  /** For how long the last backup has frozen containers, if it was a scheduled one. */
+  LastFreezeSeconds?: number
   /** When the first backup was due that is missing, once it is overdue. */
   OverdueSince?: string
   Error?: string
+  /** Set if the error is that the check has found damage in the repository. */
+  Damaged?: boolean
 }
 
 export interface VolumeBackupStatus {
@@ -24,6 +28,9 @@ export interface VolumeBackupStatus {
   node: { id?: string; name: string; isDown: boolean }
   status: BackupStatus
 }
+
+/** Marks the error of a check that has found damage. */
+export const damagedRepositoryText = 'the repository is damaged'
 
 const timeText = (ms: number): string => new Date(ms).toISOString()
 
@@ -38,8 +45,10 @@ export function backupStatusOf(state: ScheduleState, last: LastBackup | undefine
     ...(settings.keep > 0 && { Keep: settings.keep }),
     NextTime: timeText(nextRunMs(state)),
     ...(last && { LastID: last.id, LastTime: timeText(last.timeMs) }),
+    ...(last?.pauseMs !== undefined && { LastFreezeSeconds: last.pauseMs / 1000 }),
     ...(isOverdue && { OverdueSince: timeText(missedSinceMs(state)) }),
     ...(error !== '' && { Error: error }),
+    ...(error.includes(damagedRepositoryText) && { Damaged: true }),
   }
 }
 
@@ -47,6 +56,7 @@ export function backupStatusOf(state: ScheduleState, last: LastBackup | undefine
 export function describeBackupFault({ volume, node, status }: VolumeBackupStatus): string | undefined {
   if (status.State !== 'failed' && status.State !== 'overdue') return undefined
   const subject = `the backup of volume ${volume} on ${node.name}${node.isDown ? ', which is down,' : ''}`
+  if (status.Damaged) return `${subject} may not restore: ${status.Error}`
   const last = status.LastTime === undefined ? 'there is none yet' : `the last good one is of ${status.LastTime}`
   return status.State === 'failed'
     ? `${subject} has failed (${last}): ${status.Error}`
@@ -72,6 +82,8 @@ export function backupEventsOf(
 /** The remedy for the fault that `describeBackupFault` names. */
 export function backupRemedy({ volume, node, status }: VolumeBackupStatus): string {
   if (node.isDown) return `bring ${node.name} back, or run "skep volume restore ${volume} --node NODE"`
+  if (status.Damaged)
+    return `back up to a new repository, or repair this one as "restic check --read-data" advises. "skep volume restore ${volume} --as NAME" shows whether a backup is whole`
   if (status.State === 'overdue')
     return "it may still run, or wait for other backups. A service's volume also needs a leading manager"
   return `remove the cause, and try it with "skep volume backup ${volume}"`

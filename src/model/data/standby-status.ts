@@ -3,7 +3,7 @@ import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from './volume-standb
 
 /** How the standby copy of a volume fares. A manager's API shows it as `Status.Standby` of the volume. */
 export interface StandbyStatus {
-  /** `failed` comes before `overdue`. `waiting` is before the first copy on a second node. */
+  /** `failed` comes before `overdue`. `waiting` is before the first copy on a second node, and after a restore. */
   State: 'waiting' | 'ok' | 'failed' | 'overdue'
   Every: string
   /** The node that gets the next copy. */
@@ -12,6 +12,8 @@ export interface StandbyStatus {
   LastNode?: string
   LastTime?: string
   AgeSeconds?: number
+  /** For how long containers were frozen for that copy. */
+  LastFreezeSeconds?: number
   Error?: string
 }
 
@@ -27,7 +29,8 @@ export function standbyStatusOf(record: VolumeStandby, isPrimaryDown: boolean, n
   const { volumes, primaryId, primaryName, targetName, everyMs, error, notice } = record
   const copy = goodCopyOf(record)
   const isOverdue = nowMs >= copyOverdueAtMs(record)
-  const withoutError = isOverdue ? 'overdue' : copy ? 'ok' : 'waiting'
+  const withoutError = isOverdue ? 'overdue' : copy && !copy.isBeforeRestore ? 'ok' : 'waiting'
+  const freeze = copy?.freezes?.recent.at(-1)
   const status: StandbyStatus = {
     State: error === '' ? withoutError : 'failed',
     Every: shortDuration(everyMs * 1e6),
@@ -37,6 +40,7 @@ export function standbyStatusOf(record: VolumeStandby, isPrimaryDown: boolean, n
       LastTime: new Date(copy.momentMs).toISOString(),
       AgeSeconds: Math.max(0, Math.ceil((nowMs - copy.momentMs) / 1000)),
     }),
+    ...(freeze && { LastFreezeSeconds: freeze.pauseMs / 1000 }),
     ...(error !== '' && { Error: error }),
   }
   return { volumes, primary: { id: primaryId, name: primaryName, isDown: isPrimaryDown }, isOverdue, notice, status }

@@ -58,6 +58,8 @@ export interface BackupRequest extends BackupCall {
   beside?: readonly string[]
   /** Creates a missing repository even if this host has used one there before, or the disk seems not to be mounted. */
   forceInit?: boolean
+  /** Gets the time for which containers were frozen. */
+  onCaptured?(pauseMs: number): void
 }
 
 export interface RestoreRequest extends BackupCall {
@@ -69,6 +71,8 @@ export interface RestoreRequest extends BackupCall {
   isAlone?: boolean
   /** Restores these of the backup's volumes instead of all. */
   only?: string[]
+  /** Restores this volume alone, as a new one of that name. The original stays as it is, and may be in use. */
+  as?: string
   allowForeign?: boolean
   /** The volume takes the place of the one that was backed up on another node, and so continues its series. */
   takesOver?: boolean
@@ -78,6 +82,8 @@ export interface RestoreRequest extends BackupCall {
 
 export interface RestoreResult {
   Backup: VolumeBackup
+  /** The host with the new volume, after a restore under another name. */
+  Hostname?: string
   Volumes: {
     Name: string
     /** The volume that now has the former data. */
@@ -112,10 +118,19 @@ export interface RestoredVolumes {
   momentMs: number
 }
 
+/** Says why a stack's secret outlives the stack, or its entry in the file. */
+export function describeKeptSecret(secret: string, volume: string): string {
+  return `secret ${secret} is kept, because it opens the backups of volume ${volume}: "skep secret rm ${secret}" removes it`
+}
+
+/** What a node advises when a task is in the way of a restore. A manager replaces it with the exact command. */
+export const generalStopCommand = 'skep service scale SERVICE=0'
+
 /** Has the credentials in base64. Authorization plugins do not get it. */
 export const credentialsHeader = 'x-skep-credentials'
 
-export type BackupVerb = 'backup' | 'backups' | 'restore'
+/** `restore-as` is a route of its own, because a daemon that ignores `as` would replace the original. */
+export type BackupVerb = 'backup' | 'backups' | 'restore' | 'restore-as'
 
 export function backupPath(volume: string, verb: BackupVerb): string {
   return `/skep/v1/volumes/${encodeURIComponent(volume)}/${verb}`
@@ -123,7 +138,7 @@ export function backupPath(volume: string, verb: BackupVerb): string {
 
 /** The query parameters of the routes, which docs/reference/api-routes.md explains. */
 export type BackupQuery = Partial<
-  Record<'repository' | 'secret' | 'node' | 'at' | 'id' | 'beside', string | undefined> &
+  Record<'repository' | 'secret' | 'node' | 'at' | 'id' | 'as' | 'beside', string | undefined> &
     Record<'init' | 'alone' | 'allowForeign' | 'takeOver' | 'dryRun', boolean | undefined>
 >
 

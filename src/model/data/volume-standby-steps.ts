@@ -66,6 +66,8 @@ export interface StandbyReport {
   originals?: VolumeMark[]
   /** Whether the labels of one of the volumes ask for a standby copy. */
   isLabelled?: boolean
+  /** From `inspect`: for how long a capture may freeze containers. 0 if none runs with the volumes. */
+  pauseMaxMs?: number
   /** The volumes that were made of this record's copies, and that nobody has removed yet. */
   kept?: string[]
   /** The last good copy. It has all writes that are older than `ageMs`, by the standby's own clock. */

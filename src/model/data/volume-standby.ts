@@ -28,6 +28,19 @@ export interface VolumeStandby {
   notice: string
   /** Stored so that its event comes once. */
   isOverdue: boolean
+  /** The last restore of one of the volumes, by the clock of its node. Only a change of it matters. */
+  restoredAtMs?: number
+  /** Set from a round whose freeze ran into its limit until the next good one. */
+  overrun?: FreezeOverrun
+}
+
+export interface FreezeOverrun {
+  primaryId: NodeId
+  atMs: number
+  /** The rounds in a row that have ended like this. */
+  count: number
+  /** The limit of that round. 0 if the node does not report it. */
+  pauseMaxMs: number
 }
 
 /** The last good copy, as far as the store knows. Its node may have a newer one, but never an older one. */
@@ -37,6 +50,12 @@ export interface StandbyCopy {
   volumes: string[]
   /** The copy has all writes from before this time, by the clock of the leader that ordered it. */
   momentMs: number
+  /** Set if a volume has been restored since, so that a promotion would undo the restore. */
+  isBeforeRestore?: boolean
+  /** What the last full comparison has found, and repaired, that earlier rounds had missed. */
+  mismatch?: string
+  /** The freezes of the latest rounds to this node, with this copy's own at the end. */
+  freezes?: { recent: { momentMs: number; pauseMs: number }[] }
 }
 
 /** A volume whose own labels ask for a standby copy, as its node reports it. */
@@ -47,6 +66,15 @@ export interface CopiedVolume {
 
 /** How many of those a node reports. */
 export const copiedVolumesMax = 200
+
+/** A volume whose data a restore has replaced, as its node reports it. */
+export interface RestoredVolume {
+  name: string
+  atMs: number
+}
+
+/** A node reports only the latest of those. */
+export const restoredVolumesMax = 32
 
 /** The copy that outlives the primary. Undefined before the first one, and after the volumes have gone to its node. */
 export function goodCopyOf({ last, primaryId }: VolumeStandby): StandbyCopy | undefined {

@@ -11,4 +11,6 @@ export interface VolumeStatusJson {
   Backup?: BackupStatus
   /** The time of the last good backup, also one that was made by hand with a secret. */
   LastBackupTime?: string
+  /** The name of the secret that opens that backup. */
+  LastBackupSecret?: string
 }

@@ -126,6 +126,7 @@ export const standbyReport = complete<StandbyReport>({
   details: unread,
   originals: maybe(originals),
   isLabelled: maybe(flag),
+  pauseMaxMs: maybe(fraction),
   kept: maybe(texts),
   copy: maybe(complete<NonNullable<StandbyReport['copy']>>({ volumes: texts, ageMs: fraction })),
 })
@@ -149,7 +150,7 @@ export const restoreOrder = complete<RestoreOrder>({
 export const restoreReport = complete<RestoreReport>({ isDone: flag, lacking: maybe(texts), momentMs: maybe(count) })
 
 const progress = { endedMs: fraction, goodMs: fraction, tookMs: fraction, tries: fraction, error: text }
-const madeBackup = { repository: text, series: text, id: text, timeMs: fraction }
+const madeBackup = { repository: text, series: text, id: text, timeMs: fraction, pauseMs: maybe(fraction) }
 
 export const backupOrder = complete<BackupOrder>({
   volume: text,

@@ -3998,6 +3998,9 @@ export namespace skep {
             /** LastBackup timeMs. */
             timeMs: number;
 
+            /** LastBackup pauseMs. */
+            pauseMs?: (number|null);
+
             /**
              * Creates a new LastBackup instance using the specified properties.
              * @param [properties] Properties to set
@@ -4044,6 +4047,9 @@ export namespace skep {
 
                 /** LastBackup timeMs */
                 timeMs?: (number|null);
+
+                /** LastBackup pauseMs */
+                pauseMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4622,6 +4628,12 @@ export namespace skep {
             /** VolumeStandby isOverdue. */
             isOverdue: boolean;
 
+            /** VolumeStandby restoredAtMs. */
+            restoredAtMs?: (number|null);
+
+            /** VolumeStandby overrun. */
+            overrun?: (skep.v1.FreezeOverrun.$Properties|null);
+
             /**
              * Creates a new VolumeStandby instance using the specified properties.
              * @param [properties] Properties to set
@@ -4693,12 +4705,101 @@ export namespace skep {
                 /** VolumeStandby isOverdue */
                 isOverdue?: (boolean|null);
 
+                /** VolumeStandby restoredAtMs */
+                restoredAtMs?: (number|null);
+
+                /** VolumeStandby overrun */
+                overrun?: (skep.v1.FreezeOverrun.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a VolumeStandby. */
             type $Shape = skep.v1.VolumeStandby.$Properties;
+        }
+
+        /**
+         * Properties of a FreezeOverrun.
+         * @deprecated Use skep.v1.FreezeOverrun.$Properties instead.
+         */
+        interface IFreezeOverrun extends skep.v1.FreezeOverrun.$Properties {
+        }
+
+        /** Represents a FreezeOverrun. */
+        class FreezeOverrun {
+
+            /**
+             * Constructs a new FreezeOverrun.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FreezeOverrun.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FreezeOverrun primaryId. */
+            primaryId: string;
+
+            /** FreezeOverrun atMs. */
+            atMs: number;
+
+            /** FreezeOverrun count. */
+            count: number;
+
+            /** FreezeOverrun pauseMaxMs. */
+            pauseMaxMs: number;
+
+            /**
+             * Creates a new FreezeOverrun instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FreezeOverrun instance
+             */
+            static create(properties: skep.v1.FreezeOverrun.$Shape): skep.v1.FreezeOverrun & skep.v1.FreezeOverrun.$Shape;
+            static create(properties?: skep.v1.FreezeOverrun.$Properties): skep.v1.FreezeOverrun;
+
+            /**
+             * Encodes the specified FreezeOverrun message. Does not implicitly {@link skep.v1.FreezeOverrun.verify|verify} messages.
+             * @param message FreezeOverrun message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FreezeOverrun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FreezeOverrun message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FreezeOverrun & skep.v1.FreezeOverrun.$Shape} FreezeOverrun
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FreezeOverrun & skep.v1.FreezeOverrun.$Shape;
+        }
+
+        namespace FreezeOverrun {
+
+            /** Properties of a FreezeOverrun. */
+            interface $Properties {
+
+                /** FreezeOverrun primaryId */
+                primaryId?: (string|null);
+
+                /** FreezeOverrun atMs */
+                atMs?: (number|null);
+
+                /** FreezeOverrun count */
+                count?: (number|null);
+
+                /** FreezeOverrun pauseMaxMs */
+                pauseMaxMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FreezeOverrun. */
+            type $Shape = skep.v1.FreezeOverrun.$Properties;
         }
 
         /**
@@ -4731,6 +4832,15 @@ export namespace skep {
 
             /** StandbyCopy momentMs. */
             momentMs: number;
+
+            /** StandbyCopy isBeforeRestore. */
+            isBeforeRestore?: (boolean|null);
+
+            /** StandbyCopy freezes. */
+            freezes?: (skep.v1.Freezes.$Properties|null);
+
+            /** StandbyCopy mismatch. */
+            mismatch?: (string|null);
 
             /**
              * Creates a new StandbyCopy instance using the specified properties.
@@ -4776,12 +4886,157 @@ export namespace skep {
                 /** StandbyCopy momentMs */
                 momentMs?: (number|null);
 
+                /** StandbyCopy isBeforeRestore */
+                isBeforeRestore?: (boolean|null);
+
+                /** StandbyCopy freezes */
+                freezes?: (skep.v1.Freezes.$Properties|null);
+
+                /** StandbyCopy mismatch */
+                mismatch?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StandbyCopy. */
             type $Shape = skep.v1.StandbyCopy.$Properties;
+        }
+
+        /**
+         * Properties of a Freezes.
+         * @deprecated Use skep.v1.Freezes.$Properties instead.
+         */
+        interface IFreezes extends skep.v1.Freezes.$Properties {
+        }
+
+        /** Represents a Freezes. */
+        class Freezes {
+
+            /**
+             * Constructs a new Freezes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Freezes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Freezes recent. */
+            recent: skep.v1.Freeze.$Properties[];
+
+            /**
+             * Creates a new Freezes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Freezes instance
+             */
+            static create(properties: skep.v1.Freezes.$Shape): skep.v1.Freezes & skep.v1.Freezes.$Shape;
+            static create(properties?: skep.v1.Freezes.$Properties): skep.v1.Freezes;
+
+            /**
+             * Encodes the specified Freezes message. Does not implicitly {@link skep.v1.Freezes.verify|verify} messages.
+             * @param message Freezes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Freezes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Freezes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Freezes & skep.v1.Freezes.$Shape} Freezes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Freezes & skep.v1.Freezes.$Shape;
+        }
+
+        namespace Freezes {
+
+            /** Properties of a Freezes. */
+            interface $Properties {
+
+                /** Freezes recent */
+                recent?: (skep.v1.Freeze.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Freezes. */
+            type $Shape = skep.v1.Freezes.$Properties;
+        }
+
+        /**
+         * Properties of a Freeze.
+         * @deprecated Use skep.v1.Freeze.$Properties instead.
+         */
+        interface IFreeze extends skep.v1.Freeze.$Properties {
+        }
+
+        /** Represents a Freeze. */
+        class Freeze {
+
+            /**
+             * Constructs a new Freeze.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Freeze.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Freeze momentMs. */
+            momentMs: number;
+
+            /** Freeze pauseMs. */
+            pauseMs: number;
+
+            /**
+             * Creates a new Freeze instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Freeze instance
+             */
+            static create(properties: skep.v1.Freeze.$Shape): skep.v1.Freeze & skep.v1.Freeze.$Shape;
+            static create(properties?: skep.v1.Freeze.$Properties): skep.v1.Freeze;
+
+            /**
+             * Encodes the specified Freeze message. Does not implicitly {@link skep.v1.Freeze.verify|verify} messages.
+             * @param message Freeze message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Freeze.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Freeze message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Freeze & skep.v1.Freeze.$Shape} Freeze
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Freeze & skep.v1.Freeze.$Shape;
+        }
+
+        namespace Freeze {
+
+            /** Properties of a Freeze. */
+            interface $Properties {
+
+                /** Freeze momentMs */
+                momentMs?: (number|null);
+
+                /** Freeze pauseMs */
+                pauseMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Freeze. */
+            type $Shape = skep.v1.Freeze.$Properties;
         }
 
         /**
@@ -8057,6 +8312,9 @@ export namespace skep {
             /** NodeDescription copied. */
             copied?: (skep.v1.CopiedVolumes.$Properties|null);
 
+            /** NodeDescription restored. */
+            restored?: (skep.v1.LatestRestores.$Properties|null);
+
             /** NodeDescription proxyProblem. */
             proxyProblem?: (string|null);
 
@@ -8143,6 +8401,9 @@ export namespace skep {
                 /** NodeDescription copied */
                 copied?: (skep.v1.CopiedVolumes.$Properties|null);
 
+                /** NodeDescription restored */
+                restored?: (skep.v1.LatestRestores.$Properties|null);
+
                 /** NodeDescription proxyProblem */
                 proxyProblem?: (string|null);
 
@@ -8217,6 +8478,142 @@ export namespace skep {
 
             /** Shape of a CopiedVolumes. */
             type $Shape = skep.v1.CopiedVolumes.$Properties;
+        }
+
+        /**
+         * Properties of a LatestRestores.
+         * @deprecated Use skep.v1.LatestRestores.$Properties instead.
+         */
+        interface ILatestRestores extends skep.v1.LatestRestores.$Properties {
+        }
+
+        /** Represents a LatestRestores. */
+        class LatestRestores {
+
+            /**
+             * Constructs a new LatestRestores.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LatestRestores.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LatestRestores volumes. */
+            volumes: skep.v1.RestoredVolume.$Properties[];
+
+            /**
+             * Creates a new LatestRestores instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LatestRestores instance
+             */
+            static create(properties: skep.v1.LatestRestores.$Shape): skep.v1.LatestRestores & skep.v1.LatestRestores.$Shape;
+            static create(properties?: skep.v1.LatestRestores.$Properties): skep.v1.LatestRestores;
+
+            /**
+             * Encodes the specified LatestRestores message. Does not implicitly {@link skep.v1.LatestRestores.verify|verify} messages.
+             * @param message LatestRestores message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LatestRestores.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LatestRestores message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LatestRestores & skep.v1.LatestRestores.$Shape} LatestRestores
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LatestRestores & skep.v1.LatestRestores.$Shape;
+        }
+
+        namespace LatestRestores {
+
+            /** Properties of a LatestRestores. */
+            interface $Properties {
+
+                /** LatestRestores volumes */
+                volumes?: (skep.v1.RestoredVolume.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LatestRestores. */
+            type $Shape = skep.v1.LatestRestores.$Properties;
+        }
+
+        /**
+         * Properties of a RestoredVolume.
+         * @deprecated Use skep.v1.RestoredVolume.$Properties instead.
+         */
+        interface IRestoredVolume extends skep.v1.RestoredVolume.$Properties {
+        }
+
+        /** Represents a RestoredVolume. */
+        class RestoredVolume {
+
+            /**
+             * Constructs a new RestoredVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestoredVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoredVolume name. */
+            name: string;
+
+            /** RestoredVolume atMs. */
+            atMs: number;
+
+            /**
+             * Creates a new RestoredVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestoredVolume instance
+             */
+            static create(properties: skep.v1.RestoredVolume.$Shape): skep.v1.RestoredVolume & skep.v1.RestoredVolume.$Shape;
+            static create(properties?: skep.v1.RestoredVolume.$Properties): skep.v1.RestoredVolume;
+
+            /**
+             * Encodes the specified RestoredVolume message. Does not implicitly {@link skep.v1.RestoredVolume.verify|verify} messages.
+             * @param message RestoredVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestoredVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoredVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestoredVolume & skep.v1.RestoredVolume.$Shape} RestoredVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestoredVolume & skep.v1.RestoredVolume.$Shape;
+        }
+
+        namespace RestoredVolume {
+
+            /** Properties of a RestoredVolume. */
+            interface $Properties {
+
+                /** RestoredVolume name */
+                name?: (string|null);
+
+                /** RestoredVolume atMs */
+                atMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoredVolume. */
+            type $Shape = skep.v1.RestoredVolume.$Properties;
         }
 
         /**

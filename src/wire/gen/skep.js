@@ -6040,6 +6040,15 @@ export const skep = $root.skep = (() => {
             LastBackup.prototype.series = "";
             LastBackup.prototype.id = "";
             LastBackup.prototype.timeMs = 0;
+            LastBackup.prototype.pauseMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LastBackup.prototype, "_pauseMs", {
+                get: $util.oneOfGetter($oneOfFields = ["pauseMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             LastBackup.create = function(properties) {
                 return new LastBackup(properties);
@@ -6062,6 +6071,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.id);
                 if (message.timeMs != null && !$Object.is(message.timeMs, 0))
                     writer.uint32(41).double(message.timeMs);
+                if (message.pauseMs != null)
+                    writer.uint32(81).double(message.pauseMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6138,6 +6149,13 @@ export const skep = $root.skep = (() => {
                                 message.timeMs = value;
                             else
                                 delete message.timeMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 1)
+                                break;
+                            message.pauseMs = reader.double();
+                            message._pauseMs = "pauseMs";
                             continue;
                         }
                     }
@@ -6992,6 +7010,16 @@ export const skep = $root.skep = (() => {
             VolumeStandby.prototype.error = "";
             VolumeStandby.prototype.notice = "";
             VolumeStandby.prototype.isOverdue = false;
+            VolumeStandby.prototype.restoredAtMs = null;
+            VolumeStandby.prototype.overrun = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeStandby.prototype, "_restoredAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["restoredAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             VolumeStandby.create = function(properties) {
                 return new VolumeStandby(properties);
@@ -7032,6 +7060,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(98).string(message.notice);
                 if (message.isOverdue != null && message.isOverdue !== false)
                     writer.uint32(104).bool(message.isOverdue);
+                if (message.restoredAtMs != null)
+                    writer.uint32(161).double(message.restoredAtMs);
+                if (message.overrun != null)
+                    $root.skep.v1.FreezeOverrun.encode(message.overrun, writer.uint32(170).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7174,6 +7206,19 @@ export const skep = $root.skep = (() => {
                                 delete message.isOverdue;
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 1)
+                                break;
+                            message.restoredAtMs = reader.double();
+                            message._restoredAtMs = "restoredAtMs";
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            message.overrun = $root.skep.v1.FreezeOverrun.decode(reader, reader.size(), $undefined, _depth + 1, message.overrun);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7194,6 +7239,128 @@ export const skep = $root.skep = (() => {
             return VolumeStandby;
         })();
 
+        v1.FreezeOverrun = (function() {
+
+            const FreezeOverrun = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FreezeOverrun.prototype.primaryId = "";
+            FreezeOverrun.prototype.atMs = 0;
+            FreezeOverrun.prototype.count = 0;
+            FreezeOverrun.prototype.pauseMaxMs = 0;
+
+            FreezeOverrun.create = function(properties) {
+                return new FreezeOverrun(properties);
+            };
+
+            FreezeOverrun.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.primaryId != null && message.primaryId !== "")
+                    writer.uint32(10).string(message.primaryId);
+                if (message.atMs != null && !$Object.is(message.atMs, 0))
+                    writer.uint32(17).double(message.atMs);
+                if (message.count != null && message.count !== 0)
+                    writer.uint32(24).uint32(message.count);
+                if (message.pauseMaxMs != null && !$Object.is(message.pauseMaxMs, 0))
+                    writer.uint32(33).double(message.pauseMaxMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FreezeOverrun.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FreezeOverrun();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.primaryId = value;
+                            else
+                                delete message.primaryId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.pauseMaxMs = value;
+                            else
+                                delete message.pauseMaxMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FreezeOverrun;
+        })();
+
         v1.StandbyCopy = (function() {
 
             const StandbyCopy = function (properties) {
@@ -7208,6 +7375,23 @@ export const skep = $root.skep = (() => {
             StandbyCopy.prototype.nodeName = "";
             StandbyCopy.prototype.volumes = $util.emptyArray;
             StandbyCopy.prototype.momentMs = 0;
+            StandbyCopy.prototype.isBeforeRestore = null;
+            StandbyCopy.prototype.freezes = null;
+            StandbyCopy.prototype.mismatch = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StandbyCopy.prototype, "_isBeforeRestore", {
+                get: $util.oneOfGetter($oneOfFields = ["isBeforeRestore"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StandbyCopy.prototype, "_mismatch", {
+                get: $util.oneOfGetter($oneOfFields = ["mismatch"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             StandbyCopy.create = function(properties) {
                 return new StandbyCopy(properties);
@@ -7229,6 +7413,12 @@ export const skep = $root.skep = (() => {
                         writer.uint32(26).string(message.volumes[i]);
                 if (message.momentMs != null && !$Object.is(message.momentMs, 0))
                     writer.uint32(33).double(message.momentMs);
+                if (message.isBeforeRestore != null)
+                    writer.uint32(80).bool(message.isBeforeRestore);
+                if (message.freezes != null)
+                    $root.skep.v1.Freezes.encode(message.freezes, writer.uint32(90).fork(), _depth + 1).ldelim();
+                if (message.mismatch != null)
+                    writer.uint32(98).string(message.mismatch);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7297,6 +7487,26 @@ export const skep = $root.skep = (() => {
                                 delete message.momentMs;
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            message.isBeforeRestore = reader.bool();
+                            message._isBeforeRestore = "isBeforeRestore";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.freezes = $root.skep.v1.Freezes.decode(reader, reader.size(), $undefined, _depth + 1, message.freezes);
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.mismatch = reader.stringVerify();
+                            message._mismatch = "mismatch";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7315,6 +7525,191 @@ export const skep = $root.skep = (() => {
             };
 
             return StandbyCopy;
+        })();
+
+        v1.Freezes = (function() {
+
+            const Freezes = function (properties) {
+                this.recent = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Freezes.prototype.recent = $util.emptyArray;
+
+            Freezes.create = function(properties) {
+                return new Freezes(properties);
+            };
+
+            Freezes.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.recent != null && message.recent.length)
+                    for (let i = 0; i < message.recent.length; ++i)
+                        $root.skep.v1.Freeze.encode(message.recent[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Freezes.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Freezes();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.recent && message.recent.length))
+                                message.recent = [];
+                            message.recent.push($root.skep.v1.Freeze.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Freezes;
+        })();
+
+        v1.Freeze = (function() {
+
+            const Freeze = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Freeze.prototype.momentMs = 0;
+            Freeze.prototype.pauseMs = 0;
+
+            Freeze.create = function(properties) {
+                return new Freeze(properties);
+            };
+
+            Freeze.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.momentMs != null && !$Object.is(message.momentMs, 0))
+                    writer.uint32(9).double(message.momentMs);
+                if (message.pauseMs != null && !$Object.is(message.pauseMs, 0))
+                    writer.uint32(17).double(message.pauseMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Freeze.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Freeze();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.momentMs = value;
+                            else
+                                delete message.momentMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.pauseMs = value;
+                            else
+                                delete message.pauseMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Freeze;
         })();
 
         v1.HttpCertificate = (function() {
@@ -12341,6 +12736,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.spaceProblem = null;
             NodeDescription.prototype.peerPort = null;
             NodeDescription.prototype.copied = null;
+            NodeDescription.prototype.restored = null;
             NodeDescription.prototype.proxyProblem = null;
 
             let $oneOfFields;
@@ -12436,6 +12832,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.CopiedVolumes.encode(message.copied, writer.uint32(370).fork(), _depth + 1).ldelim();
                 if (message.proxyProblem != null)
                     writer.uint32(402).string(message.proxyProblem);
+                if (message.restored != null)
+                    $root.skep.v1.LatestRestores.encode(message.restored, writer.uint32(442).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12615,6 +13013,12 @@ export const skep = $root.skep = (() => {
                             message.copied = $root.skep.v1.CopiedVolumes.decode(reader, reader.size(), $undefined, _depth + 1, message.copied);
                             continue;
                         }
+                    case 55: {
+                            if (wireType !== 2)
+                                break;
+                            message.restored = $root.skep.v1.LatestRestores.decode(reader, reader.size(), $undefined, _depth + 1, message.restored);
+                            continue;
+                        }
                     case 50: {
                             if (wireType !== 2)
                                 break;
@@ -12727,6 +13131,191 @@ export const skep = $root.skep = (() => {
             };
 
             return CopiedVolumes;
+        })();
+
+        v1.LatestRestores = (function() {
+
+            const LatestRestores = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            LatestRestores.prototype.volumes = $util.emptyArray;
+
+            LatestRestores.create = function(properties) {
+                return new LatestRestores(properties);
+            };
+
+            LatestRestores.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.RestoredVolume.encode(message.volumes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            LatestRestores.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.LatestRestores();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.RestoredVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LatestRestores;
+        })();
+
+        v1.RestoredVolume = (function() {
+
+            const RestoredVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RestoredVolume.prototype.name = "";
+            RestoredVolume.prototype.atMs = 0;
+
+            RestoredVolume.create = function(properties) {
+                return new RestoredVolume(properties);
+            };
+
+            RestoredVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.atMs != null && !$Object.is(message.atMs, 0))
+                    writer.uint32(17).double(message.atMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RestoredVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RestoredVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RestoredVolume;
         })();
 
         v1.CopiedVolume = (function() {

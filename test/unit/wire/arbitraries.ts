@@ -331,6 +331,9 @@ export const anyNode = record<Node>(
         spaceProblem: text,
         proxyProblem: text,
         peerPort: small,
+        restored: record<NonNullable<NonNullable<Node['description']>['restored']>>({
+          volumes: list(record<{ name: string; atMs: number }>({ name: text, atMs: small })),
+        }),
         copied: record<NonNullable<NonNullable<Node['description']>['copied']>>({
           volumes: list(record<{ name: string; everyMs: number }>({ name: text, everyMs: small })),
         }),
@@ -346,6 +349,7 @@ export const anyNode = record<Node>(
       },
       'containerFieldMax',
       'copied',
+      'restored',
       'csi',
       'tls',
       'dataPathAddress',

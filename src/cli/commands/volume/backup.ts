@@ -3,7 +3,7 @@ import { humanSize } from '#base/byte-size.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { BackupOptions } from '#client/volume-backups.js'
-import type { BackupMessage, BackupProgress, VolumeBackup } from '#model/data/volume-backup.js'
+import type { BackupMessage, BackupProgress, RestoreResult, VolumeBackup } from '#model/data/volume-backup.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -95,6 +95,7 @@ export const restore = verb({
   details: [
     'Restores all volumes of the backup, or none. No container may run with them.',
     'Their present data is kept aside. The tasks that use them follow to --node.',
+    'With --as, it restores this volume alone as a new one, while the original stays in use.',
   ].join('\n'),
   usage: 'VOLUME',
   minArgs: 1,
@@ -103,6 +104,7 @@ export const restore = verb({
     ...accessFlags,
     'allow-foreign': flag.bool('Allow a backup of another swarm or host'),
     alone: flag.bool("Leave the backup's other volumes as they are"),
+    as: flag.string('Restore as a new volume of this name, beside the original'),
     at: flag.string('Take the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
     from: flag.string(repositoryHelp),
     id: flag.string('Take this backup'),
@@ -112,10 +114,13 @@ export const restore = verb({
   async run({ context, args: [volume = ''], flags }) {
     if (flags.id === '') throw invalid('--id is empty: name a backup, or leave it out for the last one')
     const at = flags.at === undefined ? undefined : timeQuery(flags.at, context.clock.nowMs())
-    const choice = { at, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
+    const choice = { at, as: flags.as, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
     const options = { ...(await readAccess(flags.from, flags)), ...choice }
     const onProgress = progressOf(context, volume, flags.quiet)
-    const { Backup: used, Volumes: restored } = await context.api.volumes.backups.restore(volume, options, onProgress)
+    const result = await context.api.volumes.backups.restore(volume, options, onProgress)
+    if (flags.as !== undefined)
+      return void context.stdout.write(escapeInLines(describeNewVolume(volume, flags.as, result)))
+    const { Backup: used, Volumes: restored } = result
     const names = restored.map(({ Name }) => Name)
     const left = volumeNames(used).filter((name) => !names.includes(name))
     const lines = [
@@ -131,6 +136,17 @@ export const restore = verb({
     context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
   },
 })
+
+function describeNewVolume(volume: string, name: string, { Backup: used, Hostname: host }: RestoreResult): string {
+  const id = shortBackupId(used)
+  const others = volumeNames(used).filter((other) => other !== volume)
+  return [
+    `Restored ${volume} as the new volume ${name} on ${host}, from backup ${id}, as of ${used.Time}.\n`,
+    ...others.map(
+      (other) => `${other} is in that backup too: restore it with --id ${id} and --as for the same moment.\n`,
+    ),
+  ].join('')
+}
 
 async function readAccess(
   repository: string | undefined,

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { planNextShare, type CheckRecord } from '#agent/data/backups/repository-checks.js'
 import { chooseBackup, type StoredBackup } from '#agent/data/backups/snapshots.js'
 import { findUnmountedDisk } from '#agent/data/backups/unmounted-disk.js'
 import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
@@ -38,6 +39,18 @@ describe('the repository of backups', () => {
     const fstab = '# /dev/a /srv ext4\n/dev/b / ext4 rw\nproc /proc proc rw\nnas:/x /no\\040disk/ nfs rw\n'
     const found = ['/no disk/backups', '/no disks', '/srv/a', '/proc/a'].map((path) => findUnmountedDisk(fstab, path))
     assert.deepEqual(found, ['/no disk', undefined, undefined, undefined])
+  })
+})
+
+describe('the share of a repository that a check reads', () => {
+  it('covers all of a growing repository in turn, within 30 days', () => {
+    let record: CheckRecord | undefined
+    const shares = [2.5e9, 1e12, 1e12, 1e12].map((bytes) => {
+      record = planNextShare(record, bytes, 0)
+      assert.ok(record.nextMs > 12 * 3_600_000 && record.nextMs < 24 * 3_600_000)
+      return `${record.part}/${record.parts}`
+    })
+    assert.deepEqual(shares, ['1/3', '2/3', '3/3', '1/30'])
   })
 })
 

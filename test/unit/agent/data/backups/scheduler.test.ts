@@ -57,6 +57,24 @@ describe("the scheduler of a host's backups", () => {
     assert.equal(stateOf(), 'ok')
   })
 
+  it('does not retry a backup whose freeze ran into the limit', async () => {
+    host.error = 'the copy of volume data was given up after a pause of 30s'
+    await clock.advance(6 * hourMs)
+    assert.deepEqual([host.calls, stateOf()], [['backup data'], 'failed'])
+  })
+
+  it('fails and forgets nothing while the repository is damaged', async () => {
+    host.checkError = 'the repository is damaged'
+    await clock.advance(6 * hourMs)
+    assert.deepEqual(
+      [host.calls, stateOf(), host.scheduler.statusOf('data')?.Damaged],
+      [['backup data'], 'failed', true],
+    )
+    host.checkError = undefined
+    await clock.advance(24 * hourMs)
+    assert.deepEqual([host.calls.at(-1), stateOf()], ['forget data 7', 'ok'])
+  })
+
   it('runs two at once, never one volume twice, and lets each have its turn', async () => {
     host.backupMs = 10 * minuteMs
     for (const volume of ['data', 'logs', 'mail']) await label({ 'skep.backup.schedule': '* * * * *' }, volume)

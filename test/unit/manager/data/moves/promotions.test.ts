@@ -261,6 +261,15 @@ describe('the automatic promotion of a standby copy', () => {
     assertTakenOver()
   })
 
+  it('does not undo a restore', async () => {
+    await standby.deploy(stopping('auto'))
+    standby.stalled.add('receive')
+    await standby.reportRestore('n1', 'data')
+    await lose('n1')
+    await standby.pass(120_000)
+    assert.deepEqual(swarm.moves, [])
+  })
+
   it('waits the whole time again under a new leader', async () => {
     await standby.deploy(stopping('auto'))
     await lose('n1')

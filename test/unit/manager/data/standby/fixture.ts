@@ -116,6 +116,16 @@ export class StandbyFixture implements AsyncDisposable {
     })
   }
 
+  /** Has the node report that it has restored the volume just now. */
+  async reportRestore(id: string, name: string): Promise<void> {
+    const { manager } = this.swarm
+    const restored = { volumes: [{ name, atMs: manager.clock.nowMs() }] }
+    await manager.setNode(id, (node) => ({
+      ...node,
+      description: { ...must(node.description, 'it has reported'), restored },
+    }))
+  }
+
   /** The loop starts again, with nothing but the store. */
   replaceLeader(): void {
     void this.loop?.[Symbol.asyncDispose]()

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { standbyMetrics } from '#daemon/metrics/standby-metrics.js'
+import { mismatchFaults } from '#manager/monitoring/problems/round-faults.js'
 import { describeStandbyFault, standbyStatusOf } from '#model/data/standby-status.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { StandbyFixture, twoCopies, withLabels } from './fixture.js'
@@ -38,6 +39,29 @@ describe('the loop for standby copies', () => {
     await swarm.deploy('db', { ...settings, constraints: ['node.id!=n2'] })
     await standby.pass(5_000)
     assert.deepEqual([standby.holders, describeFault()], [['n3'], ''])
+  })
+
+  it('makes a copy at once after a restore, and drops a round from before it', async () => {
+    await standby.deploy(withLabels({ ...twoCopies, 'skep.copy-every': '1h' }))
+    standby.asked.length = 0
+    standby.stalled.add('receive')
+    for (const captures of [1, 2]) {
+      await standby.reportRestore('n1', 'data')
+      await standby.pass(4_000)
+      assert.deepEqual([countOf('n1 capture'), standby.record.last?.isBeforeRestore], [captures, true])
+    }
+    standby.stalled.clear()
+    await standby.pass(60_000)
+    assert.deepEqual([countOf('n1 capture'), standby.record.last?.isBeforeRestore], [2, undefined])
+  })
+
+  it('has a problem for as long as a node reports that a full comparison found a difference', async () => {
+    standby.node('n1').mismatch = 'one file differed'
+    await standby.deploy()
+    assert.match(mismatchFaults(swarm.manager.store.view())[0]?.message ?? '', /not exact: one file differed/)
+    standby.node('n1').mismatch = undefined
+    await standby.pass(60_000)
+    assert.deepEqual(mismatchFaults(swarm.manager.store.view()), [])
   })
 
   it('never overlaps rounds, and shows a copy that is overdue with its age', async () => {

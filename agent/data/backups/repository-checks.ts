@@ -1,0 +1,63 @@
+import type { Clock } from '#base/clock.js'
+import { internal } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import { damagedRepositoryText } from '#model/data/backup-status.js'
+import type { ResticRepository } from './repository.js'
+
+/** How far this host has come in reading a repository back, by the repository's name. */
+export interface CheckRecord {
+  /** The share that was read last, as in restic's `--read-data-subset=part/parts`. */
+  part: number
+  parts: number
+  /** When the next share is due. */
+  nextMs: number
+  /** Whether the last check has passed. If not, the next one reads the same share. */
+  isSound: boolean
+}
+
+export interface CheckDeps {
+  checks: Bucket<CheckRecord>
+  clock: Clock
+}
+
+/** Downloads can cost money. So a day reads this much, or more if the whole would take over `partsMax` days. */
+const dailyBytes = 1e9
+const partsMax = 30
+/** A little less than a day, so that each run of a daily schedule reads a share. */
+const dayMs = 20 * 3_600_000
+
+/** Checks that the repository has all that its backups refer to, and reads the next share of the data if that is due. */
+export async function checkRepository({ checks, clock }: CheckDeps, repository: ResticRepository): Promise<void> {
+  const old = checks.get(repository.name)
+  const nowMs = clock.nowMs()
+  // A time that is more than a day away comes from a clock that was ahead.
+  const isDue = !old || nowMs >= old.nextMs || old.nextMs > nowMs + dayMs
+  const record = old && !(isDue && old.isSound) ? old : planNextShare(old, await measureBytes(repository), nowMs)
+  const share = `--read-data-subset=${record.part}/${record.parts}`
+  // The lock of a check would keep out all backups and restores. Without it, another host's prune looks like damage.
+  let end = await repository.attempt(['check', '--no-lock', record.isSound ? '--with-cache' : share])
+  if (end.code !== 0) end = await repository.attemptUnlocked(['check', share])
+  if (!record.isSound || end.code !== 0) await checks.put(repository.name, { ...record, isSound: end.code === 0 })
+  if (end.code === 0) return
+  if (/repository contains errors|LoadIndex returned errors/.test(end.messages))
+    throw internal(`${damagedRepositoryText} (${repository.name}): ${end.messages}`)
+  throw repository.explain('check the repository', end)
+}
+
+/** The number of parts changes only between two passes, so that each pass leaves nothing out. */
+export function planNextShare(old: CheckRecord | undefined, bytes: number, nowMs: number): CheckRecord {
+  const [part, parts] =
+    old && old.part < old.parts
+      ? [old.part + 1, old.parts]
+      : [1, Math.min(partsMax, Math.max(1, Math.ceil(bytes / dailyBytes)))]
+  return { part, parts, nextMs: nowMs + dayMs * Math.min(1, bytes / parts / dailyBytes), isSound: false }
+}
+
+/** Infinite if restic cannot tell. The check then says why. */
+async function measureBytes(repository: ResticRepository): Promise<number> {
+  let bytes = Infinity
+  await repository.attempt(['stats', '--json', '--no-lock', '--mode', 'raw-data'], {
+    onJson: (value) => (bytes = (value as { total_size?: number }).total_size ?? bytes),
+  })
+  return bytes
+}
