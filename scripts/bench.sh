@@ -15,6 +15,7 @@
 #   npm run bench -- at-rest --peer 0.2.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
+#   npm run bench -- standby --peer 0.2.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
 #   npm run bench -- thousand scale --peer 0.2.0        compared with that release, built from the git history

@@ -54,6 +54,7 @@ import { benchService } from './service.js'
 import { probed, SkepEngine } from './skep-engine.js'
 import { benchStack } from './stack.js'
 import { benchStalls } from './stalls.js'
+import { benchStandby } from './standby.js'
 import { benchStats } from './stats.js'
 import { benchNodeUsage, benchUsage } from './usage.js'
 import { benchSwarmPull } from './swarm-pull.js'
@@ -97,6 +98,8 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'http-changes': (context) => benchHttpChanges(context, resolve(values.daemon)),
   move: (context) => benchMove(context, resolve(values.daemon)),
   backup: (context) => benchBackup(context, resolve(values.daemon)),
+  standby: (context) =>
+    benchStandby(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),
   rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   wake: (context) => benchWake(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
@@ -163,9 +166,10 @@ async function main(): Promise<void> {
   const context = { scale, say: (line: string) => void process.stderr.write(`-- ${line}\n`) }
   const machine = machineFacts()
 
-  // `at-rest` runs the earlier daemon itself, because no earlier release has that bench.
-  const ofRelease = positionals.filter((name) => name !== 'at-rest')
-  const needsRelease = release !== undefined && wanted.some((name) => name !== 'at-rest')
+  // These run the earlier daemon themselves, because no earlier release has them.
+  const selfCompared = ['at-rest', 'standby']
+  const ofRelease = positionals.filter((name) => !selfCompared.includes(name))
+  const needsRelease = release !== undefined && wanted.some((name) => !selfCompared.includes(name))
   const earlier = !needsRelease ? [] : await measureRelease(release, argsForRelease(ofRelease), context.say)
   const own: Figure[] = []
   const onEngines = wanted.filter((name) => name in engineBenches)
