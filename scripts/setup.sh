@@ -103,6 +103,8 @@ if [ $with_long = 1 ] || [ $with_bench = 1 ]; then need chromium chromium; fi
 if [ $with_long = 1 ]; then
   need libnss3-tools certutil
   need unbound /usr/sbin/unbound
+  need mariadb-server-core /usr/sbin/mariadbd
+  need mariadb-client-core mariadb
 fi
 if [ $with_host = 1 ]; then
   need qemu-system-x86 qemu-system-x86_64
