@@ -8,7 +8,7 @@
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- stack --peer docker                20 services on three hosts: the first deployment, and an update of all
-#   npm run bench -- http-cpu                           CPU per request of the HTTP proxy, beside HAProxy by hand and Traefik
+#   npm run bench -- http-cpu                           CPU per request of the HTTP proxy with each HAProxy, beside 0.2.0, HAProxy by hand and Traefik
 #   npm run bench -- http-routes http-changes           a new route beside 1,000 names; requests lost while the swarm changes
 #   npm run bench -- wake --peer docker                 from a sleeping service to its first answer, beside a scale from 0 to 1
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules

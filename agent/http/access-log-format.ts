@@ -3,17 +3,18 @@ import type { HttpLogEntry } from '#model/http-log.js'
 import { routeField } from './proxy-maps.js'
 
 /**
- * The end in milliseconds, `ROUTE,SERVICE`, task, status, milliseconds in all and for the answer's body, termination
+ * The end in milliseconds, `ROUTE,SERVICE`, the task of each attempt with `+` between, status, milliseconds in all and for the answer's body, termination
  * state, client, bytes received and sent, method, name and path (configuration.txt, section 8.2.6). A value that does
  * not exist is `-`, `-1` or `<NOSRV>`. The client chooses the last three, so HAProxy may cut a long line there.
  */
 export const accessLogFormat = (client: string): string =>
-  `%[date(0,ms)] %[${routeField('logged')}] %s %ST %Ta %Td %ts %[${client}] %U %B %HM %[var(txn.host),bytes(0,255),json] %HPO`
+  `%[date(0,ms)] %[${routeField('logged')}] %[var(txn.tasks)] %ST %Ta %Td %ts %[${client}] %U %B %HM %[var(txn.host),bytes(0,255),json] %HPO`
 
-const head = /(\d+) (\S+) (\S+) (-?\d+) (-?\d+) (-?\d+) (\S\S) /y
+const head = /(\d+) (\S+) ([^\s/]+)(?:\/(\S\S))? (-?\d+) (-?\d+) (-?\d+) (\S\S) /y
 const rest = /^(\S+) (\d+) (\d+) (\S*) ?(.*?) ?(\S*)$/s
 /** The status that nginx logs for a client that left. */
-const clientLeftStatus = 499
+export const clientLeftStatus = 499
+const noTasks: readonly string[] = []
 
 /** The start of a line, which is all that the figures need. */
 export interface LoggedRequest {
@@ -21,6 +22,8 @@ export interface LoggedRequest {
   /** `ROUTE,SERVICE`, or `-`. */
   target: string
   taskId: string
+  /** The tasks of the earlier attempts. */
+  failedTaskIds: readonly string[]
   status: number
   latencyMs: number
   durationMs: number
@@ -34,25 +37,35 @@ export function parseRequest(text: string, offset: number): LoggedRequest | unde
   head.lastIndex = offset
   const fields = head.exec(text) as string[] | null
   if (!fields) return undefined
-  const server = fields[3] ?? ''
-  // A request over HTTP/2 that HAProxy cannot parse is reset without a status.
-  const status = fields[7] === 'PR' && Number(fields[4]) < 100 ? 400 : Number(fields[4])
-  const durationMs = Math.max(0, Number(fields[5]))
-  const bodyMs = Number(fields[6])
-  const termination = fields[7] ?? ''
+  const tasks = fields[3] ?? ''
+  const lastOffset = tasks.lastIndexOf('+') + 1
+  const taskId = isTask(tasks.slice(lastOffset)) ? tasks.slice(lastOffset) : ''
+  const durationMs = Math.max(0, Number(fields[6]))
+  const bodyMs = Number(fields[7])
+  const termination = fields[4] ?? fields[8] ?? ''
+  const status = Number(fields[5]) < 100 ? missingStatus(termination) : Number(fields[5])
   // HAProxy logs 400 or 503 for a client that left before the answer's headers.
-  const hasClientLeft = termination[0] === 'C' && bodyMs < 0 && server !== '<NOSRV>'
+  const hasClientLeft = termination[0] === 'C' && bodyMs < 0 && taskId !== ''
   return {
     timeMs: Number(fields[1]),
     target: fields[2] ?? '',
-    taskId: server[0] === '<' ? '' : server,
-    status: hasClientLeft || status < 100 || termination === 'CC' ? clientLeftStatus : status,
+    taskId,
+    failedTaskIds: lastOffset === 0 ? noTasks : tasks.split('+').slice(0, -1).filter(isTask),
+    status: hasClientLeft || termination === 'CC' ? clientLeftStatus : status,
     latencyMs: Math.max(0, durationMs - Math.max(0, bodyMs)),
     durationMs,
     termination,
     restOffset: head.lastIndex,
   }
 }
+
+/** HAProxy sends no status for a request over HTTP/2 that it cannot parse, nor 2.6 for an upload that a task breaks off. */
+function missingStatus(termination: string): number {
+  if (termination === 'PR') return 400
+  return /^s/i.test(termination) ? 502 : clientLeftStatus
+}
+
+const isTask = (field: string): boolean => field !== '-' && field[0] !== '<'
 
 export function splitTarget(target: string): { route: string; serviceId: string } {
   const [route = '', serviceId] = target.split(',')
@@ -78,6 +91,7 @@ export function completeEntry(request: LoggedRequest, line: string): HttpLogEntr
     Route: route,
     ServiceID: serviceId,
     TaskID: request.taskId,
+    ...(request.failedTaskIds.length > 0 && { FailedTaskIDs: [...request.failedTaskIds] }),
     Termination: request.termination,
   }
 }

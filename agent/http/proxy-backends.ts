@@ -21,6 +21,7 @@ export type Protocol = `${'h1' | 'h2'}${'' | '-tls'}`
 export interface Server {
   /** The address, and the arguments that cannot change at run time. */
   target: string
+  /** The number of its turns in a round. */
   weight: number
 }
 
@@ -80,13 +81,13 @@ export function serversOf({ port, protocol }: Pool, tasks: readonly ProxyTask[])
 
 /**
  * A server that HAProxy 2.6 adds at run time keeps no connection unless it gets `pool-max-conn`. Idle connections are
- * closed soon, because a task that stops waits for them.
+ * closed soon, because a task that stops waits for them. With `port`, a check is a plain connection, without TLS.
  * Each HTTP/2 request has a connection of its own. HAProxy stops reading a connection while one stream's buffer is full,
  * so a large request and a large answer on a shared one would each hold up the window update that the other waits for.
  * `add server` refuses `max-reuse`, but a connection is reused only for an equal `sni`, which is never sent without TLS.
  */
 export const serverArguments = (address: string, port: number, protocol: Protocol): string =>
-  `${address.includes(':') ? `[${address}]` : address}:${port} pool-max-conn -1 pool-purge-delay 250ms${protocolArguments[protocol]}`
+  `${address.includes(':') ? `[${address}]` : address}:${port} port ${port} pool-max-conn -1 pool-purge-delay 250ms${protocolArguments[protocol]}`
 
 /** Tasks mostly sign their own certificates, and only the swarm decides who has a task's address. */
 const protocolArguments: Record<Protocol, string> = {
@@ -106,13 +107,48 @@ const compressionLines = [
   ].map((types) => `  compression type ${types}`),
 ]
 
+/**
+ * Only `use-server` leads to a server without weight (see proxy-attempts.ts). A failed connection causes a check, and a
+ * task that fails it is passed over until it passes one. Other tasks are hardly ever checked.
+ */
+export const taskArguments =
+  'weight 0 check observe layer4 error-limit 1 on-error fastinter inter 24h fastinter 100 downinter 500 rise 1 fall 1'
+
+/**
+ * Further arguments for HTTP/2, from HAProxy 3.0 on. Later versions ignore `sni` without TLS. They also take a request
+ * for sent before its connection is made, so a refusal looks like a missing answer, which then has to cause a check too.
+ */
+export const argumentsSince3 = (target: string): string =>
+  target.includes(' proto h2') ? ' pool-conn-name uuid observe layer7' : ''
+
+export const relaySocket = 'unix@run/relay.sock'
+/** The first servers of each backend. With only one, HAProxy would pause before its retry. No task's ID has a dot. */
+export const relayServers = ['relay.1', 'relay.2']
+
+function serverLines(name: string, { target }: Server): string[] {
+  const line = `  server ${name} ${target} ${taskArguments}`
+  const more = argumentsSince3(target)
+  return more === '' ? [line] : ['.if version_atleast(3.0)', line + more, '.else', line, '.endif']
+}
+
+/** See proxy-no-answer.ts. HAProxy 2.6 skips inherited rules of this kind once it has waited for data. */
+const noAnswerLines = `.if version_before(3.0)
+  tcp-response inspect-delay 24d
+  tcp-response content accept if !{ var(txn.sent) -m found } || { status -m found }
+  tcp-response content lua.no_answer
+.endif
+`
+
 /** The configuration of a slot. Both backends inherit their rules from the main file. */
 export function renderBackends(slot: number, servers: Servers, compresses: boolean): string {
   const lines = [
     ...(compresses ? compressionLines : []),
-    '  use-server %[var(txn.task)] if { var(txn.task) -m found }',
-    ...[...servers].map(([name, { target, weight }]) => `  server ${name} ${target} weight ${weight}`),
+    '  use-server %[var(txn.tasks),field(-1,+)] if TRUE',
+    ...relayServers.map(
+      (name) => `  server ${name} ${relaySocket} send-proxy-v2 proxy-v2-options unique-id pool-max-conn 0`,
+    ),
+    ...[...servers].flatMap(([name, server]) => serverLines(name, server)),
   ].join('\n')
   const [kept, fresh] = backendNames(slot)
-  return `backend ${kept} from kept\n${lines}\nbackend ${fresh} from fresh\n${lines}\n`
+  return `backend ${kept} from kept\n${lines}\nbackend ${fresh} from fresh\n${lines}\n${noAnswerLines}`
 }

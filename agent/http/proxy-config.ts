@@ -1,7 +1,13 @@
 import { idleTimeoutDefaultMs } from '#model/http-route.js'
 import { headerBytesDefault } from '#model/http-settings.js'
+import {
+  attemptScript,
+  attemptScriptFile,
+  attemptSettings,
+  freshAttemptRules,
+  relaySections,
+} from './proxy-attempts.js'
 import { frontend, type FrontendInput } from './proxy-frontend.js'
-import { holdRule, holdScript, holdScriptFile } from './proxy-hold.js'
 import { loginScript, loginScriptFile, withLoginSections } from './proxy-logins.js'
 import { idOf } from './proxy-maps.js'
 import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
@@ -45,7 +51,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       'ssl-load-extra-files none',
       // The default of 64 kB limits an upload over HTTP/2 to 1.3 MB/s at a round trip of 50 ms.
       'tune.h2.initial-window-size 524288',
-      `lua-load ${holdScriptFile}`,
+      `lua-load ${attemptScriptFile}`,
       `lua-load ${wakeScriptFile}`,
       `lua-load ${loginScriptFile}`,
     ]),
@@ -58,11 +64,17 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
         `server current unix@run/handover-${scheme}.sock send-proxy-v2`,
       ]),
     ),
+    ...relaySections(),
     section('defaults kept', [...backendSettings(), 'http-reuse always']),
-    section('defaults fresh', [...backendSettings(), 'http-reuse never', 'option http-server-close']),
+    section('defaults fresh', [
+      ...backendSettings(),
+      ...freshAttemptRules,
+      'http-reuse never',
+      'option http-server-close',
+    ]),
   ]
   const body = withLoginSections(sections, input.users).join('\n')
-  const id = idOf(body + input.compressingSlots.join() + loginScript + holdScript + wakeScript)
+  const id = idOf(body + input.compressingSlots.join() + loginScript + attemptScript + wakeScript)
   return { id, text: `${section('global', [`description ${id}`])}\n${body}` }
 }
 
@@ -81,14 +93,7 @@ function commonSettings(idleTimeoutMs: number): string[] {
 function backendSettings(): string[] {
   return [
     ...commonSettings(idleTimeoutDefaultMs),
-    holdRule,
-    'balance roundrobin',
-    // Concurrent requests share the turns, so a retry may meet a dead task again.
-    'retries 20',
-    'option redispatch 1',
-    'retry-on conn-failure empty-response',
-    // The idempotent methods of RFC 9110, section 9.2.2. A failed connection is tried again for any method.
-    'http-request disable-l7-retry unless { method GET HEAD OPTIONS PUT DELETE }',
+    ...attemptSettings,
     ...['server', 'tunnel'].map(
       (side) => `http-request set-timeout ${side} var(txn.timeout) if { var(txn.timeout) -m found }`,
     ),

@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { namesIn, readIfPresent } from '#sys/files.js'
+import { attemptScript, attemptScriptFile } from './proxy-attempts.js'
 import { renderBackends, type Servers } from './proxy-backends.js'
 import {
   certificateDirectory,
@@ -8,7 +9,6 @@ import {
   type CertificateFile,
   type CertificateFiles,
 } from './proxy-certificates.js'
-import { holdScript, holdScriptFile } from './proxy-hold.js'
 import { loginScript, loginScriptFile } from './proxy-logins.js'
 import { mapFiles, mapNames } from './proxy-maps.js'
 import type { ProxyPlan } from './proxy-plan.js'
@@ -45,7 +45,7 @@ export class ProxyFiles {
     }
     if (slotCount !== this.slotCount) this.prune(backendDirectory, (name) => Number.parseInt(name, 10) < slotCount)
     this.slotCount = slotCount
-    this.update(holdScriptFile, holdScript, () => holdScript)
+    this.update(attemptScriptFile, attemptScript, () => attemptScript)
     this.update(loginScriptFile, loginScript, () => loginScript)
     this.update(wakeScriptFile, wakeScript, () => wakeScript)
     for (const name of mapNames) {

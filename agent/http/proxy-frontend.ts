@@ -1,4 +1,5 @@
 import { accessLogFormat } from './access-log-format.js'
+import { answeringTask, attemptIdLine, isRepeatable } from './proxy-attempts.js'
 import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
 import { clientAddressOf, clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
@@ -57,6 +58,7 @@ export function frontend(input: FrontendInput): string {
     ...['http', 'https'].map((scheme) => `bind unix@run/handover-${scheme}.sock mode 600 accept-proxy name ${scheme}`),
     'log global',
     `log-format "${accessLogFormat(client)}"`,
+    attemptIdLine,
     'option http-ignore-probes',
     'option idle-close-on-response',
     // An idle client keeps no HTTP/2 connection to a task, because a task that stops waits for its connections.
@@ -77,9 +79,9 @@ export function frontend(input: FrontendInput): string {
     '.if version_atleast(2.9)',
     'http-request set-timeout client var(txn.timeout) if { var(txn.timeout) -m found }',
     '.endif',
-    `http-response add-header set-cookie "${stickyCookie}=%s; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" if { var(txn.cookie_path) -m found } !{ srv_name,strcmp(txn.task) eq 0 }`,
+    `http-response add-header set-cookie "${stickyCookie}=%[${answeringTask}]; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" if { var(txn.cookie_path) -m found } !{ ${answeringTask},strcmp(txn.task) eq 0 }`,
     ...responseHeaderRules(input.headerNames).map((rule) => `http-after-response ${rule}`),
-    `use_backend %[${routeField('readingBackend')}] if routed { method GET HEAD OPTIONS }`,
+    `use_backend %[${routeField('readingBackend')}] if routed ${isRepeatable}`,
     `use_backend %[${routeField('otherBackend')}] if routed`,
     'use_backend handover-https if tls',
     'default_backend handover-http',

@@ -1,5 +1,4 @@
 import { backendNames, type Pool, type Servers } from './proxy-backends.js'
-import { mapFiles } from './proxy-maps.js'
 import type { ProxyState } from './proxy-state.js'
 
 /**
@@ -40,18 +39,3 @@ export function planHolds(
   }
   return { deadlines, entries }
 }
-
-export const holdScriptFile = 'hold.lua'
-
-/** HAProxy's queue holds no request for a backend without servers. An old worker hears of no new server. */
-export const holdScript = `local held = Map.new("${mapFiles.held}", Map._str)
-core.register_action("hold", { "http-req" }, function(txn)
-  local backend = txn.f:be_name()
-  while core.now().sec < tonumber(held:lookup(backend) or 0) and txn.sf:stopping() == "0" do
-    core.msleep(20)
-  end
-end)
-`
-
-/** The rule for backends. */
-export const holdRule = `http-request lua.hold if { be_name,map_str(${mapFiles.held}) -m found }`

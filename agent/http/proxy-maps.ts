@@ -16,6 +16,8 @@ export const mapFiles = {
   ordered: 'ordered.map',
   /** The IDs of the services whose requests wait for the daemon's answer. */
   sleepers: 'sleepers.map',
+  /** The tasks of each slot, in the order in which they get requests. */
+  turns: 'turns.map',
   /** `name/path/` to the fields of the route. The longest prefix wins. */
   routes: 'routes.map',
   /** The backends whose requests wait for a server, with the end of the wait. */
@@ -29,7 +31,7 @@ export const mapFiles = {
 export type MapName = keyof typeof mapFiles
 export const mapNames = Object.keys(mapFiles) as MapName[]
 export type ProxyMaps = Record<MapName, ReadonlyMap<string, string>>
-export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'ordered' | 'sleepers'>
+export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'turns' | 'ordered' | 'sleepers'>
 
 /** The fields of an entry of the map of routes, separated by `|`. */
 const routeFields = [

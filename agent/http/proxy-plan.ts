@@ -7,6 +7,7 @@ import { planHolds, type Holds } from './proxy-hold.js'
 import { buildMaps, isSafeRoute, type ProxyMaps, type RouteMaps } from './proxy-maps.js'
 import { sleeperEntries } from './proxy-sleep.js'
 import type { ProxyState } from './proxy-state.js'
+import { turnEntries } from './proxy-turns.js'
 import { buildUserLists } from './proxy-users.js'
 
 /** A state in HAProxy's terms. */
@@ -84,6 +85,7 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
     node,
     ordered,
     held: holds.entries,
+    turns: turnEntries(servers, previous),
     sleepers: sleeperEntries(state, previous?.maps.sleepers),
   }
   return { state, main, routing, servers, holds, maps, certificates, users }

@@ -6,7 +6,7 @@ export const section = (heading: string, lines: readonly string[]): string =>
 export const hasFlag = (...names: (keyof typeof routeFlags)[]): string =>
   `{ var(txn.flags) -m sub ${names.map((name) => routeFlags[name]).join(' ')} }`
 
-const pages = {
+export const pages = {
   400: 'The request is malformed, or its path is ambiguous.',
   401: 'This page needs a user name and a password.',
   403: 'This page is not open to your address.',

@@ -1,6 +1,14 @@
 import { X509Certificate } from 'node:crypto'
 import type { Clock } from '#base/clock.js'
-import { backendNames, protocolInKey, serverArguments, type Server, type Servers } from './proxy-backends.js'
+import {
+  argumentsSince3,
+  backendNames,
+  protocolInKey,
+  relayServers,
+  serverArguments,
+  taskArguments,
+  type Server,
+} from './proxy-backends.js'
 import {
   certificateListFile,
   defaultCertificateFile,
@@ -13,6 +21,8 @@ import { runCommands, sendCommands, type Command } from './runtime-api.js'
 
 /** HAProxy 2.6 would delete a server under a request that waits to connect to it again. */
 const deleteServerAfterMs = 15_000
+/** A worker has the weights in its map of turns. */
+type Servers = ReadonlyMap<string, Pick<Server, 'target'>>
 const noServers: Servers = new Map()
 
 interface WorkerDeps {
@@ -23,6 +33,7 @@ interface WorkerDeps {
 interface Contents {
   /** The ID of the main file. */
   mainId: string
+  majorVersion: number
   slotCount: number
   maps: ProxyMaps
   /** The servers that get requests, by backend. */
@@ -59,6 +70,7 @@ export class ProxyWorker {
     const maps = Object.fromEntries(mapNames.map((name, index) => [name, parseMap(entries[index] ?? '')]))
     return new ProxyWorker(deps, {
       mainId: /^description: (.*)$/im.exec(info)?.[1] ?? '',
+      majorVersion: Number(/^Version: (\d+)/m.exec(info)?.[1]),
       slotCount: backends.match(/^k\d+$/gm)?.length ?? 0,
       maps: maps as Record<MapName, Map<string, string>>,
       ...parseServers(servers, maps.slots ?? new Map(), deps.clock.monotonicMs()),
@@ -132,23 +144,20 @@ export class ProxyWorker {
   }
 
   private diffServers(plan: ProxyPlan): Changes {
-    const { servers, retired, slotCount } = this.contents
+    const { servers, retired, slotCount, majorVersion } = this.contents
     const changes: Changes = { additions: [], removals: [] }
     for (let slot = 0; slot < slotCount; slot++) {
       const wanted = plan.servers.get(slot) ?? noServers
       for (const backend of backendNames(slot)) {
         const present = servers.get(backend) ?? noServers
         if (present === wanted) continue
-        for (const [name, { target, weight }] of wanted) {
+        for (const [name, { target }] of wanted) {
+          if (present.get(name)?.target === target) continue
           const server = `${backend}/${name}`
-          const setWeight = { line: `set server ${server} weight ${weight}` }
-          if (present.get(name)?.target === target) {
-            if (present.get(name)?.weight !== weight) changes.additions.push(setWeight)
-            continue
-          }
+          const line = `add server ${server} ${target} ${taskArguments}${majorVersion < 3 ? '' : argumentsSince3(target)}`
           if (retired.get(server)?.target === target) retired.delete(server)
-          else changes.additions.push({ line: `add server ${server} ${target}`, success: /New server registered/ })
-          changes.additions.push(setWeight, { line: `set server ${server} state ready` })
+          else changes.additions.push({ line, success: /New server registered/ })
+          changes.additions.push({ line: `enable health ${server}` }, { line: `set server ${server} state ready` })
         }
         for (const [name, { target }] of present) {
           if (wanted.has(name)) continue
@@ -196,8 +205,7 @@ interface Changes {
 }
 
 function areSameServers(present: Servers, wanted: Servers): boolean {
-  for (const [name, { target, weight }] of wanted)
-    if (present.get(name)?.target !== target || present.get(name)?.weight !== weight) return false
+  for (const [name, { target }] of wanted) if (present.get(name)?.target !== target) return false
   return present.size === wanted.size
 }
 
@@ -231,19 +239,22 @@ function parseServers(
   nowMs: number,
 ): Pick<Contents, 'servers' | 'retired'> {
   const protocols = new Map([...slots].map(([key, slot]) => [Number(slot), protocolInKey(key)]))
-  const servers = new Map<string, Map<string, Server>>()
+  const servers = new Map<string, Map<string, { target: string }>>()
   const retired: Contents['retired'] = new Map()
   for (const line of answer.split('\n')) {
     const columns = line.split(' ')
-    const [, backend = '', , name = '', address = '', operationalState, adminState, weight] = columns
+    const [, backend = '', , name = '', address = '', , adminState, weight] = columns
     if (!/^[kf]\d+$/.test(backend)) continue
+    const isRelay = relayServers.includes(name)
+    const isUntouched = adminState === '0' && weight === (isRelay ? '1' : '0')
+    if (isRelay && isUntouched) continue
     const slot = Number(backend.slice(1))
     const target = serverArguments(address, Number(columns[18]), protocols.get(slot) ?? 'h1')
-    // A server that is not running (state 2), or that is drained, gets no requests whatever its weight is.
-    const share = operationalState === '2' && adminState === '0' ? Number(weight) : 0
+    // A server that somebody has drained or weighted matches no plan. One that has failed its check does.
+    const server = { target: isUntouched ? target : '' }
     // The lowest bit is maintenance that a command has set.
-    if (Number(adminState) & 1) retired.set(`${backend}/${name}`, { slot, target, sinceMs: nowMs })
-    else servers.set(backend, (servers.get(backend) ?? new Map<string, Server>()).set(name, { target, weight: share }))
+    if (Number(adminState) & 1 && !isRelay) retired.set(`${backend}/${name}`, { slot, target, sinceMs: nowMs })
+    else servers.set(backend, (servers.get(backend) ?? new Map<string, typeof server>()).set(name, server))
   }
   return { servers, retired }
 }

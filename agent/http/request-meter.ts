@@ -14,7 +14,7 @@ import {
   type TaskLoad,
 } from '#model/request-figures.js'
 import { usagePeriodMinMs } from '#model/usage.js'
-import { parseRequest, splitTarget, type LoggedRequest } from './access-log-format.js'
+import { clientLeftStatus, parseRequest, splitTarget, type LoggedRequest } from './access-log-format.js'
 import { accessLogBytesMax, type AccessLog } from './access-log.js'
 import { sampleWorkers, type WorkerSample } from './worker-samples.js'
 
@@ -40,7 +40,7 @@ interface MeterRecord {
 /** The requests of one route at one task. */
 interface Tally {
   /** Those that are in no batch yet. */
-  counts: RouteCounts
+  counts: Required<RouteCounts>
   /** The sums of those since the last report. */
   recent: { requests: number; failures: number; latencyMs: number }
 }
@@ -118,8 +118,10 @@ export class RequestMeter {
     if (batch && batch.position !== this.record.reportedBytes) this.save({ reportedBytes: batch.position })
   }
 
-  private count({ target, taskId, status, latencyMs }: LoggedRequest, isRecent: boolean): void {
-    const { counts, recent } = this.tallies.get(target)?.get(taskId) ?? this.addTally(target, taskId)
+  private count({ target, taskId, failedTaskIds, status, latencyMs }: LoggedRequest, isRecent: boolean): void {
+    for (const failed of failedTaskIds) this.tallyOf(target, failed).counts.passedOn++
+    const { counts, recent } = this.tallyOf(target, taskId)
+    if (status === clientLeftStatus) counts.abandoned++
     const statusClass = Math.min(failedClass, Math.floor(status / 100) - 1)
     counts.byStatusClass[statusClass] = (counts.byStatusClass[statusClass] ?? 0) + 1
     counts.latencyMs += latencyMs
@@ -129,8 +131,13 @@ export class RequestMeter {
     if (statusClass === failedClass) recent.failures++
   }
 
-  private addTally(target: string, taskId: string): Tally {
-    const tally = { counts: { ...splitTarget(target), taskId, ...noCounts() }, recent: emptyRecentSums() }
+  private tallyOf(target: string, taskId: string): Tally {
+    const known = this.tallies.get(target)?.get(taskId)
+    if (known) return known
+    const tally = {
+      counts: { ...splitTarget(target), taskId, ...noCounts(), passedOn: 0, abandoned: 0 },
+      recent: emptyRecentSums(),
+    }
     getOrCreate(this.tallies, target, () => new Map<string, Tally>()).set(taskId, tally)
     return tally
   }

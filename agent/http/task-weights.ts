@@ -1,8 +1,9 @@
 import type { CanaryRow } from '#model/canary.js'
 import type { ProxyTask } from './proxy-state.js'
 
-/** HAProxy's highest weight of a server. */
+/** Each unit of a weight is an entry in the proxy's map of turns, so the search ends at the first good ones. */
 const weightMax = 256
+const relativeErrorMax = 0.005
 
 /** Weighs the tasks so that the canary's get its percentage of the requests together, as nearly as whole weights can. */
 export function withCanaryWeights(tasks: readonly ProxyTask[], { weight, taskIds }: CanaryRow): readonly ProxyTask[] {
@@ -12,7 +13,7 @@ export function withCanaryWeights(tasks: readonly ProxyTask[], { weight, taskIds
   const others = serving.length - canaries
   if (canaries === 0 || others === 0) return tasks
   let best = { canary: 1, other: 1, error: Infinity }
-  for (let other = 1; other <= weightMax; other++) {
+  for (let other = 1; other <= weightMax && best.error > weight * relativeErrorMax; other++) {
     const exact = (other * others * weight) / (canaries * (100 - weight))
     const canary = Math.min(weightMax, Math.max(1, Math.round(exact)))
     const error = Math.abs((100 * canary * canaries) / (canary * canaries + other * others) - weight)

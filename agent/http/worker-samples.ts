@@ -23,11 +23,14 @@ export async function sampleWorkers(directory: string, clock: Clock): Promise<Wo
       const answer = await askMaster(directory, `@!${pid} show sess; @!${pid} show info`, clock)
       const dropped = /^DroppedLogs: (\d+)/m.exec(answer)?.[1]
       if (dropped === undefined) throw unavailable(`HAProxy's worker ${pid} has not answered`)
-      // A request that an old worker passes on has another backend there, so it counts once.
-      const requests = Array.from(answer.matchAll(/ be=[kf](\d+) srv=([\w-]*)/g), ([, slot, taskId = '']) => ({
-        slot: Number(slot),
-        taskId,
-      }))
+      // A request that an old worker passes on has another backend there, and one that is relayed counts at the relay.
+      const requests = Array.from(
+        answer.matchAll(/ be=[kf](\d+) srv=(?!relay\.)([\w-]*)/g),
+        ([, slot, taskId = '']) => ({
+          slot: Number(slot),
+          taskId,
+        }),
+      )
       return { pid, droppedLines: Number(dropped), requests }
     }),
   )

@@ -18,6 +18,8 @@ export interface HttpLogEntry {
   Route: string
   ServiceID: string
   TaskID: string
+  /** The tasks that had their turn before, and did not accept the request or gave no answer. */
+  FailedTaskIDs?: string[]
   /** The first two letters of HAProxy's "session state at disconnection": `--` for a normal end. */
   Termination: string
 }

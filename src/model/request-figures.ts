@@ -18,6 +18,10 @@ export interface RouteCounts extends RequestCounts {
   serviceId: string
   /** Empty for the requests that reached no task. */
   taskId: string
+  /** The attempts that the task did not accept or answer, and after which the request went on. They are in no class. */
+  passedOn?: number
+  /** The requests in `4xx` whose client left before the task answered. */
+  abandoned?: number
 }
 
 /** The present traffic. The loads of several tasks or proxies add up. */
@@ -55,6 +59,15 @@ export const noLoad = (): RequestLoad => ({ open: 0, perSecond: 0, failedPerSeco
 export const requestsOf = ({ byStatusClass }: RequestCounts): number => byStatusClass.reduce((sum, n) => sum + n, 0)
 
 export const failuresOf = ({ byStatusClass }: RequestCounts): number => byStatusClass[failedClass] ?? 0
+
+/** The counts for the task, for which each attempt without an answer is a failure. Those of a route say what clients got. */
+export function attemptCounts({ byStatusClass, latencyMs, passedOn = 0, abandoned = 0 }: RouteCounts): RequestCounts {
+  const changes: Record<string, number> = { '4xx': -abandoned, '5xx': abandoned + passedOn }
+  return {
+    byStatusClass: statusClasses.map((name, at) => Math.max(0, (byStatusClass[at] ?? 0) + (changes[name] ?? 0))),
+    latencyMs,
+  }
+}
 
 export function addCounts(sum: RequestCounts, counts: RequestCounts): void {
   sum.byStatusClass = sum.byStatusClass.map((count, at) => count + (counts.byStatusClass[at] ?? 0))

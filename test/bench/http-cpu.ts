@@ -1,13 +1,27 @@
 import type { ChildProcess } from 'node:child_process'
-import { existsSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { must } from '#base/assert.js'
+import { execOk } from '#sys/exec.js'
 import { startSwarm } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { repositoryRoot } from '../lab/lab-paths.js'
 import type { Lab } from '../lab/lab.js'
 import { busyboxArchive } from '../support/busybox-image.js'
+import { earlierDaemon, isInHistory } from '../support/earlier-release.js'
 import { eventually } from '../support/eventually.js'
+import { copyHaproxy, haproxyDirectory, otherHaproxys } from '../support/haproxy.js'
 import { createRoutedService, proxyPids, waitForRoute } from '../support/http-lab.js'
 import { issueCertificate } from '../support/issue-certificate.js'
 import { nginxImage } from '../support/nginx-image.js'
@@ -17,12 +31,13 @@ import type { Figure } from './report.js'
 import { rounded, summarise } from './statistics.js'
 
 const name = 'app.internal'
-const rounds = 3
-const usualSeconds = 3
+const rounds = 5
+const usualSeconds = 1
 const traefikPath = join(repositoryRoot, '.cache/traefik/bin/traefik')
 
 interface Proxy {
   name: string
+  lab: Lab
   ports: { http: number; https: number }
   pids: () => number[]
 }
@@ -34,21 +49,52 @@ const loads = [
 ] as const
 
 /**
- * The CPU time for a request on 16 kept connections to nginx: of skep's proxy and skepd together, of an HAProxy with a
- * short configuration that writes the same log to a file, and of Traefik with its access log.
+ * The CPU time for a request on 16 kept connections to nginx, with each HAProxy: of skep's proxy and skepd together, of
+ * release 0.2.0, of an HAProxy with a short configuration that writes the same log, and of Traefik with its access log.
  */
 export async function benchHttpCpu(context: BenchContext, daemon: string): Promise<Figure[]> {
-  const lab = await startSwarm({ hosts: 1, managers: 1, daemon: [daemon], flags: ['--log-level', 'info'] })
-  const children: ChildProcess[] = []
+  const folder = mkdtempSync(join(tmpdir(), 'skep-haproxy-'))
   try {
+    chmodSync(folder, 0o755)
+    const usualPath = `${process.env['PATH']}:/usr/sbin`
+    const unpacked = otherHaproxys.filter((other) => existsSync(haproxyDirectory(other)))
+    const figures: Figure[] = []
+    for (const path of [usualPath, ...unpacked.map((other) => `${copyHaproxy(other, folder)}:${usualPath}`)])
+      figures.push(...(await benchHaproxy(context, daemon, `PATH=${path}`)))
+    return figures
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/** Measures with the HAProxy that the setting of PATH leads to. */
+async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: string): Promise<Figure[]> {
+  const version = /version (\d+\.\d+)/.exec(await execOk('env', [pathSetting, 'haproxy', '-v']))?.[1]
+  const labs: Lab[] = []
+  const children: ChildProcess[] = []
+  const startSkep = async (title: string, command: string[]): Promise<Proxy> => {
+    const lab = await startSwarm({
+      hosts: 1,
+      managers: 1,
+      daemon: ['env', pathSetting, ...command],
+      flags: ['--log-level', 'info'],
+    })
+    labs.push(lab)
+    await startService(lab)
     const host = lab.host(1)
-    const address = await startServers(lab)
-    const daemonPids = [host.daemon?.pid ?? -1]
-    const own = {
-      name: 'skep',
+    return {
+      name: title,
+      lab,
       ports: { http: 80, https: 443 },
-      pids: () => [...proxyPids(host), ...daemonPids],
+      pids: () => [...proxyPids(host), host.daemon?.pid ?? -1],
     }
+  }
+  try {
+    const own = await startSkep('skep', [daemon])
+    const { lab } = own
+    const host = lab.host(1)
+    const address = await startContainer(host)
+    const daemonPids = [host.daemon?.pid ?? -1]
     const { pem, keyPem } = await issueCertificate(name, await issueCertificate('authority'))
     writeFileSync(join(lab.folder, 'site.pem'), `${pem}\n${keyPem}`)
     const start = (program: string, args: string[], log: string): (() => number[]) => {
@@ -62,27 +108,31 @@ export async function benchHttpCpu(context: BenchContext, daemon: string): Promi
       return () => [child.pid ?? -1]
     }
     const others: Proxy[] = [
+      ...(isInHistory('0.2.0') ? [await startSkep('0.2.0', await earlierDaemon('0.2.0'))] : []),
       {
         name: 'HAProxy by hand',
+        lab,
         ports: { http: 8080, https: 8443 },
-        pids: start('haproxy', haproxyArgs(lab, address), 'haproxy.log'),
+        pids: start('env', [pathSetting, 'haproxy', ...haproxyArgs(lab, address)], 'haproxy.log'),
       },
     ]
     if (existsSync(traefikPath))
       others.push({
         name: 'Traefik',
+        lab,
         ports: { http: 9080, https: 9443 },
         pids: start(traefikPath, traefikArgs(lab, address), 'traefik.log'),
       })
     else context.say('http-cpu: Traefik is missing; scripts/setup.sh --bench installs it where micromamba exists')
-    for (const { ports } of [own, ...others]) await waitForRoute(lab, host, `https://${name}:${ports.https}/`)
+    for (const proxy of [own, ...others])
+      await waitForRoute(proxy.lab, proxy.lab.host(1), `https://${name}:${proxy.ports.https}/`)
     await eventually('HAProxy writes its log', () => statSync(join(lab.folder, 'haproxy.log')).size > 0)
 
     // The first requests also compile skepd's code for the log.
-    for (const proxy of [own, ...others]) await measure(lab, proxy, loads[0], repetitions(context, usualSeconds))
+    for (const proxy of [own, ...others]) await measure(proxy, loads[0], repetitions(context, usualSeconds))
     const figures: Figure[] = []
     for (const load of loads) {
-      const subject = `${load.method} by ${load.scheme.toUpperCase()}`
+      const subject = `HAProxy ${version}, ${load.method} by ${load.scheme.toUpperCase()}`
       context.say(`http-cpu: ${subject}`)
       const samples = new Map([own, ...others].map((proxy): [Proxy, number[]] => [proxy, []]))
       const shares: number[] = []
@@ -90,7 +140,7 @@ export async function benchHttpCpu(context: BenchContext, daemon: string): Promi
       for (let round = 0; round < rounds; round++)
         for (const [proxy, values] of samples) {
           const [daemonBeforeMs, allBeforeMs] = [cpuMs(daemonPids), cpuMs(own.pids())]
-          values.push(await measure(lab, proxy, load, repetitions(context, usualSeconds)))
+          values.push(await measure(proxy, load, repetitions(context, usualSeconds)))
           if (proxy === own) shares.push((cpuMs(daemonPids) - daemonBeforeMs) / (cpuMs(own.pids()) - allBeforeMs))
         }
       const share = rounded(100 * summarise(shares).median)
@@ -110,30 +160,28 @@ export async function benchHttpCpu(context: BenchContext, daemon: string): Promi
   } finally {
     for (const child of children) child.kill('SIGKILL')
     // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
-    await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
+    for (const lab of labs) await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
   }
 }
 
-/** Starts nginx as a service for skep's proxy, and as a container for the others. Returns the container's address. */
-async function startServers(lab: Lab): Promise<string> {
+async function startService(lab: Lab): Promise<void> {
   const host = lab.host(1)
   const archive = join(lab.folder, 'nginx.tar')
   writeFileSync(archive, await busyboxArchive([await nginxImage('nginx:1', '1')]))
   await host.docker('load', '-q', '-i', archive)
   await host.docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
   await createRoutedService(host, 'app', `${name}=80 https=optional`, '--no-healthcheck', 'nginx:1')
+}
+
+/** Starts nginx for the other proxies, and returns its address. */
+async function startContainer(host: LabHost): Promise<string> {
   await host.docker('run', '-d', '--no-healthcheck', '--name', 'plain', 'nginx:1')
-  await waitForRoute(lab, host, `http://${name}/`)
   return host.docker('inspect', '--format', '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}', 'plain')
 }
 
 /** Returns the proxy's CPU time for 1,000 requests. */
-async function measure(
-  lab: Lab,
-  proxy: Proxy,
-  { method, scheme }: (typeof loads)[number],
-  seconds: number,
-): Promise<number> {
+async function measure(proxy: Proxy, { method, scheme }: (typeof loads)[number], seconds: number): Promise<number> {
+  const { lab } = proxy
   const script = join(lab.folder, 'wrk.lua')
   writeFileSync(script, method === 'POST' ? 'wrk.method = "POST"\nwrk.body = string.rep("x", 200)\n' : '')
   const url = `${scheme}://${lab.host(1).ipv4}:${proxy.ports[scheme]}/`

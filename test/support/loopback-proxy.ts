@@ -109,7 +109,7 @@ export class LoopbackProxy {
   }
 
   async listen(id: string, server: Server): Promise<ProxyTask> {
-    const address = `127.0.3.${++this.serverCount}`
+    const address = `127.${Math.floor(this.serverCount / 250)}.3.${(this.serverCount++ % 250) + 1}`
     server.on('connection', (socket) => this.scope.defer(() => socket.destroy()))
     await once(server.listen(this.taskPort, address), 'listening')
     this.scope.defer(() => server.close())

@@ -6,6 +6,7 @@ import { runsAtLeast } from '#model/release.js'
 import {
   addCounts,
   addLoad,
+  attemptCounts,
   failuresOf,
   noCounts,
   noLoad,
@@ -77,7 +78,7 @@ export class RequestFigures {
       if (getOrCreate(routes, service.id, () => new Set(routeAddressesOf(service))).has(entry.route))
         addCounts(getOrCreate(totals.byRoute, entry.route, noCounts), entry)
       if (view.get('task', entry.taskId)?.serviceId === service.id)
-        addCounts(getOrCreate(this.tasks, entry.taskId, noCounts), entry)
+        addCounts(getOrCreate(this.tasks, entry.taskId, noCounts), attemptCounts(entry))
     }
     const valid = loads.filter(
       ({ serviceId, open, perSecond, failedPerSecond, latencyMsPerSecond }) =>

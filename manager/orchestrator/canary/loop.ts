@@ -168,7 +168,7 @@ function countRequests(watch: Watch, tasks: readonly Task[], view: RequestsView)
 
 /**
  * `nowMs` is undefined while the time stands still. It begins again when a task ends: the proxies send the requests of a
- * canary that crashes to other tasks, so none of them fails.
+ * canary that crashes to other tasks, so few of them fail.
  */
 function countTime(watch: Watch, wanted: readonly Task[], nowMs: number | undefined, { timeMs }: CanaryLimits): void {
   const { figures, watchedAtMs } = watch

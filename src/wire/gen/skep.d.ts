@@ -26594,6 +26594,12 @@ export namespace skep {
             /** RouteCounts latencyMs. */
             latencyMs: number;
 
+            /** RouteCounts passedOn. */
+            passedOn: number;
+
+            /** RouteCounts abandoned. */
+            abandoned: number;
+
             /**
              * Creates a new RouteCounts instance using the specified properties.
              * @param [properties] Properties to set
@@ -26640,6 +26646,12 @@ export namespace skep {
 
                 /** RouteCounts latencyMs */
                 latencyMs?: (number|null);
+
+                /** RouteCounts passedOn */
+                passedOn?: (number|null);
+
+                /** RouteCounts abandoned */
+                abandoned?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

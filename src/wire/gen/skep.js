@@ -40387,6 +40387,8 @@ export const skep = $root.skep = (() => {
             RouteCounts.prototype.taskId = "";
             RouteCounts.prototype.byStatusClass = $util.emptyArray;
             RouteCounts.prototype.latencyMs = 0;
+            RouteCounts.prototype.passedOn = 0;
+            RouteCounts.prototype.abandoned = 0;
 
             RouteCounts.create = function(properties) {
                 return new RouteCounts(properties);
@@ -40409,6 +40411,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).uint32s(message.byStatusClass);
                 if (message.latencyMs != null && !$Object.is(message.latencyMs, 0))
                     writer.uint32(41).double(message.latencyMs);
+                if (message.passedOn != null && message.passedOn !== 0)
+                    writer.uint32(48).uint32(message.passedOn);
+                if (message.abandoned != null && message.abandoned !== 0)
+                    writer.uint32(56).uint32(message.abandoned);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40490,6 +40496,24 @@ export const skep = $root.skep = (() => {
                                 message.latencyMs = value;
                             else
                                 delete message.latencyMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.passedOn = value;
+                            else
+                                delete message.passedOn;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.abandoned = value;
+                            else
+                                delete message.abandoned;
                             continue;
                         }
                     }

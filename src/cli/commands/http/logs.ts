@@ -89,6 +89,7 @@ function formatLine(entry: NodeLogEntry & { ServiceName: string }): string {
     `${entry.LatencyMs}ms`,
     entry.TaskID === '' ? service : `${service}.${shortId(entry.TaskID)}`,
     ...explainRefusal(entry),
+    ...(entry.FailedTaskIDs ?? []).map((id) => `(no answer from ${service}.${shortId(id)})`),
   ]
   return `${fields.join(' ')}\n`
 }

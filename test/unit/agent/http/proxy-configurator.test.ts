@@ -53,10 +53,10 @@ describe('the configurator of the proxy', () => {
     const { configurator } = proxy
     await proxy.serve(route, [two], { certificates: [await certificateFor('a.test')] })
     assert.equal(await configurator.findDrift(), undefined)
-    const ofServer = ['state maint', 'state drain', 'weight 0', 'addr 127.0.3.99'].map(
+    const ofServer = ['state maint', 'state drain', 'weight 1', 'addr 127.0.3.99'].map(
       (change) => `set server k0/two ${change}`,
     )
-    for (const line of [...ofServer, 'clear map routes.map']) {
+    for (const line of [...ofServer, 'disable server k0/relay.1', 'clear map routes.map']) {
       await proxy.command(line)
       assert.match((await configurator.findDrift()) ?? '', /backend k0|routes\.map/, line)
       await configurator.restore()
@@ -112,11 +112,11 @@ describe('the configurator of the proxy', () => {
     assert.ok(new Set(clientPorts).size < clientPorts.length, 'each request had a connection of its own')
   })
 
-  it('writes one file when one task changes', async () => {
+  it('writes the file of one slot when one task changes', async () => {
     await serveMany(50)
     const inodes = () =>
       readdirSync(proxy.directory, { recursive: true, encoding: 'utf8' })
-        .filter((name) => !name.endsWith('held.map'))
+        .filter((name) => !['held.map', 'turns.map'].includes(name))
         .map((name) => `${name} ${statSync(join(proxy.directory, name)).ino}`)
     const before = new Set(inodes())
     await proxy.apply({ tasks: new Map([...proxy.state.tasks, ['s7', [two]]]) })

@@ -308,6 +308,18 @@ describe('traffic through the proxy', () => {
       assert.deepEqual([(await held).task, (await held).bytes], ['two', 1_000_000])
     })
 
+    it('holds a request through a reload', async () => {
+      const [one, two] = [await proxy.startTask('one'), await proxy.startTask('two')]
+      proxy.clock.setWall(Date.now() - proxy.clock.nowMs())
+      await proxy.serve(route, [one])
+      await proxy.serve(route, [{ ...one, isServing: false }])
+      const held = proxy.echo('a.test', post)
+      await awaitHeld()
+      await reload()
+      await proxy.serve(route, [two])
+      assert.equal((await held).task, 'two')
+    })
+
     it('holds requests also if the daemon has restarted meanwhile', async () => {
       const [one, two] = [await proxy.startTask('one'), await proxy.startTask('two')]
       proxy.clock.setWall(Date.now() - proxy.clock.nowMs())

@@ -9,6 +9,7 @@ import { AccessLog, accessLogFile } from '#agent/http/access-log.js'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { RequestMeter } from '#agent/http/request-meter.js'
 import type { HttpLogEntry, HttpLogQuery } from '#model/http-log.js'
+import { attemptCounts } from '#model/request-figures.js'
 import { eventually } from '../../../support/eventually.js'
 import { LoopbackProxy } from '../../../support/loopback-proxy.js'
 
@@ -40,6 +41,11 @@ describe('the access log and the request figures of a proxy', function () {
     (await meter.measure()).loads
       .flatMap((load) => (load.open > 0 ? `${load.serviceId}/${load.taskId} ${load.open}` : []))
       .join()
+  /** Each task with its classes for the route, and for itself. */
+  const readCounts = async (meter: RequestMeter): Promise<string[]> =>
+    (await meter.measure()).counts.map((row) =>
+      [row.taskId, row.byStatusClass, attemptCounts(row).byStatusClass].join(' '),
+    )
   const appendLines = (count: number): void => {
     const line = (at: number): string => `${1_000 + at} a.test,web one 200 1 0 -- ::1 9 9 GET a.test /${at}\n`
     appendFileSync(join(proxy.directory, accessLogFile), Array.from({ length: count }, (_, at) => line(at)).join(''))
@@ -159,13 +165,24 @@ describe('the access log and the request figures of a proxy', function () {
     assert.equal(await held, 200)
   })
 
-  it('takes a client that left for no failure', async () => {
+  it('counts an attempt without an answer against its task, and the request once for its route', async () => {
+    const meter = newMeter()
+    const dropping = await proxy.startTask('dropping', ({ socket }) => socket.destroy())
+    await proxy.apply({ tasks: new Map([['web', [dropping, one]]]) })
+    assert.equal(await proxy.status('a.test/'), 200)
+    await waitForEntries(1)
+    assert.deepEqual(await readCounts(meter), ['dropping 0,0,0,0,0 0,0,0,0,1', 'one 0,1,0,0,0 0,1,0,0,0'])
+  })
+
+  it('takes a client that left for a failure of the task, but not of the route', async () => {
+    const meter = newMeter()
     const request = proxy.open('a.test/wait', { method: 'POST' })
     request.write('the start of a body')
     await eventually('the task has the request', () => open.length === 1)
     request.socket?.resetAndDestroy()
     await once(request, 'error')
     assert.equal((await waitForEntries(1))[0]?.Status, 499)
+    assert.deepEqual(await readCounts(meter), ['one 0,0,0,1,0 0,0,0,0,1'])
   })
 
   it('frees old lines, reads the others page by page, and says that lines are gone', async () => {

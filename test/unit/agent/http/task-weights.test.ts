@@ -33,8 +33,6 @@ describe('the weight of a canary', () => {
       await proxy.apply({ acmeThumbprint: 'changed' })
       await assertShare(3)
       await proxy.newConfigurator().apply({ ...proxy.state, tasks: new Map([['web', tasks]]) })
-      // HAProxy ends the round that it began with the old weights.
-      for (let sent = 0; sent < 20; sent++) await proxy.echo('a.test')
       await assertShare(10)
     } finally {
       await proxy.close()

@@ -319,6 +319,16 @@ describe('the requests of a swarm', () => {
     assert.equal(cluster.log.length, entries)
   })
 
+  it('count attempts without an answer as failures of the task alone', async () => {
+    const { manager, reportProxy, setRoutes } = await startSwarm()
+    await setRoutes('a.test=80')
+    const row = { route: 'a.test', serviceId: 'web', taskId: 't1', byStatusClass: [0, 6, 0, 3, 0], latencyMs: 0 }
+    await reportProxy('w1', { ...idle, counts: [{ ...row, passedOn: 4, abandoned: 1 }] })
+    const view = manager('m1').requests.read()
+    const [task, service] = [view.ofTask('t1'), view.ofService('web')]
+    assert.deepEqual([task.total, task.failedTotal, service.total, service.failedTotal], [13, 5, 9, 0])
+  })
+
   it('name the proxies without a fresh report, whose loads are left out while the totals stay', async () => {
     const { clock, manager, reportProxy, setRoutes, read } = await startSwarm()
     await setRoutes('a.test=80')
