@@ -1,3 +1,4 @@
+import { headersLengthMax } from '#model/http-headers.js'
 import { idleTimeoutDefaultMs } from '#model/http-route.js'
 import { headerBytesDefault } from '#model/http-settings.js'
 import {
@@ -19,9 +20,6 @@ export const adminSocket = 'run/admin.sock'
 
 /** An old worker that still has connections after this many reloads is ended. */
 const reloadsSurvivedMax = 50
-/** The headers of a message share one buffer with those that the proxy adds, and with HAProxy's index of them. */
-const addedHeaderBytes = 6144
-const headerIndexBytes = 2048
 
 /** Everything that only a reload can change. */
 export interface MainConfigInput extends FrontendInput {
@@ -45,8 +43,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       'log stdout len 2048 format raw local0 info info',
       `mworker-max-reloads ${reloadsSurvivedMax}`,
       'fd-hard-limit 131072',
-      `tune.bufsize ${(input.settings.headerBytesMax ?? headerBytesDefault) + addedHeaderBytes + headerIndexBytes}`,
-      `tune.maxrewrite ${addedHeaderBytes}`,
+      ...bufferSettings(input),
       'ssl-default-bind-options ssl-min-ver TLSv1.2',
       'ssl-load-extra-files none',
       // The default of 64 kB limits an upload over HTTP/2 to 1.3 MB/s at a round trip of 50 ms.
@@ -76,6 +73,17 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
   const body = withLoginSections(sections, input.users).join('\n')
   const id = idOf(body + input.compressingSlots.join() + loginScript + attemptScript + wakeScript)
   return { id, text: `${section('global', [`description ${id}`])}\n${body}` }
+}
+
+/**
+ * The headers of a message share one buffer with those that the proxy adds, and with HAProxy's index of them. HAProxy copies
+ * the whole buffer for each request that it may repeat, so spare room costs CPU.
+ */
+function bufferSettings({ settings, headerNames }: MainConfigInput): string[] {
+  const indexBytes = 1024
+  const addedBytes = 1024 + (headerNames.length > 0 ? headersLengthMax + indexBytes : 0)
+  const bytes = (settings.headerBytesMax ?? headerBytesDefault) + indexBytes + addedBytes
+  return [`tune.bufsize ${bytes}`, `tune.maxrewrite ${addedBytes}`]
 }
 
 function commonSettings(idleTimeoutMs: number): string[] {

@@ -12,7 +12,7 @@ export interface ResponseHeader {
 /** Each name is a rule of HAProxy. */
 export const headerNamesMax = 32
 /** The headers of a route must fit into the room that the proxy keeps free in a buffer. */
-const headersLengthMax = 4096
+export const headersLengthMax = 4096
 
 /** One value for all responses would break their framing or the task's cookies, or make a loop of redirects. */
 const reservedName =

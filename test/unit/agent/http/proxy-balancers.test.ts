@@ -160,7 +160,8 @@ describe('the proxy behind a load balancer', () => {
     } finally {
       session.destroy()
     }
-    assert.match(String((await send(9)).status), /^(400|431)$/)
+    // HAProxy closes with the request unread, so the answer may be lost in a reset.
+    assert.match(await send(9).then(({ status }) => String(status), String), /^(400|431)$|ECONNRESET/)
     await proxy.apply({ settings: { ...proxy.state.settings, headerBytesMax: 128 * 1024 } })
     assert.equal((await send(32)).headers['set-cookie']?.length, 32)
   })
