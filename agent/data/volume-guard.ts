@@ -71,7 +71,7 @@ export class VolumeGuard implements Disposable {
       return `its ${contents.describeVanished(name)}. ${vanishedRemedy(name, known?.copies)}`
     }
     // A database fills an emptied volume again at its start, which would hide the loss.
-    if (contents.isMeasured(name)) await contents.refresh(name, this.stopping.signal)
+    await contents.noteIfEmptied(name, this.stopping.signal)
     return undefined
   }
 }

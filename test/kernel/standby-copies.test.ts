@@ -102,7 +102,7 @@ describe('a standby copy on its nodes', function () {
         next === 'round'
           ? await copy().then(copy)
           : await standby.finishStandbyStep({ standbyId, step: 'discard', originals: await inspect() })
-      assert.deepEqual(kept, ['data.old-round1'])
+      assert.deepEqual(kept, ['data.old-round1', 'logs.old-round1'])
       assert.equal(read('data.old-round1'), rows)
     })
 
@@ -170,7 +170,7 @@ describe('a standby copy on its nodes', function () {
       await standby.start()
       await adopt()
       const kept = (await listNames()).filter((name) => !volumes.includes(name))
-      assert.deepEqual([...volumes, ...kept].map(read), moments === 0 ? ['one', 'one'] : ['new', 'new', 'one'])
+      assert.deepEqual([...volumes, ...kept].map(read), moments === 0 ? ['one', 'one'] : ['new', 'new', 'one', 'one'])
       await standby.moves.end()
     }
   })
@@ -209,10 +209,10 @@ describe('a standby copy on its nodes', function () {
   it('names the copy that it has kept aside until somebody removes it', async () => {
     await copy()
     await recreateData()
-    assert.deepEqual((await copy()).kept, ['data.old-round1'])
+    assert.deepEqual((await copy()).kept, ['data.old-round1', 'logs.old-round1'])
     assert.deepEqual(standby.volumes.labelsOf('data.old-round1'), { 'skep.kept-aside': 'data' })
-    assert.deepEqual((await copy()).kept, ['data.old-round1'])
-    await standby.volumes.remove('data.old-round1', false)
+    assert.deepEqual((await copy()).kept, ['data.old-round1', 'logs.old-round1'])
+    for (const name of volumes) await standby.volumes.remove(`${name}.old-round1`, false)
     assert.deepEqual((await copy()).kept, [])
   })
 

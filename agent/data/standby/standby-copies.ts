@@ -153,7 +153,10 @@ export class StandbyCopies {
     const { good, ...rest } = this.record
     const hasOriginal = ({ name, createdMs }: VolumeMark): boolean =>
       originals.some((one) => one.name === name && one.createdMs === createdMs && !one.isEmpty)
-    const volumes = good?.volumes.filter((volume) => !volume.isEmpty && !hasOriginal(volume)) ?? []
+    const filled = good?.volumes.filter(({ isEmpty }) => !isEmpty) ?? []
+    const unique = filled.filter((volume) => !hasOriginal(volume))
+    // To go back to a volume that was emptied or replaced, a task needs its other volumes from the same moment.
+    const volumes = unique.some(({ name }) => originals.some((one) => one.name === name)) ? filled : unique
     await this.save({
       ...rest,
       ...(next && { good: next }),

@@ -45,7 +45,8 @@ export class StandbySource {
       isLabelled ||= copyEveryMsOf(volumes.labelsOf(name)) !== undefined
       // The answer may have a node delete its copy.
       await volumes.contents.refresh(name, signal)
-      originals.push({ name, createdMs: volumes.createdMsOf(name), isEmpty: await isEmptyFolder(volumes.folder(name)) })
+      const isEmpty = (await volumes.contents.hasVanished(name)) || (await isEmptyFolder(volumes.folder(name)))
+      originals.push({ name, createdMs: volumes.createdMsOf(name), isEmpty })
     }
     return { originals, isLabelled, pauseMaxMs: this.readPauseMaxMs(names) }
   }

@@ -14,6 +14,7 @@ import {
   withLosses,
   type ConfirmedLoss,
 } from '#model/data/volume-loss.js'
+import { makeDataFolder } from './capture/subvolumes.js'
 import { measureContentBytes } from './tree-size.js'
 import type { FolderState, VolumeFiles } from './volume-files.js'
 import { localDriver, type VolumeRecord } from './volume-record.js'
@@ -95,6 +96,11 @@ export class VolumeContents {
     ).catch(() => undefined)
   }
 
+  /** Notes the loss of all files, without a walk through a volume that has some. */
+  async noteIfEmptied(name: string, signal: AbortSignal): Promise<void> {
+    if (this.isMeasured(name) && (await this.inspectFolder(name))?.isEmpty) await this.refresh(name, signal)
+  }
+
   isMeasured(name: string): boolean {
     return this.deps.recordOf(name)?.content !== undefined
   }
@@ -108,7 +114,7 @@ export class VolumeContents {
 
   /** Ends the volume's losses, and replaces a volume that has vanished with an empty one. */
   async confirm(name: string, isDryRun = false): Promise<ConfirmedLoss> {
-    const { files, clock } = this.deps
+    const { clock } = this.deps
     const confirmed: ConfirmedLoss = { Vanished: false, Losses: [] }
     await this.deps.change(name, async (record) => {
       confirmed.Vanished = await this.hasVanished(name)
@@ -119,7 +125,7 @@ export class VolumeContents {
       // With a new series and identity, the empty volume replaces no backup and no standby copy of the old one.
       const { [backupSeriesLabel]: _, ...others } = labels
       const createdMs = Math.max(clock.nowMs(), record.createdMs + 1)
-      await files.makeFolder(this.deps.folderOf(name))
+      await makeDataFolder(this.deps.folderOf(name), process.env)
       this.vanished.delete(name)
       return { driver: record.driver, options: record.options, labels: others, createdMs }
     })

@@ -18,6 +18,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { parseCopyLabels } from '#model/data/copy-labels.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { makeDataFolder } from './capture/subvolumes.js'
@@ -36,6 +37,8 @@ import { Plugins } from '../plugin-protocol/plugins.js'
 
 /** Docker's label for volumes that were created without a name. */
 const anonymousLabel = 'com.docker.volume.anonymous'
+
+const firstMeasurementMaxMs = 60_000
 
 /** Keeps a name from being mounted, created or removed. */
 interface VolumeLock {
@@ -308,6 +311,14 @@ export class VolumeStore {
     return this.records.has(name)
   }
 
+  /** For a volume that is about to be created: a warning if one of its name was set aside here, as by a move. */
+  warnOfEmptyStart(name: string): string[] {
+    if (this.has(name) || ![...this.records.values()].some(({ keptAside }) => keptAside?.name === name)) return []
+    return [
+      `the volume ${name} starts empty, because this host has given it up: "skep volume copies ${name}" on a manager shows where its data is`,
+    ]
+  }
+
   /** Whether it is a directory in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean {
     const record = this.records.get(name)
@@ -422,9 +433,16 @@ export class VolumeStore {
    * Turns a directory with a `_data` in it into a volume. `from` is relative to the root. May be repeated. Throws
    * `conflict` if the name is taken.
    */
-  adopt(name: string, from: string, labels: Record<string, string>, createdMs = this.clock.nowMs()): Promise<void> {
+  async adopt(
+    name: string,
+    from: string,
+    labels: Record<string, string>,
+    createdMs = this.clock.nowMs(),
+  ): Promise<void> {
     const record = { driver: localDriver, options: {}, labels, createdMs }
-    return this.changes.run(name, () => this.renames.run(name, { from, record }))
+    await this.changes.run(name, () => this.renames.run(name, { from, record }))
+    // If it were emptied before its first measurement, its next backups would replace the good ones.
+    if (backupSeriesLabel in labels) await this.contents.refresh(name, AbortSignal.timeout(firstMeasurementMaxMs))
   }
 
   /**

@@ -132,6 +132,7 @@ export async function createContainer(
   // Reserve the name at once, and save all records together. After a crash, files without a record are removed.
   const adding = context.store.add(record, temporary)
   adding.catch(() => undefined)
+  const ofVolumes = planned.flatMap(({ volume }) => (volume?.name ? context.volumes.warnOfEmptyStart(volume.name) : []))
   const undo: (() => Promise<unknown>)[] = [async () => context.store.delete(await adding)]
   try {
     undo.push(() => rm(context.paths.container(id), { recursive: true, force: true }))
@@ -164,7 +165,12 @@ export async function createContainer(
   const unasked = options.platform === undefined ? image.platform : undefined
   return {
     Id: id,
-    Warnings: [...discarded, ...createWarnings(hostConfig, unasked), ...publishedOn.flatMap(bridgeWarnings)],
+    Warnings: [
+      ...discarded,
+      ...createWarnings(hostConfig, unasked),
+      ...publishedOn.flatMap(bridgeWarnings),
+      ...ofVolumes,
+    ],
   }
 }
 

@@ -77,6 +77,8 @@ export interface VolumeProvider {
   }): Promise<VolumeInfo>
   /** Mounts it for a container and returns the directory. May be repeated. Throws `notFound`. */
   acquire(name: string, containerId: string, mountPoint?: VolumeMountPoint): Promise<VolumeFolder>
+  /** For a volume that is about to be created: a warning if one of its name was set aside here. */
+  warnOfEmptyStart(name: string): string[]
   /** Whether it is a directory in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean
   /** Whether only containers put files into it, so that it cannot show files of the host. */

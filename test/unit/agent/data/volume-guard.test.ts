@@ -117,6 +117,20 @@ describe("the guard of a task's volumes", () => {
     assert.notEqual(volumes.createdMsOf(name), recorded?.createdMs)
   })
 
+  it('warns a container that would get an empty volume in place of one that has moved away', async () => {
+    assert.deepEqual([volumes.warnOfEmptyStart(name), volumes.warnOfEmptyStart('new')], [[], []])
+    await volumes.setAside(name, 'old')
+    assert.match(volumes.warnOfEmptyStart(name).join(), /starts empty/)
+  })
+
+  it('notices the loss of a volume with backups that has only just arrived', async () => {
+    cpSync(join(volumes.root, name), join(volumes.root, '.new'), { recursive: true })
+    await volumes.remove(name, false)
+    await volumes.adopt(name, '.new', { [backupSeriesLabel]: 's1' })
+    await write(1)
+    assert.deepEqual(await listProblems(), ['volume-shrunk'])
+  })
+
   it('makes no old copy of a volume that has vanished', async () => {
     takeAway(`volumes/${name}/_data`)
     await volumes.setAside(name, 'old')
