@@ -4,21 +4,16 @@ import type { ServiceId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stack.js'
 import type { ControlDeps } from '../control/deps.js'
-import { warnOfEmptyVolumes } from '../control/empty-volumes.js'
-import { findPresentVolumes, type PresentVolume } from '../control/present-volumes.js'
+import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { runSteps } from '../store/steps.js'
 import { planRollback } from './rollback.js'
 
 /** A request with all that has to be known before its transaction, which cannot wait for anything. */
-export interface Deployment {
+export interface Deployment extends VolumeSurvey {
   /** For a rollback, the changes that it meant a moment ago. Its transaction works them out again. */
   request: ChangeRequest
   /** By name. */
   newServiceIds: ReadonlyMap<string, ServiceId>
-  /** The volumes of the new services that nodes have already. */
-  presentVolumes: readonly PresentVolume[]
-  /** The warnings about volumes that will start empty, by the name of the service. */
-  emptyVolumes: ReadonlyMap<string, readonly string[]>
 }
 
 /** Throws `invalid` for a malformed request. */
@@ -40,12 +35,10 @@ export async function prepareDeployment(deps: ControlDeps, given: ChangeRequest)
     const isRolledBack = request.rolledBackServices?.includes(spec.name)
     return old ? { id: old.id, spec: isRolledBack ? (old.previousSpec ?? spec) : spec } : []
   })
-  const presentVolumes = await findPresentVolumes(deps, created)
   return {
     request,
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
-    presentVolumes,
-    emptyVolumes: await warnOfEmptyVolumes(deps, [...created, ...updated], presentVolumes),
+    ...(await surveyVolumes(deps, [...created, ...updated])),
   }
 }
 

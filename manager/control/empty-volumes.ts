@@ -7,7 +7,7 @@ import type { Service } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { isPlaced } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
-import { askForVolumes, nodesMax, slotsMax, type PresentVolume, type VolumesByNode } from './present-volumes.js'
+import { findPresentVolumes, nodesMax, slotsMax, type PresentVolume, type VolumesByNode } from './present-volumes.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
@@ -27,35 +27,38 @@ interface Use {
 
 const namedNodesMax = 5
 
-/**
- * Says which volumes will start empty, by the name of the service. Call it before the services are written: afterwards
- * their tasks have created the volumes. `present` has those that new services will be led to.
- */
-export async function warnOfEmptyVolumes(
-  deps: ControlDeps,
-  services: readonly WantedService[],
-  present: readonly PresentVolume[] = [],
-): Promise<Map<string, string[]>> {
+export interface VolumeSurvey {
+  /** The volumes of the new services that nodes have already. */
+  presentVolumes: readonly PresentVolume[]
+  /** The warnings about volumes that will start empty, by the name of the service. */
+  emptyVolumes: ReadonlyMap<string, readonly string[]>
+}
+
+/** Asks the nodes about the services' volumes. Call it before the services are written, whose tasks then create them. */
+export async function surveyVolumes(deps: ControlDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
-  if (wanted.length === 0) return new Map()
+  if (wanted.length === 0) return { presentVolumes: [], emptyVolumes: new Map() }
   const view = deps.store.view()
-  const uses = wanted
-    .flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
-    .filter(({ service, volume }) => !present.some((one) => one.serviceId === service.id && one.volume === volume))
+  const uses = wanted.flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
   // Data on a node that the task cannot go to is worth a mention.
   const allNodes = view.count('node') <= nodesMax ? view.list('node') : undefined
   const searches = uses.map(({ volume, nodes, hasHome }) => ({
     names: [volume],
     nodes: hasHome ? nodes : (allNodes ?? (nodes.length <= nodesMax ? nodes : [])),
   }))
-  const found = await askForVolumes(deps, searches)
-  return new Map(
+  const created = wanted.filter(({ id }) => !view.get('service', id))
+  const { present, found } = await findPresentVolumes(deps, created, searches)
+  const unsettled = uses.filter(
+    ({ service, volume }) => !present.some((one) => one.serviceId === service.id && one.volume === volume),
+  )
+  const emptyVolumes = new Map(
     wanted.map(({ id, spec }) => {
-      const sentences = uses.flatMap((use) => (use.service.id === id ? (describeUse(view, use, found) ?? []) : []))
+      const sentences = unsettled.flatMap((use) => (use.service.id === id ? (describeUse(view, use, found) ?? []) : []))
       return [spec.name, limited(sentences, `volumes of ${spec.name} start empty`)]
     }),
   )
+  return { presentVolumes: present, emptyVolumes }
 }
 
 /** Leaves out the volumes that the service's tasks have already. */

@@ -33,15 +33,18 @@ export type PresentVolume = Omit<VolumeLocation, 'meta'>
 
 /**
  * The volumes of new services that the swarm does not know, and that exactly one of the nodes open to their service has.
+ * `found` also has the answers to the `others`.
  */
-export async function findPresentVolumes(deps: ControlDeps, services: readonly NewService[]): Promise<PresentVolume[]> {
+export async function findPresentVolumes(
+  deps: ControlDeps,
+  services: readonly NewService[],
+  others: readonly VolumeSearch[],
+): Promise<{ present: PresentVolume[]; found: VolumesByNode }> {
   const view = deps.store.view()
   const searches = services.flatMap((service) => searchFor(view, service) ?? [])
-  const found = await askForVolumes(
-    deps,
-    searches.map(({ nodes, volumes }) => ({ nodes, names: volumes.map(({ volume }) => volume) })),
-  )
-  return searches.flatMap(({ service: { id: serviceId, spec }, nodes, volumes }) =>
+  const own = searches.map(({ nodes, volumes }) => ({ nodes, names: volumes.map(({ volume }) => volume) }))
+  const found = await askForVolumes(deps, [...own, ...others])
+  const present = searches.flatMap(({ service: { id: serviceId, spec }, nodes, volumes }) =>
     volumes.flatMap(({ volume, slot }) => {
       const [node, second] = nodes.filter((one) => found.get(one)?.has(volume))
       if (!node || second) return []
@@ -57,16 +60,19 @@ export async function findPresentVolumes(deps: ControlDeps, services: readonly N
       }
     }),
   )
+  return { present, found }
+}
+
+interface VolumeSearch {
+  nodes: readonly Node[]
+  names: readonly string[]
 }
 
 /** The volumes that each node has, among those that it was asked for. Nodes that did not answer are left out. */
 export type VolumesByNode = ReadonlyMap<Node, ReadonlySet<string>>
 
 /** Each node gets one question. */
-export async function askForVolumes(
-  deps: AskDeps,
-  searches: readonly { nodes: readonly Node[]; names: readonly string[] }[],
-): Promise<VolumesByNode> {
+async function askForVolumes(deps: AskDeps, searches: readonly VolumeSearch[]): Promise<VolumesByNode> {
   const namesByNode = new Map<Node, Set<string>>()
   for (const { nodes, names } of searches) {
     for (const node of nodes.filter((one) => canAnswer(one, quickVolumeKinds))) {

@@ -4,8 +4,8 @@ import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ControlDeps } from './deps.js'
-import { warnOfEmptyVolumes } from './empty-volumes.js'
-import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
+import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
+import { recordPresentVolumes } from './present-volumes.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
@@ -33,14 +33,13 @@ export class ServiceControl {
   async create(spec: ServiceSpec, actor: Actor = unknownActor): Promise<WrittenService> {
     const { ids } = this.deps
     const id = ids.objectId() as ServiceId
-    const presentVolumes = await findPresentVolumes(this.deps, [{ id, spec }])
-    const empty = await warnOfEmptyVolumes(this.deps, [{ id, spec }], presentVolumes)
+    const survey = await surveyVolumes(this.deps, [{ id, spec }])
     const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
       const created = createService(tx, id, spec, origin)
-      recordPresentVolumes(tx, presentVolumes)
+      recordPresentVolumes(tx, survey.presentVolumes)
       return created
     })
-    return answerOf(written, empty)
+    return answerOf(written, survey)
   }
 
   async update(
@@ -51,7 +50,7 @@ export class ServiceControl {
     actor: Actor = unknownActor,
   ): Promise<WrittenService> {
     const { id, previousSpec = spec } = this.get(ref)
-    const empty = await warnOfEmptyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
+    const survey = await surveyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
     for (let tries = 1; ; tries++) {
       const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
         const stored = resolve(tx, 'service', ref)
@@ -61,7 +60,7 @@ export class ServiceControl {
         const service = seen && version < stored.meta.version ? stored : madeFrom(stored, version)
         return rollback ? rollBackService(tx, service, origin) : updateService(tx, service, spec, origin)
       })
-      if (written) return answerOf(written, empty)
+      if (written) return answerOf(written, survey)
     }
   }
 
@@ -95,7 +94,7 @@ export class ServiceControl {
   }
 }
 
-function answerOf({ service, warnings: ofSpec }: Written, emptyVolumes: ReadonlyMap<string, string[]>): WrittenService {
+function answerOf({ service, warnings: ofSpec }: Written, { emptyVolumes }: VolumeSurvey): WrittenService {
   const warnings = [...ofSpec, ...(emptyVolumes.get(service.spec.name) ?? [])]
   return warnings.length > 0 ? { ...service, warnings } : service
 }

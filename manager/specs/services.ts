@@ -12,7 +12,7 @@ import { writeSpec, type Origin, type Written } from './write-spec.js'
  * `StatusError` and writes no service.
  */
 
-/** For volumes that exist already, call `findPresentVolumes` before the transaction and `recordPresentVolumes` in it. */
+/** For volumes that exist already, call `surveyVolumes` before the transaction and `recordPresentVolumes` in it. */
 export function createService(tx: WriteTx, id: ServiceId, spec: ServiceSpec, origin: Origin): Written {
   return writeSpec(tx, { cause: 'create', id, spec }, origin)
 }
