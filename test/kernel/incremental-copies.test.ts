@@ -1,6 +1,15 @@
 import { strict as assert } from 'node:assert'
 import { randomBytes } from 'node:crypto'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import { isSubvolume } from '#engine/kernel/btrfs.js'
@@ -197,6 +206,20 @@ describe('copies that cost what has changed', function () {
       assert.equal((await copy()).mismatch, '')
       await assertPromotes()
     })
+
+  it('gives the room of the local copy back when the disk is nearly full', async () => {
+    await setUp('ext4', 'ext4')
+    await copy()
+    const sweep = (): Promise<string[]> =>
+      first.moments.kept.sweep().then(() => readdirSync(join(first.root, '.captures', standbyId, 'data')))
+    assert.deepEqual(await sweep(), ['copy'])
+    const { bavail, bsize } = statfsSync(first.root)
+    runShell(first.root, `fallocate -l ${bavail * bsize - largeBytes} filler`)
+    assert.deepEqual(await sweep(), [])
+    changePage()
+    await copy()
+    await assertPromotes()
+  })
 
   it('leaves out no subvolume that appears in a volume', async () => {
     await setUp('btrfs', 'btrfs')

@@ -11,6 +11,7 @@ import { removeCopies } from './subvolumes.js'
 const keptFolder = '.captures'
 /** Longer than any interval of rounds, so the standby copy has ended without this node hearing of it. */
 const idleMaxMs = 8 * 24 * 3600_000
+const idleOnFullDiskMaxMs = 10 * 60_000
 
 /** A series that one capture has to itself. */
 export interface SeriesLease {
@@ -68,14 +69,17 @@ export class KeptSeries {
     for (const id of this.series.keys()) await this.forget(id)
   }
 
-  /** Removes the series that have ended, and gives the room of local copies to containers that need it. */
+  /** Removes the series that have ended, and gives the room of copies to containers that need it. */
   async sweep(): Promise<void> {
     const { volumes, clock } = this.deps
     for (const [id, series] of this.series) {
+      const needsRoom = await isNearlyFull(volumes.root)
       if (this.leased.has(id)) continue
-      if (!series.names.some((name) => volumes.has(name)) || clock.monotonicMs() - series.usedAtMs > idleMaxMs)
-        await this.forget(id)
-      else if (await isNearlyFull(volumes.root)) await this.turns.run(id, () => series.dropLocalCopies())
+      const idleMs = clock.monotonicMs() - series.usedAtMs
+      const hasEnded = idleMs > idleMaxMs || !series.names.some((name) => volumes.has(name))
+      // An old snapshot holds on to all that was overwritten since.
+      if (hasEnded || (needsRoom && (!series.wasSent || idleMs > idleOnFullDiskMaxMs))) await this.forget(id)
+      else if (needsRoom) await this.turns.run(id, () => series.dropLocalCopies())
     }
   }
 
