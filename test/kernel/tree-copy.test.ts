@@ -220,9 +220,9 @@ describe('a copy of a tree by rsync', () => {
   it('ends when its daemon is killed, also while it reads no stream', async () => {
     // Summing up this file takes hours.
     shell(source, 'truncate -s 8T huge')
-    const script = `import { startRsync } from '#engine/volume/rsync.js'
+    const script = `import { startProgram } from '#engine/volume/programs.js'
       const { SOURCE, COPY } = process.env
-      startRsync(['-r', '--checksum', SOURCE + '/', COPY], { descriptors: ['input', 'output', 'output'], env: process.env })`
+      startProgram(['rsync', '-r', '--checksum', SOURCE + '/', COPY], { descriptors: ['input', 'output', 'output'], env: process.env })`
     const daemon = spawn(process.execPath, ['--import=tsx', '--input-type=module', '-e', script], {
       env: { ...process.env, SOURCE: source, COPY: copy },
       stdio: 'inherit',
