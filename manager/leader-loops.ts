@@ -11,6 +11,7 @@ import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { backupLoop } from './data/backups/backup-loop.js'
 import { volumeLoop } from './data/csi/volume-loop.js'
+import { directoryRecorderLoop } from './data/locations/directory-recorder.js'
 import { locationCheckerLoop } from './data/locations/location-checker.js'
 import { locationRecorderLoop } from './data/locations/location-recorder.js'
 import { failoverLoop } from './data/moves/failover-loop.js'
@@ -113,6 +114,7 @@ export function leaderLoops({
     roleManagerLoop(orchestration, raft),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
     volumeLoop(asking),
+    directoryRecorderLoop(orchestration),
     locationRecorderLoop(orchestration),
     locationCheckerLoop(asking),
     moveLoop({ ...asking, allowImage }),

@@ -1,20 +1,22 @@
-import { posix } from 'node:path'
 import { unlessAborted } from '#base/abort.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { exitCodeUnknown, hostShutDown } from '#model/host-shutdown.js'
 import { buildFor } from '#model/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
-import type { Task } from '#model/task.js'
+import type { ContainerData, Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
+import type { ContainerDataKeeper } from './container-data.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
+import { findImageVolumes } from './image-volumes.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import type { ContainerSpec } from '#model/container-spec.js'
@@ -52,6 +54,8 @@ export interface ContainerDeps {
   volumeProblem?: (task: Task) => string | undefined
   /** Why the task has to wait for a local volume. Undefined if it may start. */
   volumeObstacle?: (task: Task) => Promise<string | undefined>
+  /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
+  data?: ContainerDataKeeper
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -83,6 +87,8 @@ export class ContainerController implements Controller {
   private pullProgress: string | undefined
   /** Why a routed port does not accept. Empty once that is over, to clear the task's status. */
   private portProblem: string | undefined
+  /** The mounts of a container do not change, so they are examined once. */
+  private examined: Promise<ContainerData | undefined> | undefined
 
   constructor(
     private task: Task,
@@ -173,9 +179,10 @@ export class ContainerController implements Controller {
   async wait(signal: AbortSignal, changed: () => void): Promise<void> {
     const container = await this.inspect()
     const id = container.Id as string
-    // The status of a task that 0.1.0 started lacks this field.
+    // The status of a task that an older release started lacks these fields.
     const reported = this.task.status.container
     if (reported && reported.imageVolume === undefined) changed()
+    else if (reported && !reported.data) void this.examine(container).then((data) => data && changed())
     const ended = new AbortController()
     const either = AbortSignal.any([signal, ended.signal])
     using events = hasHealthCheck(container) ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
@@ -229,6 +236,11 @@ export class ContainerController implements Controller {
   }
 
   async remove(): Promise<void> {
+    const { slot, jobIteration, serviceAnnotations } = this.task
+    // A node does not know how many replicas a service has, so it takes each one for the only one.
+    const mayBeOnlyCopy = slot > 0 && jobIteration === undefined && volumePolicyOf(serviceAnnotations) !== 'fresh'
+    const container = mayBeOnlyCopy && this.deps.data ? await this.find() : undefined
+    if (container) await this.deps.data?.keepImageVolumes(container)
     await ignoreErrors(
       ['notFound'],
       this.deps.engine.remove(this.id ?? this.name, { force: true, volumes: true, link: false }),
@@ -243,16 +255,26 @@ export class ContainerController implements Controller {
     const { Pid = 0, ExitCode = 0 } = container?.State ?? {}
     // After a failed start, there is only an exit code.
     if (!container || (!hasRun(container) && ExitCode === 0)) return {}
+    const data = this.task.status.container?.data ?? (await this.examine(container))
     return {
       container: {
         containerId: container.Id ?? '',
         pid: Pid,
         exitCode: ExitCode,
-        imageVolume: imageVolumeOf(container),
+        imageVolume: findImageVolumes(container)[0]?.path ?? '',
+        ...(data && { data }),
       },
       ports: publishedPorts(this.task, container),
       ...(this.portProblem !== undefined && { err: this.portProblem }),
     }
+  }
+
+  private async examine(container: ContainerInspectResponse): Promise<ContainerData | undefined> {
+    this.examined ??= this.deps.data?.examine(this.task, this.deps.node(), container).catch((err: unknown) => {
+      this.deps.log.warn('cannot examine the bind mounts of a task', { task: this.task.id, err })
+      return undefined
+    })
+    return this.examined
   }
 
   /**
@@ -522,9 +544,4 @@ function publishedPorts(task: Task, container: ContainerInspectResponse): PortCo
       const publishedPort = bindings[nth]
       return publishedPort === undefined ? [] : [{ ...port, publishedPort }]
     })
-}
-
-function imageVolumeOf({ Mounts: mounts, HostConfig: hostConfig }: ContainerInspectResponse): string {
-  const targets = new Set(hostConfig?.Mounts?.map(({ Target = '' }) => posix.resolve('/', Target)))
-  return mounts?.find(({ Type, Destination = '' }) => Type === 'volume' && !targets.has(Destination))?.Destination ?? ''
 }

@@ -10,6 +10,7 @@ import type { Task } from '#model/task.js'
 import { AddressForecast } from './address-forecast.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { volumeRisksOf } from '../control/volume-warnings.js'
+import { warnOfRivals } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { groupBySlot, isGlobal, type Slot } from '../orchestrator/slots.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from '../orchestrator/start-order/conditions.js'
@@ -95,6 +96,7 @@ export class Forecast {
       problem,
       waitsFor: isNew && !mayStart(service, service.specVersion) ? this.waitsFor(service) : '',
     })
+    change.warnings.push(...warnOfRivals(this.after, service))
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     if (!lacksRoom || problem !== '') return change
     const warning = `${service.spec.name} has the order start-first, but no node has room for a new task beside the old one (host port, reservation or limit of replicas), so the old one stops first`

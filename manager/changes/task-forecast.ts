@@ -3,6 +3,7 @@ import type { IdSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { UpdateState, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import { isAtDirectoryHome } from '../data/rules/directory-homes.js'
 import { ownLocation } from '../data/rules/volume-homes.js'
 import { chooseCanarySlots } from '../orchestrator/canary/slots.js'
 import { reconcileGlobal } from '../orchestrator/global/reconcile.js'
@@ -121,6 +122,7 @@ function forecastService(tx: ReadTx, service: Service, { ids, clock }: { ids: Id
     node: (id) => tx.get('node', id),
     restarts: (slot) => supervisor.history.get(service.id, slot),
     slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
+    hasDirectory: (task) => isAtDirectoryHome(tx, task),
   })
   const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
   const outdatedAmong = (slots: typeof update): Slot[] =>

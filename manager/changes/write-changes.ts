@@ -57,7 +57,16 @@ export function* writeChanges(
   // The rollback of a service does not write the spec that the request has for it.
   const written = request.services.filter(({ name }) => !request.rolledBackServices?.includes(name))
   const alongside = new Map(written.map((spec) => [spec.name, spec]))
-  const writer = new ChangeWriter(tx, { ...deployment, request }, ids, { ...origin, alongside }, rollback?.untouched)
+  // A revision may have both names of a renamed service, so a rollback does not show that they share on purpose.
+  const file =
+    stack === undefined || rollback ? undefined : { stack, services: new Set(request.services.map(({ name }) => name)) }
+  const writer = new ChangeWriter(
+    tx,
+    { ...deployment, request },
+    ids,
+    { ...origin, alongside, file },
+    rollback?.untouched,
+  )
   const outcome = yield* writer.write()
   if (outcome.errors.length > 0) return { ...outcome, ...remarks }
   const revision = yield* recordChanges(tx, origin, stack === undefined ? undefined : { stack, commit, rollbackTo })

@@ -1,18 +1,16 @@
 import { atLargestScale } from '#model/autoscale.js'
-import {
-  localVolumeMounts,
-  localVolumesOf,
-  slotCountOf,
-  volumeUserOf,
-  type VolumeUser,
-} from '#model/data/local-volumes.js'
+import { localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationsSince } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { Availability, NodeState } from '#model/node.js'
 import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { countSleepingSlots } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
+import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
+import { warnOfRivals } from '../data/rules/rival-writers.js'
 import {
   boundVolumes,
   homeProblem,
@@ -33,6 +31,7 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
   return [
     ...warnOfSharedUse(tx, service),
     ...warnOfPlacement(tx, service),
+    ...warnOfDirectories(tx, service),
     ...warnOfStrayJobs(tx, service),
     ...warnOfOldManagers(tx, service),
   ]
@@ -81,6 +80,21 @@ function warnOfPlacement(tx: ReadTx, service: Service): string[] {
   return [...stays, ...leftBehind]
 }
 
+/** Warns of a task that will start away from its directory, or have it open together with its successor. */
+function warnOfDirectories(tx: ReadTx, service: Service): string[] {
+  const { name, update } = service.spec
+  return firstTasks(tx, service).flatMap((task) => {
+    const home = directoryHomeOf(tx, task)
+    if (!home) return []
+    const node = tx.get('node', home.nodeId)
+    const isUsable = node?.spec.availability === Availability.active && node.status.state !== NodeState.down
+    if (!home.isRequired && !(isUsable && new VolumeHomes(tx).allows(task, home.nodeId)))
+      return `new tasks of ${name} start without the data in ${describeDirectory(home)} on ${home.nodeName}, which cannot take them. With --volume-policy stay they wait for that node`
+    if (update?.order !== UpdateOrder.startFirst) return []
+    return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time, which damages most databases. Use --update-order stop-first`
+  })
+}
+
 function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {
   const { spec } = service
   return boundVolumes(tx, service, volumeUserOf(service, 1)).flatMap(({ name }) => {
@@ -117,13 +131,13 @@ function findStrayJob(tx: ReadTx, volume: string, { mode, task }: ServiceSpec): 
 
 /** Says which tasks of the service wait for the node with their volume, and what can be done. */
 export function volumeWaitsOf(tx: ReadTx, service: Service): string[] {
-  return describeWaits(tx, firstTasks(tx, service))
+  return [...warnOfRivals(tx, service), ...describeWaits(tx, firstTasks(tx, service))]
 }
 
 /** Says which tasks wait for this node or stay on it because it holds their volumes. The node may have been removed. */
 export function waitsForVolumesOn(tx: ReadTx, nodeId: string): string[] {
   const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
-  const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
+  const tasks = tx.tasksByNode(nodeId).filter((task) => dataOf(task).length > 0)
   const slots = new Map(
     [...records, ...tasks].map(({ serviceId, slot }) => [`${serviceId} ${slot}`, { serviceId, slot }]),
   )
@@ -139,7 +153,7 @@ export function waitsForVolumesOn(tx: ReadTx, nodeId: string): string[] {
 function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: string): string[] {
   const volumeHomes = new VolumeHomes(tx)
   return tasks.flatMap((task) => {
-    const homes = volumeHomes.of(task)
+    const homes = volumeHomes.requiredBy(task)
     const [home] = homes
     if (!home || home.nodeId !== (onlyNodeId ?? home.nodeId)) return []
     const moves = movesConcerning(tx, task).filter(({ sourceId }) => sourceId === home.nodeId)

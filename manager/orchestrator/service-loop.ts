@@ -14,6 +14,7 @@ import { isJob, isOver, isWanted, statusTimeMs } from './slots.js'
 import { neighbouringIds, type TaskFactory } from './task-factory.js'
 import { UpdateSupervisor } from './update/supervisor.js'
 import { staysForMove, stopsForMove } from '../data/rules/moving-volumes.js'
+import { isAtDirectoryHome } from '../data/rules/directory-homes.js'
 import { ownLocation } from '../data/rules/volume-homes.js'
 import type { Loop } from '../store/loop-scope.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
@@ -343,6 +344,7 @@ export class ServiceLoop implements LoopHandler {
       node: (id) => tx.get('node', id),
       restarts: (slot) => this.restarts.history.get(service.id, slot),
       slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
+      hasDirectory: (task) => isAtDirectoryHome(tx, task),
       staysForMove: (task) => staysForMove(tx, task),
     }
   }

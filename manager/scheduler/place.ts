@@ -5,6 +5,7 @@ import type { GenericResource } from '#model/resources.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { VolumeAttachment } from '#model/volume.js'
+import { isWorthWaitingFor } from './directory-preference.js'
 import type { Filter } from './filters/filter.js'
 import { readyFilter } from './filters/ready.js'
 import type { LoadIndex } from './load-index.js'
@@ -50,11 +51,16 @@ export function place(
   let ranked = 0
   let byId: Map<string, NodeInfo> | undefined
   for (const task of tasks) {
-    const own = homes?.of(task) ?? []
-    if (own.length > 0) {
+    const required = homes?.requiredBy(task) ?? []
+    const directory = required.length === 0 ? homes?.directoryOf(task) : undefined
+    if (required.length > 0 || directory) {
       byId ??= new Map(nodes.map((info) => [info.node.id, info]))
-      decisions.push(placeAtHome(task, own, byId, filters, volumes))
-      continue
+      if (!directory || isWorthWaitingFor(task, byId.get(directory.nodeId))) {
+        const decision = placeAtHome(task, directory ? [directory] : required, byId, filters, volumes)
+        decisions.push(decision)
+        if (decision.nodeId !== undefined) homes?.notePlaced(task, decision.nodeId)
+        continue
+      }
     }
     const preferred = preferredNodes?.(task) ?? []
     const favored =

@@ -1,9 +1,10 @@
-import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { isAbandoned, mayStart } from '#model/service.js'
 import {
   clusterMounts,
   isPlaced,
+  isWithdrawn,
   pendingScheduling,
   waitsForPredecessor,
   waitsForStartOrder,
@@ -27,6 +28,7 @@ import { VolumeSet } from './volume-set.js'
 import { nodesToWakeOn, type ImageHolders } from './waking-tasks.js'
 import { dependenciesToWake, isAboutToWake, waitForWake } from '../activities/rules/sleeping-dependencies.js'
 import { movesConcerning, waitForMove } from '../data/rules/moving-volumes.js'
+import { waitForRival } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
@@ -122,13 +124,17 @@ export class Scheduler implements LoopHandler {
       if (change.action === 'remove') this.volumes.removeVolume(change.object.id)
       else this.volumes.setVolume(change.object)
       this.retry((task) => clusterMounts(task).length > 0)
-    } else if (change.table === 'volumeLocation' || change.table === 'volumeMove') {
-      this.retry(hasLocalVolumes)
+    } else if (
+      change.table === 'volumeLocation' ||
+      change.table === 'volumeMove' ||
+      change.table === 'directoryLocation'
+    ) {
+      this.retry(hasData)
     } else if (change.table === 'service' && change.action !== 'create') {
       const { id, spec, specVersion } = change.object
       // Its volume policy or its number of replicas may have changed, also for services that share its volumes.
-      if (specVersion !== change.old?.specVersion && localVolumeMounts(spec.task).length > 0)
-        this.retry(hasLocalVolumes)
+      const hasMounts = [spec, change.old?.spec].some((one) => one?.task.container?.mounts.length)
+      if (hasMounts && (change.action === 'remove' || specVersion !== change.old?.specVersion)) this.retry(hasData)
       // It may have become its turn.
       if (spec.before) this.retry(({ serviceId }) => serviceId === id)
       if (isAboutToWake(change.old ?? change.object) && (change.action === 'remove' || !isAboutToWake(change.object)))
@@ -200,6 +206,7 @@ export class Scheduler implements LoopHandler {
     else if (waits) this.queue.set(task.id, task)
     else this.stuck.delete(task.id)
     if (this.oneOffs.noteTask(task) || freed) this.retry()
+    else if (isWithdrawn(task) && hasData(task)) this.retry(hasData)
   }
 
   private dropTask(task: Task): void {
@@ -233,12 +240,17 @@ export class Scheduler implements LoopHandler {
     const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
     // Without its service, the task no longer stays with its volume, and would start elsewhere with an empty one.
     // The task of a job would run, whatever it has waited for.
-    const needsService = task.jobIteration !== undefined || localVolumeMounts(task.spec).length > 0
+    const needsService = task.jobIteration !== undefined || hasData(task)
     if (!service && task.serviceId !== '' && needsService) return 'its service was removed'
     if (service && isAbandoned(service, task.specVersion)) return 'its job was rolled back'
     if (service && !mayStart(service, task.specVersion))
       return service.startOrder?.waitsFor || 'waits for other services'
-    return (service && waitForWake(view, service)) ?? waitForMove(view, task) ?? this.oneOffs.obstacle(view, task)
+    return (
+      (service && waitForWake(view, service)) ??
+      waitForMove(view, task) ??
+      waitForRival(view, task) ??
+      this.oneOffs.obstacle(view, task)
+    )
   }
 
   private dependsOn({ serviceId }: Task, name: string): boolean {
@@ -368,8 +380,8 @@ function isOvertakenByMove(tx: ReadTx, task: Task, nodeId: string): boolean {
   return waitForMove(tx, task) !== undefined || new VolumeHomes(tx).of(task).some((home) => home.nodeId !== nodeId)
 }
 
-function hasLocalVolumes({ spec }: Task): boolean {
-  return localVolumeMounts(spec).length > 0
+function hasData(task: Task): boolean {
+  return dataOf(task).length > 0
 }
 
 function* chunks<T>(items: readonly T[]): Generator<T[]> {

@@ -10,6 +10,7 @@ import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
+import { findReplacedServices, type StackFile } from './replaced-services.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
@@ -39,6 +40,7 @@ export interface Origin {
   actor: Actor
   nowMs: number
   alongside?: CheckContext['alongside']
+  file?: StackFile | undefined
 }
 
 export interface Written {
@@ -54,22 +56,30 @@ export const lossesMark = '. Warning: '
  * Admits a spec and stores it. Nothing else sets a service's `spec`, `previousSpec` or their versions. A spec that is not
  * admitted throws a `StatusError` before anything is written, so the transaction can go on.
  */
-export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, alongside }: Origin): Written {
+export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, alongside, file }: Origin): Written {
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
   const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const isRollback = !('spec' in change) || change.cause === 'restore'
   const admitted = admit(tx, {
     id,
     present,
     nowMs,
     alongside,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
-    isRollback: !('spec' in change) || change.cause === 'restore',
+    isRollback,
     owner: 'owner' in change ? change.owner : undefined,
   })
-  if ('service' in change)
-    tx.update('service', withScheduleIfValid(tx, changed(tx, change, admitted, nowMs), change.service, nowMs))
-  else {
-    const service = created(id, admitted.spec, nowMs)
+  const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {
+    file,
+    nowMs,
+    isRollback,
+  })
+  const replacing = names.length > 0 && { replaces: { names } }
+  if ('service' in change) {
+    const { replaces: _, ...service } = changed(tx, change, admitted, nowMs)
+    tx.update('service', withScheduleIfValid(tx, { ...service, ...replacing }, change.service, nowMs))
+  } else {
+    const service = { ...created(id, admitted.spec, nowMs), ...replacing }
     const next = change.cause === 'restore' ? readyToStart(tx, service) : service
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
   }
@@ -81,7 +91,10 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     const reason = `${what} by ${describeActor(actor)}: ${admitted.losses.join('; ')}`
     recordDecision(tx, id, { timeMs: nowMs, kind: 'setting-removed', reason })
   }
-  return { service: must(tx.get('service', id), 'a written service is there'), warnings: admitted.warnings }
+  return {
+    service: must(tx.get('service', id), 'a written service is there'),
+    warnings: [...admitted.warnings, ...warnings],
+  }
 }
 
 function previousSpecOf({ previousSpec }: Service): ServiceSpec {

@@ -116,6 +116,10 @@ const tables = {
         },
         isUnchanged: (old, next) => old.spec === next.spec && old.canary === next.canary,
       },
+      replaces: {
+        keysOf: ({ replaces }) => replaces?.names ?? [],
+        isUnchanged: (old, next) => old.replaces === next.replaces,
+      },
       routes: {
         keysOf: ({ spec }) => [...new Set(httpRoutesOf(spec.labels).flatMap(routeKeys))],
         isUnchanged: (old, next) => old.spec.labels[httpLabel] === next.spec.labels[httpLabel],

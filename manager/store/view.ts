@@ -80,6 +80,10 @@ export class View implements ReadTx {
     )
   }
 
+  servicesReplacing(name: string): Service[] {
+    return idsIn(this.state, 'service', 'replaces', name).flatMap((id) => this.get('service', id) ?? [])
+  }
+
   servicesWithRoute(by: 'any' | 'address' | 'secret' | 'certificate', key: string, limit?: number): Service[] {
     return idsIn(this.state, 'service', 'routes', indexKey(by, key), limit).flatMap(
       (id) => this.get('service', id) ?? [],

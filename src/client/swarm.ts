@@ -1,4 +1,5 @@
 import { messageOf, StatusError } from '#base/errors.js'
+import type { LeftDataJson } from '#model/data/node-data-json.js'
 import type { Swarm, SwarmInitRequest, SwarmJoinRequest, SwarmSpec, Node, NodeSpec } from '#model/engine-api/swarm.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
@@ -105,6 +106,11 @@ export class NodesClient {
 
   remove(ref: string, force = false): Promise<void> {
     return this.client.json('DELETE', at(ref), { query: { force } })
+  }
+
+  /** All data on the node's own disk. */
+  data(ref: string): Promise<LeftDataJson> {
+    return this.client.json('GET', `/skep/v1${at(ref)}/data`)
   }
 
   /** Says which tasks wait for the node because it holds their volumes. */

@@ -19,6 +19,7 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { returnFreeMemory } from '#engine/kernel/malloc.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
+import { listFilledVolumes } from '#node/filled-volumes.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AdjustableLogger } from '#sys/logger.js'
@@ -217,6 +218,7 @@ export async function startDaemon(
       rng,
     })
     agent.answers.set(questions.trace, (request) => view.trace(request))
+    agent.answers.set(questions.filledVolumes, () => listFilledVolumes(parts))
     agent.answers.set(questions.volumeDriver, (name) => findVolumeDriver(parts.volumes, name))
     agent.answers.set(questions.volumeKinds, (names) => names.map((name) => volumeKindOf(parts.volumes, name)))
     agent.answers.set(questions.namedImage, (name) => findNamedImage(parts.images.store, name))

@@ -113,6 +113,18 @@ export const problemCodes = {
     meaning: 'The newest revision of a stack has failed, or was rolled back automatically.',
     remedy: 'deploy it again, or run "skep stack rollback STACK"',
   },
+  'data-left-behind': {
+    section: 'services',
+    check: 'data',
+    meaning: 'A single replica has started on another node than the one with its bound directory.',
+    remedy: 'return it to that node, or accept the new one with --volume-policy fresh',
+  },
+  'volume-uncovered': {
+    section: 'services',
+    check: 'data',
+    meaning: 'No mount of a single replica covers a VOLUME of its image.',
+    remedy: 'mount a named volume at exactly that path',
+  },
   'setting-invalid': {
     section: 'services',
     check: 'settings',

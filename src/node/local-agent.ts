@@ -5,6 +5,7 @@ import { callController } from '#agent/data/csi/controller.js'
 import { DriverWatch } from '#agent/data/csi/driver-watch.js'
 import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { Dependencies } from '#agent/dependencies.js'
+import { ContainerDataKeeper } from '#agent/executor/container-data.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
 import { ChallengeServer, listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
@@ -459,6 +460,7 @@ export class LocalAgent implements AgentSide, Disposable {
         spaceProblem: () => this.space.check(),
         volumeObstacle: (task) => this.volumeGuard.findObstacle(task),
         volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
+        data: new ContainerDataKeeper({ volumes: parts.volumes, files: parts.engine.context.files, clock, log }),
         files: this.files,
         fileSource: dependencies,
         limit: new Semaphore(stepsAtOnce),

@@ -90,6 +90,29 @@ describe('services with local volumes in a swarm', function () {
     )
   })
 
+  it("names an image's volume and a bound directory that stay behind, and keeps the volume when its task goes", async () => {
+    const worker = lab.host(2)
+    await manager.docker('create', '--name', 'base', 'busybox:latest', 'true')
+    const archive = join(lab.folder, 'base.tar')
+    await manager.docker('export', '-o', archive, 'base')
+    await manager.docker('import', '-c', 'VOLUME /data/tables', archive, 'ledger:1')
+    const mounts = ['--mount', 'src=ledger,dst=/data', '--mount', 'type=bind,src=/var/tmp,dst=/files']
+    const flags = ['-d', '--no-resolve-image', '--init', '--name', 'ledger', '--constraint', 'node.hostname==h2']
+    const { stderr } = await manager.trySkep('service', 'create', ...flags, ...mounts, 'ledger:1', 'sleep', '1d')
+    assert.match(stderr, /no mount of ledger covers its image's volume at \/data\/tables/)
+    await hostOf('ledger')
+    await manager.skep('service', 'exec', 'ledger', 'sh', '-c', 'echo row > /data/tables/rows')
+    const { stdout: plan } = await manager.trySkep('node', 'update', '--plan', '--availability', 'drain', 'h2')
+    assert.match(plan, /^the image's volume at \/data\/tables of ledger stays behind on h2/m)
+    assert.match(plan, /^the directory \/var\/tmp of ledger stays behind on h2/m)
+
+    await manager.docker('service', 'rm', 'ledger')
+    const findKept = async (): Promise<string | undefined> =>
+      /ledger-data-tables\.old-\w+/.exec(await manager.skep('node', 'rm', '--plan', 'h2'))?.[0]
+    const kept = must(await eventually('the volume is kept aside', findKept), 'it has a name')
+    assert.equal(await worker.docker('run', '--rm', '-v', `${kept}:/old`, 'busybox:latest', 'cat', '/old/rows'), 'row')
+  })
+
   it("warns Docker's client of replicas that share a name", async () => {
     const { stderr } = await manager.tryDocker(...create('shared', '--replicas', '2'))
     assert.match(stderr, /the 2 replicas of shared share the name of the local volume shared/)

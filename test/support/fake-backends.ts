@@ -217,6 +217,7 @@ export class FakeImages implements ImagesBackend {
     this.pushes.push({ name, options })
     progress({ status: `The push refers to repository [${name}]` })
   }
+  declaredVolumes: ImagesBackend['declaredVolumes'] = async () => []
   async distribution(name: string) {
     await this.inspect(name)
     const descriptor = {
@@ -420,6 +421,8 @@ export class FakeSwarm implements SwarmBackend {
     if (this.state === 'worker') throw managerNeeded.worker()
     return this.theControl
   }
+  findLeftData: SwarmBackend['findLeftData'] = async () => ({ Data: [], IsComplete: true })
+  describeDataBeside: SwarmBackend['describeDataBeside'] = () => []
   planDrainedTasks: SwarmBackend['planDrainedTasks'] = () => []
   watch: SwarmBackend['watch'] = () => {
     throw managerNeeded.worker()

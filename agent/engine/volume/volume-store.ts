@@ -325,6 +325,13 @@ export class VolumeStore {
     return record?.driver === localDriver && !needsMount(record)
   }
 
+  /** The host's path behind a volume with the option `o=bind`. */
+  boundPathOf(name: string): string | undefined {
+    const record = this.records.get(name)
+    const mount = record?.driver === localDriver ? parseMountOptions(record.options) : undefined
+    return mount && (mount.flags & MountFlag.bind) !== 0 ? mount.device : undefined
+  }
+
   /** Whether only containers put files into it: a plain directory or a new tmpfs. Others may show files of the host. */
   isPrivate(name: string): boolean {
     const record = this.records.get(name)
@@ -447,11 +454,17 @@ export class VolumeStore {
 
   /**
    * Gives a plain volume that no container has mounted another name. It loses its labels, so that nothing takes it for
-   * a part of a stack. `removeExpired` removes it after `untilMs`. May be repeated.
+   * a part of a stack. `removeExpired` removes it after `untilMs`. `former` is the name and time to list it under.
+   * May be repeated.
    */
-  setAside(name: string, newName: string, untilMs?: number): Promise<void> {
-    const keptAside = { name, ...(untilMs !== undefined && { untilMs }) }
-    const record = { driver: localDriver, options: {}, labels: {}, createdMs: this.clock.nowMs(), keptAside }
+  setAside(
+    name: string,
+    newName: string,
+    untilMs?: number,
+    former = { name, createdMs: this.clock.nowMs() },
+  ): Promise<void> {
+    const keptAside = { name: former.name, ...(untilMs !== undefined && { untilMs }) }
+    const record = { driver: localDriver, options: {}, labels: {}, createdMs: former.createdMs, keptAside }
     return this.changes.run(name, async () => {
       const path = join(this.root, name)
       if (await this.contents.hasVanished(name))

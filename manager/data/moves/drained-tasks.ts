@@ -9,6 +9,7 @@ import { TaskState } from '#model/task-state.js'
 import { MovePlanner } from './plan.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
+import { describeDirectory, directoryHomeOf } from '../rules/directory-homes.js'
 
 type Fate = Pick<PlannedTasksJson, 'Outcome' | 'Reason'>
 
@@ -36,6 +37,9 @@ export function planDrainedTasks(tx: ReadTx, nodeId: string): PlannedTasksJson[]
     }
     if (!conditionAllows(task, kind === 'replicatedJob'))
       return { Outcome: 'stop', Reason: 'its restart policy allows none' }
+    const home = directoryHomeOf(tx, task)
+    if (home?.isRequired && home.nodeId === nodeId)
+      return { Outcome: 'wait', Reason: `${describeDirectory(home)} cannot move` }
     const refusal = planner.reserveSlot(service, task.slot)
     return refusal === undefined ? { Outcome: 'move', Reason: '' } : { Outcome: 'wait', Reason: refusal }
   }

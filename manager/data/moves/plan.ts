@@ -12,6 +12,7 @@ import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import { suggestCopies } from '../rules/promotion-hint.js'
+import { findDirectoryObstacle } from '../rules/directory-homes.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
@@ -79,7 +80,7 @@ export class MovePlanner {
     return this.describe(group, target, this.sourceProblem(group) ?? this.targetProblem(group, target) ?? '')
   }
 
-  private sourceProblem({ volumes }: VolumeGroup): string | undefined {
+  private sourceProblem({ volumes, slots }: VolumeGroup): string | undefined {
     const { tx, source } = this
     const name = nodeName(source)
     const older = managersBefore(tx, volumeMovesSince)
@@ -91,6 +92,8 @@ export class MovePlanner {
     const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)
       return `${other.volumes.join(', ')} is moving from ${other.sourceName} to ${other.targetName} already. Wait for that move, or cancel it`
+    const [tie] = slots.flatMap(({ service, slot }) => findDirectoryObstacle(tx, service, slot, source.id) ?? [])
+    if (tie !== undefined) return tie
     // A drain stops the tasks that stay with no volume.
     if (source.spec.availability === Availability.drain) return undefined
     const homes = new VolumeHomes(tx)

@@ -17,6 +17,7 @@ import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { suggestCopies } from './promotion-hint.js'
+import { directoryHomeOf } from './directory-homes.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -68,6 +69,18 @@ export class VolumeHomes {
   /** One for each volume that the task has to stay with, and that some node has. */
   of(task: VolumeUser): VolumeHome[] {
     return this.findHomes(task).flatMap(({ home }) => (home ? this.withCurrentName(home) : []))
+  }
+
+  /** The node with a directory that the task binds. `volume` is the source of that mount. */
+  directoryOf(task: VolumeUser): (VolumeHome & { isRequired: boolean }) | undefined {
+    const home = directoryHomeOf(this.view, task)
+    return home && { ...this.withCurrentName({ ...home, volume: home.source }), isRequired: home.isRequired }
+  }
+
+  /** The homes that the task waits for: those of its volumes, and with an explicit policy that of its directory. */
+  requiredBy(task: VolumeUser): VolumeHome[] {
+    const directory = this.directoryOf(task)
+    return directory?.isRequired ? [...this.of(task), directory] : this.of(task)
   }
 
   /** Volumes that a removed service or a job has filled on nodes which the task's constraints exclude. */
@@ -287,7 +300,8 @@ export function homeProblem(
 /** The error of a task that waits for the node with its volume. `problem` continues "but". */
 export function waitText(task: VolumeUser, home: VolumeHome, problem: string, remedy: string): string {
   const allow = `skep service update --volume-policy fresh ${task.serviceAnnotations.name}`
-  return `no suitable node (${home.nodeName} holds its volume ${home.volume}, but ${problem}). ${remedy}. "${allow}" lets the task start on another node, without the data of ${home.nodeName}`
+  const kind = home.volume.startsWith('/') ? 'directory' : 'volume'
+  return `no suitable node (${home.nodeName} holds its ${kind} ${home.volume}, but ${problem}). ${remedy}. "${allow}" lets the task start on another node, without the data of ${home.nodeName}`
 }
 
 function usesVolume(task: Task, name: string): boolean {

@@ -29,7 +29,7 @@ export function findMissingNode(
   if (!task) return undefined
   const isUnplaced = task.nodeId === ''
   const home = isUnplaced
-    ? new VolumeHomes(tx).of(task).find(({ nodeId }) => takesNoTasks(tx.get('node', nodeId)))
+    ? new VolumeHomes(tx).requiredBy(task).find(({ nodeId }) => takesNoTasks(tx.get('node', nodeId)))
     : undefined
   const lost = [task, previous].find((one) => {
     const node = one && !hasCrashed(one) ? tx.get('node', one.nodeId) : undefined

@@ -3,6 +3,7 @@ import type { Node } from '#model/node.js'
 import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/problem.js'
 import type { Service } from '#model/service.js'
 import { waitsForPreStart } from '#model/task.js'
+import { directoryFaults, imageVolumeFaults } from './data-faults.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
@@ -23,6 +24,7 @@ const restartMaxMs = 45_000
 const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   channelFaults,
   deploymentFaults,
+  directoryFaults,
   moveFaults,
   backupFaults,
   standbyFaults,
@@ -90,5 +92,6 @@ export function judgeService(tx: ReadTx, nodes: readonly Node[], service: Servic
     awaitsWork: service.startOrder?.waitsFor === waitsForPreStart || dependencies?.some(isBusy) === true,
     findMissingNode: (slot) => findMissingNode(tx, nodes, slot),
   }
-  return serviceFaults(facts, tx.tasksByService(service.id))
+  const tasks = tx.tasksByService(service.id)
+  return [...serviceFaults(facts, tasks), ...imageVolumeFaults(service, tasks)]
 }

@@ -1,6 +1,7 @@
 import { assert } from '#base/assert.js'
 import { isCanaryTask } from '#model/canary.js'
-import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { labelOf } from '#model/spread-preference.js'
@@ -95,14 +96,17 @@ function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): 
 
 /**
  * The slots, those to keep first. With a volume for each slot, the lowest stay, so that scaling up again finds the same
- * volumes. The replica that had a volume to itself before the service was scaled up stays with it. So does a canary.
+ * volumes. The replica that had a volume or directory to itself before the service was scaled up stays with it. So does a canary.
  */
 function keepDataFirst(view: ServiceView, slots: LiveSlot[]): LiveSlot[] {
-  const volumes = volumePolicyOf(view.service.spec) === 'fresh' ? [] : localVolumesOf(volumeUserOf(view.service, 1))
+  const volumes = volumePolicyOf(view.service.spec) === 'fresh' ? [] : dataOf(volumeUserOf(view.service, 1))
   if (volumes.some(({ isPerSlot }) => isPerSlot)) return slots
-  const withData = new Set(volumes.map(({ name }) => view.slotWithVolume(name)))
-  const rank = ({ slot, tasks }: LiveSlot): number =>
-    withData.has(slot) ? 2 : Number(tasks.some((task) => isCanaryTask(view.service, task)))
+  const withData = new Set(volumes.map(({ source }) => view.slotWithVolume(source)))
+  const rank = ({ slot, tasks }: LiveSlot): number => {
+    if (withData.has(slot)) return 3
+    if (tasks.some((task) => view.hasDirectory?.(task))) return 2
+    return Number(tasks.some((task) => isCanaryTask(view.service, task)))
+  }
   return keepFirst(view, slots).sort((a, b) => rank(b) - rank(a))
 }
 

@@ -107,6 +107,8 @@ export interface ImagesBackend {
   ): Promise<void>
   /** The registry's data about an image, which need not exist on this host. */
   distribution(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<DistributionInspect>
+  /** The paths of the `VOLUME`s of an image in a registry. */
+  declaredVolumes(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<string[]>
   /** Lists the manifests that can be signed under a name in a registry. */
   manifests(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<SignableImage>
   /** Stores a signature beside an image in its registry. */

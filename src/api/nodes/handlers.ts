@@ -14,6 +14,7 @@ export function nodeRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'POST', path: '/nodes/:id/update', handle: handlers.update },
     { method: 'DELETE', path: '/nodes/:id', handle: handlers.remove },
     { method: 'GET', path: '/skep/v1/nodes/:id/warnings', handle: handlers.warnings },
+    { method: 'GET', path: '/skep/v1/nodes/:id/data', handle: handlers.data },
   ]
 }
 
@@ -55,7 +56,12 @@ function nodeHandlers(swarm: SwarmBackend) {
     exchange.json(200, { Warnings: await swarm.control().volumeWarnings({ nodeId: exchange.param('id') }) })
   }
 
-  return { list, inspect, update, remove, warnings }
+  const data: Handler = async (exchange) => {
+    const { id } = await swarm.control().getNode(exchange.param('id'))
+    exchange.json(200, await swarm.findLeftData(id))
+  }
+
+  return { list, inspect, update, remove, warnings, data }
 }
 
 function checkWords(filters: Filters, key: string, words: readonly string[]): void {

@@ -1,4 +1,5 @@
 import type { Service, ServiceSpec } from '#model/service.js'
+import { imageVolumeWarnings } from './image-volumes.js'
 import type { ApiDeps } from '../backends.js'
 import { hostPortWarnings } from './host-port-warnings.js'
 import type { ImageIntent } from './image-backend.js'
@@ -30,6 +31,7 @@ export async function completeSpec(
       ...kept.warnings,
       ...warnings,
       ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec)),
+      ...(await imageVolumeWarnings(deps, spec, stored)),
       ...(await hostPortWarnings(deps, spec)),
     ],
   }

@@ -1,6 +1,7 @@
 import { kindOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
-import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { dataOf, isOnNode } from '#model/data/task-data.js'
 import { volumeLocationsSince } from '#model/data/volume-location.js'
 import type { Service } from '#model/service.js'
 
@@ -13,11 +14,12 @@ export async function volumeWarningsOf(
   { id, spec }: Service,
   isUnchanged = false,
 ): Promise<string[]> {
-  if (localVolumeMounts(spec.task).length === 0) return []
+  const data = dataOf(volumeUserOf({ id, spec }, 1))
+  if (data.length === 0) return []
   try {
     return await control.volumeWarnings({ serviceId: id, onlyWaits: isUnchanged })
   } catch (thrown) {
-    if (isUnchanged) return []
+    if (isUnchanged || !data.some(isOnNode)) return []
     if (kindOf(thrown) !== 'unsupported')
       return [`cannot check the volumes of ${spec.name}: see "skep service ps ${spec.name}"`]
     return [

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '#model/cluster.js'
 import type { Control } from '#model/control.js'
+import type { LeftDataJson } from '#model/data/node-data-json.js'
 import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
@@ -55,6 +56,10 @@ export interface SwarmBackend {
   usage(query: UsageQuery): Promise<UsageJson>
   /** The fate of a node's tasks in a drain, by this manager's copy of the store. Throws as `control` does. */
   planDrainedTasks(nodeId: string): PlannedTasksJson[]
+  /** All data on a node's own disk. Throws as `control` does. */
+  findLeftData(nodeId: string): Promise<LeftDataJson>
+  /** Names the data that services keep beside these volumes of a node. Throws as `control` does. */
+  describeDataBeside(nodeId: string, volumes: readonly string[]): string[]
   /** All nodes, services and tasks, and then their changes. Throws as `control` does, but needs no leader. */
   watch(signal: AbortSignal): AsyncIterable<SwarmChanges>
 }

@@ -59,7 +59,9 @@ class BackupExchange {
       const made = await this.backupsOn(node).backUp({ ...call, forceInit, beside, onProgress })
       if (this.cluster && secret !== undefined)
         await this.record(made, node?.id ?? this.cluster.ownNodeId, call.repository, this.cluster.nameSecret(secret))
-      return made
+      const saved = made.Volumes.map(({ Name }) => Name)
+      const left = this.cluster ? this.deps.swarm.describeDataBeside(node?.id ?? this.cluster.ownNodeId, saved) : []
+      return left.length > 0 ? { ...made, Warnings: left.map((data) => `the backup leaves out ${data}`) } : made
     })
   }
 

@@ -1,6 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
-import type { PlannedMove } from '#model/data/volume-move.js'
+import { withoutVolumes } from '#model/data/node-data-json.js'
+import { hasEnded, type PlannedMove } from '#model/data/volume-move.js'
 import type { DrainPlanJson, PlannedMoveJson } from '#model/data/volume-move-json.js'
 import type { MoveStep } from '#model/data/volume-move-steps.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
@@ -38,9 +39,16 @@ export async function planDrain(
       return { ...planned, Problem: messageOf(thrown) }
     }
   }
+  const moves = await Promise.all((await control.planDrain(nodeId)).map(describe))
+  const underWay = (await control.listVolumeMoves()).filter((move) => move.sourceId === nodeId && !hasEnded(move))
+  const leaving = [
+    ...moves.flatMap(({ Problem, Volumes }) => (Problem === '' ? Volumes : [])),
+    ...underWay.flatMap(({ volumes }) => volumes),
+  ]
   return {
-    Moves: await Promise.all((await control.planDrain(nodeId)).map(describe)),
+    Moves: moves,
     Tasks: swarm.planDrainedTasks(nodeId),
+    Left: withoutVolumes(await swarm.findLeftData(nodeId), leaving),
   }
 }
 

@@ -24,7 +24,11 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
     const [target, source] = [exchange.query.text('node'), exchange.query.text('from')]
     if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
     const request = { volume: exchange.param('name'), target, ...(source !== undefined && { source }) }
-    exchange.json(201, encodeVolumeMove(await swarm.control().moveVolume(request)))
+    const move = await swarm.control().moveVolume(request)
+    const warnings = swarm
+      .describeDataBeside(move.sourceId, move.volumes)
+      .map((data) => `${data} does not move, so the task starts on ${move.targetName} without that data`)
+    exchange.json(201, { ...encodeVolumeMove(move), ...(warnings.length > 0 && { Warnings: warnings }) })
   }
 
   const promote: Handler = async (exchange) => {

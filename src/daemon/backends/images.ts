@@ -63,6 +63,14 @@ export function imagesBackend(
       const options = { credentials: credentialsOf(auth), ...(platform !== undefined && { platform }) }
       await registries.push(reference, options, progress, signal)
     },
+    declaredVolumes: async (name, auth, signal) => {
+      const { config } = await registries.imageConfig(
+        parseReference(name),
+        { credentials: credentialsOf(auth) },
+        signal,
+      )
+      return Object.keys(config?.Volumes ?? {})
+    },
     distribution: async (name, auth, signal) => registries.inspect(parseReference(name), credentialsOf(auth), signal),
     manifests: async (name, auth, signal) => signatures.manifests(parseReference(name), credentialsOf(auth), signal),
     addSignature: async (name, signature, auth, signal) =>

@@ -1,7 +1,10 @@
 import type { MountSpec } from '../container-spec.js'
+import { scheduleLabel } from '../job-runs.js'
+import { isJobMode, type ServiceSpec } from '../service.js'
 import type { ContainerStatus, Task } from '../task.js'
 import { TaskState } from '../task-state.js'
 import { isLocalVolumeMount, lastingSourceOf, type VolumeUser } from './local-volumes.js'
+import { volumePolicyOf } from './volume-policy.js'
 
 /**
  * - `volume`: a named volume in the node's data directory. Only these are moved, copied and backed up.
@@ -65,6 +68,12 @@ export function dataOf(task: DataUser): TaskData[] {
 /** The data that the task writes, and that its successor opens again. */
 export function writtenDataOf(task: DataUser): TaskData[] {
   return dataOf(task).filter(({ isLasting, readOnly }) => isLasting && !readOnly)
+}
+
+/** False for jobs, which work on the data of others, and for caches, which have the volume policy `fresh`. */
+export function keepsData(spec: ServiceSpec): boolean {
+  const isJob = isJobMode(spec.mode) || spec.labels[scheduleLabel] !== undefined
+  return !isJob && volumePolicyOf(spec) !== 'fresh'
 }
 
 /** Whether the data is worth keeping, and is lost with its node. */

@@ -34,6 +34,8 @@ export interface VolumeBackup {
   Hostname: string
   /** Empty outside a swarm. */
   NodeID: string
+  /** Only in the answer that makes it: the data of the volume's services that it leaves out. */
+  Warnings?: string[]
   /** Only scheduled backups are ever forgotten. */
   Scheduled: boolean
 }

@@ -1,6 +1,7 @@
 import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
 import { shortDuration } from '#base/human-duration.js'
+import type { LeftDataJson } from './node-data-json.js'
 import { hasEnded, lostSecondsOf, type MovePhase, type PlannedPromotion, type VolumeMove } from './volume-move.js'
 
 /** A `VolumeMove` in the API's JSON. Times are in RFC 3339. */
@@ -22,6 +23,8 @@ export interface VolumeMoveJson {
   EndedAt?: string
   /** Whether the nodes have cleaned up after its end. */
   CleanedUp: boolean
+  /** Only in the answer that starts a move: the data of its services that does not move. */
+  Warnings?: string[]
   /** Of a promotion or a restore. The target's data is as of `AsOf`. */
   Takeover?: { AsOf: string; LostSeconds: number; KeptAside: { Name: string; ChangedLater: boolean }[] }
 }
@@ -48,6 +51,8 @@ export interface DrainPlanJson {
   Moves: PlannedMoveJson[]
   /** Without the tasks that move with a volume. */
   Tasks: PlannedTasksJson[]
+  /** The data that would stay on the node. Absent from older daemons. */
+  Left?: LeftDataJson
 }
 
 /** The tasks of one service that a drain would treat alike. */

@@ -74,6 +74,14 @@ export const questions = {
 
   /** Has a storage driver of the node carry out a request. Repeating one is safe, because its calls are idempotent. */
   csi: question({ kind: 'csi', since: firstRelease, body: json(data.csiRequest), answer: json(data.csiAnswer) }),
+  /** The names of the node's local volumes that are not empty. */
+  filledVolumes: question({
+    kind: 'filled-volumes',
+    since: '0.3.0',
+    timeoutMs: 3_000,
+    body: nothing,
+    answer: json(listOf(text), 512 * 1024),
+  }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
   volumeDriver: question({
     kind: 'volume-driver',

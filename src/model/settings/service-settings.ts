@@ -86,7 +86,7 @@ export const serviceSettings = {
     label: 'skep.volume-policy',
     on: 'service',
     since: '0.2.0',
-    help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that holds its volume',
+    help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that holds its volume or bound directory',
     parse: (text, label) => parseWord(text, label, 'volume policy', ['stay', 'fresh']),
     flag: {
       name: 'volume-policy',
@@ -95,6 +95,14 @@ export const serviceSettings = {
     feature: { name: '--volume-policy stay', isUsed: (text) => /^\s*stay\s*$/i.test(text) },
     lost: (old, next) =>
       old !== 'fresh' && next === 'fresh' ? ['the volume policy stay, so a task may start with an empty volume'] : [],
+  }),
+
+  sharesVolumes: declareSetting({
+    label: 'skep.shares-volumes',
+    on: 'service',
+    since: '0.3.0',
+    help: '`true`: it may run beside a service that it seems to [replace on a volume](volumes.md#one-writer)',
+    parse: parseSwitch,
   }),
 
   prefer: declareSetting({
@@ -119,11 +127,7 @@ export const serviceSettings = {
     on: 'service',
     since: '0.2.0',
     help: '`true`: [`tasks.NAME`](networks.md#service-discovery) lists tasks before they are healthy',
-    parse(text, label) {
-      const isOn = parseBool(text)
-      if (isOn !== undefined) return isOn
-      throw invalid(`invalid value ${JSON.stringify(text)} of the label ${label}: use true or false`)
-    },
+    parse: parseSwitch,
     flag: { name: 'dns-starting-tasks', help: 'List tasks in tasks.NAME before they are healthy', sets: 'true' },
     feature: { isUsed: (text) => parseBool(text) === true },
     isForAgents: true,
@@ -160,4 +164,10 @@ function checkProxyProtocolPorts({ labels, endpoint }: ServiceSpec): void {
         `label ${proxyProtocolLabelPrefix}${port}: the service publishes no TCP port ${port} in ingress mode: publish it, or remove the label`,
       )
   }
+}
+
+function parseSwitch(text: string, label: string): boolean {
+  const isOn = parseBool(text)
+  if (isOn !== undefined) return isOn
+  throw invalid(`invalid value ${JSON.stringify(text)} of the label ${label}: use true or false`)
 }

@@ -1,15 +1,17 @@
-import { kindOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
+import { describeLeftData, withoutVolumes } from '#model/data/node-data-json.js'
 import { describeMove, describePlannedMove, describePlannedTasks, moveHasEnded } from '#model/data/volume-move-json.js'
 import type { Context } from '../../context.js'
 import { followMoves } from '../../progress/volume-moves.js'
 import { escapeInLines } from '../../terminal-text.js'
 
-/** Prints the volumes that a drain would move, and the tasks that would wait. Returns 1 if a volume cannot move, else 0. */
+/** Prints the volumes that a drain would move, the tasks that would wait and the data that would stay. Returns 1 if a volume cannot move. */
 export async function printDrainPlan({ api, stdout }: Context, ref: string): Promise<number> {
   const { ID: id = ref } = await api.nodes.inspect(ref)
-  const { Moves: moves, Tasks: tasks } = await api.volumes.moves.planDrain(id)
+  const { Moves: moves, Tasks: tasks, Left: left } = await api.volumes.moves.planDrain(id)
   const lines = moves.length > 0 ? moves.map(describePlannedMove) : [`A drain of ${ref} moves no volume.`]
   lines.push(...tasks.filter(({ Outcome }) => Outcome === 'wait').map(describePlannedTasks))
+  if (left) lines.push(...describeLeftData(left, ref))
   stdout.write(escapeInLines(`${lines.join('\n')}\n`))
   return moves.some(({ Problem }) => Problem !== '') ? 1 : 0
 }
@@ -54,4 +56,34 @@ export async function warnOfRemainingVolumes(
     if (!moveHasEnded(move) || (move.TargetID === '' && !move.Volumes.some(isNamed)))
       stderr.write(escapeInLines(`WARNING: ${describeMove(move)}\n`))
   }
+}
+
+/** Sentences about the data on the node, without the `leaving` volumes. Empty if the daemon is too old to list it. */
+export async function listLeftData(
+  { api }: Context,
+  id: string,
+  ref: string,
+  leaving: readonly string[] = [],
+): Promise<string[]> {
+  try {
+    return describeLeftData(withoutVolumes(await api.nodes.data(id), leaving), ref)
+  } catch (thrown) {
+    return kindOf(thrown) === 'notFound' ? [] : [`cannot list the data that stays on ${ref}: ${messageOf(thrown)}`]
+  }
+}
+
+/** Warns of the data that a drain has neither moved nor begun to move. */
+export async function warnOfLeftData(
+  context: Context,
+  id: string,
+  ref: string,
+  endedBefore: ReadonlySet<string>,
+): Promise<void> {
+  const leaving = (await context.api.volumes.moves.list().catch(() => []))
+    .filter(
+      (move) => move.SourceID === id && !endedBefore.has(move.ID) && (move.Phase === 'done' || !moveHasEnded(move)),
+    )
+    .flatMap(({ Volumes }) => Volumes)
+  for (const line of await listLeftData(context, id, ref, leaving))
+    context.stderr.write(escapeInLines(`WARNING: ${line}\n`))
 }

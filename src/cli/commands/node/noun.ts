@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { describeLeftData } from '#model/data/node-data-json.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { noun, verb, type Verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -9,7 +10,14 @@ import { labelsOf } from '../../options/key-value.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { usageVerb } from '../../usage/usage-verb.js'
 import { availabilityOf } from '../swarm/noun.js'
-import { followDrain, listEndedMoves, printDrainPlan, warnOfRemainingVolumes } from './drain.js'
+import {
+  followDrain,
+  listEndedMoves,
+  listLeftData,
+  printDrainPlan,
+  warnOfLeftData,
+  warnOfRemainingVolumes,
+} from './drain.js'
 import { ls } from './ls.js'
 import { prettyNode } from './pretty.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -46,7 +54,9 @@ const update = verb({
     detach: flag.bool('Exit at once, instead of waiting for the volumes of a drained node to move', { short: 'd' }),
     'label-add': flag.list('Add or update a node label ("key=value")'),
     'label-rm': flag.list('Remove a node label if exists'),
-    plan: flag.bool('Show which volumes a drain would move and how long their tasks would pause, and change nothing'),
+    plan: flag.bool(
+      'Show which volumes a drain would move, the pauses, and the data that would stay, and change nothing',
+    ),
     role: flag.string('Role of the node ("worker", "manager")'),
   },
   async run({ context, args: [ref = ''], flags, given }) {
@@ -73,7 +83,10 @@ const update = verb({
     })
     const code = endedMoves && !flags.detach ? await followDrain(context, id, endedMoves) : 0
     const warnings = availability === undefined ? [] : await warnOfWaitingTasks(context, id)
-    if (endedMoves) await warnOfRemainingVolumes(context, id, endedMoves, warnings)
+    if (endedMoves) {
+      await warnOfRemainingVolumes(context, id, endedMoves, warnings)
+      await warnOfLeftData(context, id, ref, endedMoves)
+    }
     context.stdout.write(`${ref}\n`)
     return code
   },
@@ -125,12 +138,22 @@ const rm = verb({
   usage: 'NODE [NODE...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { force: flag.bool('Force remove a node from the swarm', { short: 'f' }) },
+  flags: {
+    force: flag.bool('Force remove a node from the swarm', { short: 'f' }),
+    plan: flag.bool('Show the data that would stay on the node, and change nothing'),
+  },
   run: ({ context, args, flags }) =>
     forEachArgument(context, args, async (ref) => {
       const { ID: id = ref } = await context.api.nodes.inspect(ref)
+      if (flags.plan)
+        return escapeInLines(
+          describeLeftData(await context.api.nodes.data(id), ref).join('\n') || `No data stays on ${ref}.`,
+        )
+      // The node can be asked only before its removal.
+      const left = await listLeftData(context, id, ref)
       await context.api.nodes.remove(ref, flags.force)
       await warnOfWaitingTasks(context, id)
+      for (const line of left) context.stderr.write(escapeInLines(`WARNING: ${line}\n`))
       return ref
     }),
 })

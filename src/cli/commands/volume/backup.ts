@@ -51,6 +51,7 @@ export const backup = verb({
   async run({ context, args: [volume = ''], flags }) {
     const options = { ...(await readAccess(flags.to, flags)), init: flags.init }
     const made = await context.api.volumes.backups.create(volume, options, progressOf(context, volume, flags.quiet))
+    for (const warning of made.Warnings ?? []) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
     const what = `${volumeNames(made).join(', ')} on ${made.Hostname} (${humanSize(made.Bytes, 3)})`
     context.stdout.write(escapeInLines(`Backed up ${what} as ${shortBackupId(made)}, as of ${made.Time}.\n`))
   },

@@ -34,7 +34,8 @@ export const move = verb({
       return cancelMove(context, volume, flags.from)
     }
     if (node === undefined) throw new UsageError(`name the node that is to get ${volume}`)
-    const { ID: id } = await context.api.volumes.moves.start(volume, node, flags.from)
+    const { ID: id, Warnings: warnings = [] } = await context.api.volumes.moves.start(volume, node, flags.from)
+    for (const warning of warnings) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
     if (flags.detach) return void context.stdout.write(`${id}\n`)
     const [outcome] = await followMoves(context, ({ ID }) => ID === id, flags.quiet ? undefined : context.stdout)
     if (!outcome)

@@ -1,3 +1,4 @@
+import { describeLeftData } from '#model/data/node-data-json.js'
 import {
   describeMove,
   describePlannedMove,
@@ -27,8 +28,9 @@ export function formatCommand(node: Node, all: Iterable<Node>, availability: 'ac
 }
 
 /** The faults first. */
-export function describeDrain({ Moves, Tasks }: DrainPlanJson): Step[] {
+export function describeDrain({ Moves, Tasks, Left }: DrainPlanJson): Step[] {
   const steps = [
+    ...(Left ? describeLeftData(Left, 'the node') : []).map((text): Step => ({ tone: 'warning', text })),
     ...Moves.map((move): Step => ({ tone: move.Problem === '' ? 'busy' : 'bad', text: describePlannedMove(move) })),
     ...Tasks.map(
       (tasks): Step => ({

@@ -1,0 +1,70 @@
+import { matches, parseConstraints } from '#model/constraint.js'
+import { directoryLocationPrefix, type DirectoryLocation } from '#model/data/directory-location.js'
+import { volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
+import { describeData, writtenDataOf, type DataUser, type TaskData } from '#model/data/task-data.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { oneOffServiceId } from '#model/one-off.js'
+import type { Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** Limits the work for each task if very many services bind one directory. */
+const recordsMax = 200
+
+export interface DirectoryHome extends DirectoryLocation {
+  /** With an explicit `--volume-policy stay` the task waits for the node. Otherwise it only prefers it. */
+  isRequired: boolean
+}
+
+/** The node with a directory that the task's predecessors have written. */
+export function directoryHomeOf(tx: ReadTx, user: VolumeUser): DirectoryHome | undefined {
+  if (!user.spec.container?.mounts.length || tx.count('directoryLocation') === 0) return undefined
+  const service = tx.get('service', oneOffServiceId(user.serviceAnnotations) ?? user.serviceId)
+  const policy = service && volumePolicyOf(service.spec)
+  if (!service || policy === 'fresh') return undefined
+  const [home] = singleWriterDataOf(service, user).flatMap((data) => findDirectoryHome(tx, service, data) ?? [])
+  return home && { ...home, isRequired: policy === 'stay' }
+}
+
+/** Whether the task is on the node with its service's directory. */
+export function isAtDirectoryHome(tx: ReadTx, task: Task): boolean {
+  return directoryHomeOf(tx, task)?.nodeId === task.nodeId
+}
+
+/** The data that no other replica of the service writes: all of a single replica, or else that of the task's slot. */
+export function singleWriterDataOf({ spec: { mode }, runs }: Service, task: DataUser): TaskData[] {
+  if (mode.kind !== 'replicated' || runs) return []
+  return writtenDataOf(task).filter(({ isPerSlot }) => isPerSlot || mode.replicas <= 1)
+}
+
+/** The service's own record, or else that of a removed or replaced service which had the same mount. */
+export function findDirectoryHome(tx: ReadTx, service: Service, data: TaskData): DirectoryLocation | undefined {
+  const { name, task } = service.spec
+  const own = directoryRecordsOf(tx, data.source, name).find(({ role }) => role === 'home')
+  if (own) return own
+  const isInherited = ({ role, target, serviceName, nodeId }: DirectoryLocation): boolean => {
+    const node = tx.get('node', nodeId)
+    if (role !== 'home' || target !== data.target || !node) return false
+    if (tx.byName('service', serviceName) && !service.replaces?.names.includes(serviceName)) return false
+    return matches(parseConstraints(task.placement?.constraints ?? []), node)
+  }
+  return directoryRecordsOf(tx, data.source)
+    .filter(isInherited)
+    .sort((a, b) => b.meta.version - a.meta.version)[0]
+}
+
+export function directoryRecordsOf(tx: ReadTx, source: string, serviceName?: string): DirectoryLocation[] {
+  return tx.byIdPrefix('directoryLocation', directoryLocationPrefix(source, serviceName), recordsMax)
+}
+
+export function describeDirectory({ source, target }: DirectoryLocation): string {
+  return describeData({ kind: 'directory', source, target })
+}
+
+/** Why the slot's volumes cannot leave the node: its task would wait for a directory there. */
+export function findDirectoryObstacle(tx: ReadTx, service: Service, slot: number, nodeId: string): string | undefined {
+  const home = directoryHomeOf(tx, volumeUserOf(service, slot))
+  if (!home?.isRequired || home.nodeId !== nodeId) return undefined
+  const { name } = service.spec
+  return `${name} stays with ${describeDirectory(home)}, which skep does not move. Copy it yourself, and run "skep service update --label-rm skep.volume-policy ${name}"`
+}

@@ -1,0 +1,106 @@
+import { slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
+import {
+  describeData,
+  isSystemPath,
+  keepsData,
+  writtenDataOf,
+  type DataUser,
+  type TaskData,
+} from '#model/data/task-data.js'
+import { NodeState } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
+import { valueOf } from '#model/settings/setting.js'
+import { countSleepingSlots } from '#model/sleep.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { isPlaced, taskName, type Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { directoryHomeOf } from './directory-homes.js'
+import type { ReadTx } from '../../store/store.js'
+
+/*
+ * Two services are rivals if one has taken the other's place on its data: see `Service.replaces`. A task gets no node
+ * while a rival's task has one. If both want to run, the replaced service goes first, so they never start together.
+ */
+
+export const sharesVolumesLabel = serviceSettings.sharesVolumes.label
+
+/** Whether the service has data of its own, and does not say that it shares it. */
+export function writesAlone(spec: ServiceSpec): boolean {
+  return keepsData(spec) && !isSharing(spec)
+}
+
+/** The data that a second writer would damage. A cluster volume has its own access mode for that. */
+export function guardedDataOf(task: DataUser): TaskData[] {
+  return writtenDataOf(task).filter(({ kind, source }) => kind !== 'cluster' && !isSystemPath(source))
+}
+
+export function isSameData(a: TaskData, b: TaskData): boolean {
+  return a.source === b.source && a.subpath === b.subpath
+}
+
+/** Why the task may not get a node yet, and how to go on. Undefined if it may. */
+export function waitForRival(tx: ReadTx, task: VolumeUser): string | undefined {
+  const [first] = findRivalWaits(tx, task)
+  return first?.text
+}
+
+/** Says that new tasks of the service wait until a user acts. A rival's task that is stopping already does not count. */
+export function warnOfRivals(tx: ReadTx, service: Service): string[] {
+  const waits = wantsTasks(service.spec) ? findRivalWaits(tx, volumeUserOf(service, 1)) : []
+  return [...new Set(waits.filter(({ isLasting }) => isLasting).map(({ text }) => `${service.spec.name} ${text}`))]
+}
+
+function findRivalWaits(tx: ReadTx, task: VolumeUser): { text: string; isLasting: boolean }[] {
+  const service = task.spec.container?.mounts.length ? tx.get('service', task.serviceId) : undefined
+  if (!service) return []
+  const findShared = (other: DataUser): TaskData | undefined =>
+    guardedDataOf(other).find((theirs) => guardedDataOf(task).some((data) => isSameData(data, theirs)))
+  return rivalNamesOf(tx, service, task).flatMap((name) => {
+    const rival = tx.byName('service', name)
+    if (isSharing(service.spec) || (rival && isSharing(rival.spec))) return []
+    const goesFirst = rival !== undefined && hasPrecedence(rival, service)
+    const mayWrite = (other: Task): boolean => mayStillRun(tx, other) || (goesFirst && awaitsNode(other))
+    const tasks = rival ? tx.tasksByService(rival.id) : tx.tasksWithData(name)
+    const writer = tasks.find((other) => mayWrite(other) && findShared(other))
+    const wanted = rival && wantsTasks(rival.spec) ? findShared(volumeUserOf(rival, task.slot)) : undefined
+    if (wanted && (goesFirst || writer)) {
+      const text = `waits for the service ${name}, which writes ${describeData(wanted)}: a second writer would damage it. To go on, run "skep service rm ${name}", which keeps the data. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
+      return { text, isLasting: true }
+    }
+    const data = writer && findShared(writer)
+    if (!data) return []
+    return {
+      text: `waits until task ${taskName(writer)} has ended, which writes ${describeData(data)}`,
+      isLasting: false,
+    }
+  })
+}
+
+function rivalNamesOf(tx: ReadTx, { spec: { name }, replaces }: Service, task: VolumeUser): string[] {
+  // A node lets a task wait for a stopping one with its named volume, but not for another service's with its directory.
+  const formerWriter = isOneOff(task.serviceAnnotations) ? undefined : directoryHomeOf(tx, task)?.serviceName
+  const names = [...(replaces?.names ?? []), ...tx.servicesReplacing(name).map(({ spec }) => spec.name)]
+  return formerWriter === undefined || formerWriter === name ? names : [...names, formerWriter]
+}
+
+/** As between the tasks of a service, nobody waits for a node that is down, unless it stops the task by itself. */
+function mayStillRun(tx: ReadTx, task: Task): boolean {
+  const node = isPlaced(task) ? tx.get('node', task.nodeId) : undefined
+  return node !== undefined && (node.status.state !== NodeState.down || stopOnDisconnectMs(task.spec) !== undefined)
+}
+
+function awaitsNode({ status, desiredState }: Task): boolean {
+  return status.state < TaskState.assigned && desiredState <= TaskState.running
+}
+
+function hasPrecedence(a: Service, b: Service): boolean {
+  const [isReplaced, isReplacing] = [b.replaces?.names.includes(a.spec.name), a.replaces?.names.includes(b.spec.name)]
+  if (!isReplaced || !isReplacing) return isReplaced === true
+  // A service that was renamed and renamed back names the other one too.
+  return a.meta.createdAtMs === b.meta.createdAtMs ? a.id < b.id : a.meta.createdAtMs < b.meta.createdAtMs
+}
+
+const isSharing = ({ labels }: ServiceSpec): boolean => valueOf(serviceSettings.sharesVolumes, labels) === true
+const wantsTasks = (spec: ServiceSpec): boolean => slotCountOf(spec) !== 0 || countSleepingSlots(spec) > 0

@@ -1,0 +1,42 @@
+import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { describeUncoveredVolume, imageVolumePathsOf, keepsData, uncoveredVolumeRemedy } from '#model/data/task-data.js'
+import { serviceSubject, type Fault } from '#model/problem.js'
+import type { Service } from '#model/service.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { describeDirectory, directoryRecordsOf, singleWriterDataOf } from '../../data/rules/directory-homes.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** The single replicas that have started on another node than the one with their directory. */
+export function directoryFaults(tx: ReadTx): Fault[] {
+  return tx.list('directoryLocation').flatMap((away): Fault[] => {
+    const { source, serviceName: name } = away
+    const service = away.role === 'away' ? tx.byName('service', name) : undefined
+    const home = service && directoryRecordsOf(tx, source, name).find(({ role }) => role === 'home')
+    if (!home) return []
+    const users = [volumeUserOf(service, 1), ...tx.tasksByService(service.id).filter(isPlaced)]
+    if (!users.some((user) => singleWriterDataOf(service, user).some((data) => data.source === source))) return []
+    return [
+      {
+        code: 'data-left-behind',
+        subject: serviceSubject(service),
+        key: source,
+        level: 'problem',
+        message: `${name} has started on ${away.nodeName} without its data in ${describeDirectory(home)} on ${home.nodeName}`,
+        remedy: `once ${home.nodeName} can take it and has its named volumes, "skep service update --force ${name}" returns it, without what it wrote on ${away.nodeName}. To go on where it is, update it with "--volume-policy fresh", and then with "--volume-policy stay"`,
+      },
+    ]
+  })
+}
+
+/** Warns of a single replica that keeps data in a `VOLUME` of its image. */
+export function imageVolumeFaults(service: Service, tasks: readonly Task[]): Fault[] {
+  if (slotCountOf(service.spec) !== 1 || !keepsData(service.spec)) return []
+  return imageVolumePathsOf(tasks.filter(isPlaced)).map((path) => ({
+    code: 'volume-uncovered',
+    subject: serviceSubject(service),
+    key: path,
+    level: 'warning',
+    message: describeUncoveredVolume(service.spec.name, path),
+    remedy: `copy the data out, then ${uncoveredVolumeRemedy}`,
+  }))
+}

@@ -1,0 +1,86 @@
+import { matches, parseConstraints } from '#model/constraint.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { describeData, type TaskData } from '#model/data/task-data.js'
+import { deepEqual } from '#model/equality.js'
+import { splitReference } from '#model/image-reference.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { limited } from '#model/settings/warnings.js'
+import { stackLabel } from '#model/stack.js'
+import { directoryRecordsOf } from '../data/rules/directory-homes.js'
+import { guardedDataOf, isSameData, sharesVolumesLabel, writesAlone } from '../data/rules/rival-writers.js'
+import { hasStarted } from '../data/rules/volume-homes.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+/** The most services that one service waits for. */
+const replacedMax = 20
+
+/** The stack that a request deploys as a whole, with the names of the services in its file. */
+export interface StackFile {
+  stack: string
+  services: ReadonlySet<string>
+}
+
+type Written = Pick<Service, 'id' | 'spec'>
+
+/**
+ * Finds the services whose place a service takes when it begins to write to their data. Services of one stack file share
+ * their data on purpose. Without the file, as from Docker's client, only the same program at the same path shows a
+ * rename. Outside stacks the user has named the volume by hand, and gets a warning.
+ */
+export function findReplacedServices(
+  tx: WriteTx,
+  service: Written,
+  present: Service | undefined,
+  { file, nowMs, isRollback }: { file: StackFile | undefined; nowMs: number; isRollback: boolean },
+): { names: string[]; warnings: string[] } {
+  const { spec } = service
+  const names = (present?.replaces?.names ?? []).filter((name) => !file?.services.has(name))
+  const warnings: string[] = []
+  const known = present ? dataOfService(present) : []
+  const added = dataOfService(service).filter((data) => !known.some((old) => isSameData(old, data)))
+  if (added.length === 0 || !writesAlone(spec)) return { names, warnings }
+  // The transaction may have removed a service whose tasks still run.
+  for (const other of new Set([...tx.base.list('service'), ...tx.list('service')])) {
+    const { name, labels } = other.spec
+    if (name === spec.name || file?.services.has(name) || !writesAlone(other.spec)) continue
+    for (const theirs of dataOfService(other)) {
+      const data = added.find((one) => isSameData(one, theirs))
+      if (!data || !mayMeet(tx, data, spec, other.spec)) continue
+      const [isSameImage, isSamePath] = [repositoryOf(spec) === repositoryOf(other.spec), data.target === theirs.target]
+      // Unrelated programs bind the same files of the host.
+      if (data.kind === 'path' && !isSameImage && directoryRecordsOf(tx, data.source, name).length === 0) continue
+      const isLeftOut = !tx.get('service', other.id) || (file !== undefined && labels[stackLabel] === file.stack)
+      if (isLeftOut && (isSameImage || isSamePath)) names.push(name)
+      else if (!isSameImage || !isSamePath || !deepEqual(commandOf(spec), commandOf(other.spec))) continue
+      else if (isRenamedTwin(spec, other.spec) && (isRollback || !isJustCreated(tx, other, nowMs))) names.push(name)
+      else
+        warnings.push(
+          `${spec.name} and ${name} run the same program on ${describeData(data)}, which damages most databases: remove one of them, or set the label ${sharesVolumesLabel}=true if that is meant`,
+        )
+    }
+  }
+  return { names: [...new Set(names)].slice(-replacedMax), warnings: limited(warnings, 'services write there') }
+}
+
+/** Programs such as a web server and its worker often differ only in a variable. */
+function isRenamedTwin(a: ServiceSpec, b: ServiceSpec): boolean {
+  const isOfStack = [a, b].some(({ labels }) => labels[stackLabel] !== undefined)
+  return isOfStack && deepEqual(a.task.container?.env.toSorted(), b.task.container?.env.toSorted())
+}
+
+/** Docker's client creates the services of one file within seconds, and usually before the first one runs. */
+function isJustCreated(tx: ReadTx, { id, meta }: Service, nowMs: number): boolean {
+  return nowMs - meta.createdAtMs < (tx.tasksByService(id).some(hasStarted) ? 2_000 : 10_000)
+}
+
+/** False if constraints give each service its own node, and so its own data under one name. */
+function mayMeet(tx: ReadTx, { kind }: TaskData, ...specs: ServiceSpec[]): boolean {
+  const constraints = specs.flatMap(({ task }) => task.placement?.constraints ?? [])
+  if (kind === 'remote' || constraints.length === 0) return true
+  const both = parseConstraints(constraints)
+  return tx.list('node').some((node) => matches(both, node))
+}
+
+const dataOfService = (service: Written): TaskData[] => guardedDataOf(volumeUserOf(service, 1))
+const repositoryOf = ({ task }: ServiceSpec): string => splitReference(task.container?.image ?? '').name
+const commandOf = ({ task: { container } }: ServiceSpec): unknown => [container?.command, container?.args]

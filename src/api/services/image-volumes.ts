@@ -1,0 +1,59 @@
+import { withTimeout } from '#base/clock.js'
+import type { ContainerSpec } from '#model/container-spec.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
+import {
+  describeUncoveredVolume,
+  findUncoveredPaths,
+  imageVolumePathMax,
+  imageVolumePathsOf,
+  imageVolumesMax,
+  keepsData,
+  uncoveredVolumeRemedy,
+} from '#model/data/task-data.js'
+import { deepEqual } from '#model/equality.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import type { ApiDeps } from '../backends.js'
+import { registryAuth } from '../registry-auth.js'
+
+type Deps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
+
+/** A warning is not worth a long wait. Doctor names the volume once a task has started. */
+const lookUpTimeoutMs = 3_000
+
+/** Names each `VOLUME` of the image that no mount covers. `stored` is absent for a new service. */
+export async function imageVolumeWarnings(deps: Deps, spec: ServiceSpec, stored?: Service): Promise<string[]> {
+  const { container } = spec.task
+  if (!container || !keepsData(spec)) return []
+  const declared = await findDeclaredPaths(deps, container, stored).catch(() => [])
+  return findUncoveredPaths(declared, targetsOf(container))
+    .slice(0, imageVolumesMax)
+    .map((path) => `${describeUncoveredVolume(spec.name, path.slice(0, imageVolumePathMax))}: ${uncoveredVolumeRemedy}`)
+}
+
+async function findDeclaredPaths(
+  { images, swarm, clock }: Deps,
+  container: ContainerSpec,
+  stored: Service | undefined,
+): Promise<string[]> {
+  const { image, fixedImage } = container
+  const here = await images.inspect(fixedImage?.builds[0]?.id ?? image, {}).catch(() => undefined)
+  if (here) return Object.keys(here.Config?.Volumes ?? {})
+  const before = stored?.spec.task.container
+  // Registries limit their requests, so one is made only if the answer can have changed.
+  if (stored && before?.image === image && deepEqual(targetsOf(before), targetsOf(container))) {
+    const tasks = slotCountOf(stored.spec) === 1 ? await swarm.control().listTasks({ serviceId: stored.id }) : []
+    return imageVolumePathsOf(tasks.filter(({ spec }) => spec.container?.image === image))
+  }
+  // Without a digest, the client was told not to ask the registry, or has asked it in vain.
+  if (!image.includes('@')) return []
+  const over = new AbortController()
+  try {
+    const auth = registryAuth({ 'x-registry-auth': container.registryAuth ?? before?.registryAuth })
+    const lookUp = images.declaredVolumes(image, auth, over.signal)
+    return await withTimeout(clock, lookUpTimeoutMs, lookUp, () => new Error('the registry does not answer'))
+  } finally {
+    over.abort()
+  }
+}
+
+const targetsOf = ({ mounts }: ContainerSpec): string[] => mounts.map(({ target }) => target)
