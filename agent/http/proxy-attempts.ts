@@ -37,9 +37,10 @@ const repeats = '{ var(txn.repeats) -m found }'
 const slot = 'var(txn.slot)'
 const lookUp = `map_str(${mapFiles.turns})`
 const hasTask = '{ var(txn.tasks) -m found }'
+const isTroubled = `{ ${slot},in_table(troubled) -m bool }`
 const isRelayed = `{ srv_id le ${relayServers.length} }`
 
-/** The settings of all backends with tasks. */
+/** The settings of all backends with tasks. They come last, because most requests leave the rules early to save CPU. */
 export const attemptSettings = [
   'balance roundrobin',
   'retries 1',
@@ -51,11 +52,13 @@ export const attemptSettings = [
   '.endif',
   // It also makes `timeout connect` apply to checks.
   'timeout check 2s',
-  `http-request set-var(txn.turn) be_name,bytes(1),set-var(txn.slot),${lookUp}`,
-  `http-request set-var(txn.tasks) ${slot},concat(=,txn.task),${lookUp} if { var(txn.task) -m found }`,
+  `http-request set-var(txn.tasks) be_name,bytes(1),set-var(txn.slot),concat(=,txn.task),${lookUp}`,
+  `http-request allow if ${hasTask} !${isTroubled}`,
   `http-request track-sc2 be_id table turns if !${hasTask} ${isFirst}`,
+  `http-request set-var(txn.turn) ${slot},${lookUp}`,
   `http-request set-var(txn.tasks) ${slot},concat(:,txn.turn),${lookUp} if { sc2_http_req_cnt,sub(1),mod(txn.turn),set-var(txn.turn) -m found }`,
-  `http-request lua.choose if !${hasTask} || { ${slot},in_table(troubled) -m bool }`,
+  `http-request allow if ${hasTask} !${isTroubled}`,
+  'http-request lua.choose',
   `http-request return ${page(503)} if { var(txn.unserved) -m found }`,
   `http-response allow unless ${isRelayed}`,
   `http-response set-var(txn.later) res.fhdr(${tasksHeader})`,
@@ -142,12 +145,13 @@ end
 core.register_action("choose", { "http-req" }, function(txn)
   local backend = txn.f:be_name()
   local slot, deadline = backend:sub(2), nil
-  local planned = txn:get_var("txn.tasks")
+  local attempt = txn:get_var("txn.attempt") or 0
+  local planned = attempt == 0 and txn:get_var("txn.tasks")
   if planned and accepts(txn, slot, planned) then return end
   local passed = planned and planned .. "+" or ""
   txn:set_var("txn.tasks", passed .. "-")
   -- The pause gives the checks time to find the tasks that refuse, before the attempts run out.
-  if (txn:get_var("txn.attempt") or 0) > 2 then core.msleep(100) end
+  if attempt > 2 then core.msleep(100) end
   while true do
     local isHeld = core.now().sec < tonumber(held:lookup(backend) or 0)
     local count = tonumber(turns:lookup(slot) or 0)

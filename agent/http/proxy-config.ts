@@ -62,10 +62,11 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       ]),
     ),
     ...relaySections(),
-    section('defaults kept', [...backendSettings(), 'http-reuse always']),
+    section('defaults kept', [...backendSettings(), ...attemptSettings, 'http-reuse always']),
     section('defaults fresh', [
       ...backendSettings(),
       ...freshAttemptRules,
+      ...attemptSettings,
       'http-reuse never',
       'option http-server-close',
     ]),
@@ -101,7 +102,6 @@ function commonSettings(idleTimeoutMs: number): string[] {
 function backendSettings(): string[] {
   return [
     ...commonSettings(idleTimeoutDefaultMs),
-    ...attemptSettings,
     ...['server', 'tunnel'].map(
       (side) => `http-request set-timeout ${side} var(txn.timeout) if { var(txn.timeout) -m found }`,
     ),

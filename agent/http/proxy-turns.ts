@@ -10,6 +10,8 @@ const knownEntries = new WeakMap<Servers, { slot: number; entries: [string, stri
  *     7=a a   7=b b           the tasks that a sticky client may ask for
  *     7:0 a   7:1 b   7:2 a   the task of each turn
  *     7 3                     the number of turns, which is last so that a worker gets it after them
+ *
+ * The only task of a slot also has the key `7=`, which spares its requests the counting of turns.
  */
 export function turnEntries(
   servers: ReadonlyMap<number, Servers>,
@@ -31,6 +33,7 @@ function entriesOf(slot: number, servers: Servers): [string, string][] {
   const turns = spreadTurns(servers)
   const entries = [...servers.keys()].map((name): [string, string] => [`${slot}=${name}`, name])
   for (const [turn, name] of turns.entries()) entries.push([`${slot}:${turn}`, name])
+  if (servers.size === 1) for (const name of servers.keys()) entries.push([`${slot}=`, name])
   if (turns.length > 0) entries.push([String(slot), String(turns.length)])
   knownEntries.set(servers, { slot, entries })
   return entries

@@ -31,8 +31,7 @@ import type { Figure } from './report.js'
 import { rounded, summarise } from './statistics.js'
 
 const name = 'app.internal'
-const rounds = 5
-const usualSeconds = 1
+const usualRounds = 5
 const traefikPath = join(repositoryRoot, '.cache/traefik/bin/traefik')
 
 interface Proxy {
@@ -129,7 +128,7 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
     await eventually('HAProxy writes its log', () => statSync(join(lab.folder, 'haproxy.log')).size > 0)
 
     // The first requests also compile skepd's code for the log.
-    for (const proxy of [own, ...others]) await measure(proxy, loads[0], repetitions(context, usualSeconds))
+    for (const proxy of [own, ...others]) await measure(proxy, loads[0])
     const figures: Figure[] = []
     for (const load of loads) {
       const subject = `HAProxy ${version}, ${load.method} by ${load.scheme.toUpperCase()}`
@@ -137,10 +136,10 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
       const samples = new Map([own, ...others].map((proxy): [Proxy, number[]] => [proxy, []]))
       const shares: number[] = []
       // The proxies take turns, so that other load on the machine hits all alike.
-      for (let round = 0; round < rounds; round++)
+      for (let round = 0; round < repetitions(context, usualRounds); round++)
         for (const [proxy, values] of samples) {
           const [daemonBeforeMs, allBeforeMs] = [cpuMs(daemonPids), cpuMs(own.pids())]
-          values.push(await measure(proxy, load, repetitions(context, usualSeconds)))
+          values.push(await measure(proxy, load))
           if (proxy === own) shares.push((cpuMs(daemonPids) - daemonBeforeMs) / (cpuMs(own.pids()) - allBeforeMs))
         }
       const share = rounded(100 * summarise(shares).median)
@@ -180,7 +179,7 @@ async function startContainer(host: LabHost): Promise<string> {
 }
 
 /** Returns the proxy's CPU time for 1,000 requests. */
-async function measure(proxy: Proxy, { method, scheme }: (typeof loads)[number], seconds: number): Promise<number> {
+async function measure(proxy: Proxy, { method, scheme }: (typeof loads)[number]): Promise<number> {
   const { lab } = proxy
   const script = join(lab.folder, 'wrk.lua')
   writeFileSync(script, method === 'POST' ? 'wrk.method = "POST"\nwrk.body = string.rep("x", 200)\n' : '')
@@ -188,7 +187,7 @@ async function measure(proxy: Proxy, { method, scheme }: (typeof loads)[number],
   const pids = proxy.pids()
   const beforeMs = cpuMs(pids)
   const text = await lab.outside.runOk('wrk', [
-    ...['--threads', '1', '--connections', '16', '--duration', `${seconds}s`, '--timeout', '10s'],
+    ...['--threads', '1', '--connections', '16', '--duration', '1s', '--timeout', '10s'],
     ...['--script', script, '--header', `Host: ${name}`, url],
   ])
   const usedMs = cpuMs(pids) - beforeMs

@@ -17,11 +17,15 @@ export interface Failure {
   repeats: boolean
 }
 
+export const isInHeaders = ({ moment }: Pick<Failure, 'moment'>): boolean => moment.endsWith('headers')
+
 /** Three replicas that fail at every path but `/`, and otherwise answer `whole`. */
 export class FailingTasks {
   readonly tasks: ProxyTask[] = []
   /** The task of each run of the request that fails. */
   readonly runs: string[] = []
+  /** Call it when the client has the headers. An earlier reset could overtake them. */
+  onHeaders = (): void => undefined
   private readonly servers: Server[] = []
 
   constructor(private readonly failure: Failure) {}
@@ -49,11 +53,13 @@ export class FailingTasks {
     const { kind, moment, repeats } = this.failure
     this.runs.push(id)
     if (kind === 'refuses' || (this.runs.length > 1 && !repeats)) return false
-    socket.write(sentBefore[moment], () => {
+    const breakOff = (): void => {
       if (kind === 'resets') socket.resetAndDestroy()
       if (kind === 'closes') socket.end()
       if (kind === 'dies') server.close().closeAllConnections()
-    })
+    }
+    if (!isInHeaders({ moment })) this.onHeaders = breakOff
+    socket.write(sentBefore[moment], isInHeaders({ moment }) ? breakOff : undefined)
     return true
   }
 }
