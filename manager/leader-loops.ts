@@ -10,6 +10,7 @@ import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { backupLoop } from './data/backups/backup-loop.js'
+import { protectionRecorderLoop } from './data/copies/protection-recorder.js'
 import { volumeLoop } from './data/csi/volume-loop.js'
 import { directoryRecorderLoop } from './data/locations/directory-recorder.js'
 import { locationCheckerLoop } from './data/locations/location-checker.js'
@@ -117,6 +118,7 @@ export function leaderLoops({
     directoryRecorderLoop(orchestration),
     locationRecorderLoop(orchestration),
     locationCheckerLoop(asking),
+    protectionRecorderLoop(orchestration),
     moveLoop({ ...asking, allowImage }),
     failoverLoop(asking),
     standbyLoop({ ...asking, allowImage }),

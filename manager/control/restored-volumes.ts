@@ -11,6 +11,7 @@ import { findStopCommand } from './backups.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
+import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
@@ -50,8 +51,16 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
   return bySource
 }
 
-/** Leads the tasks that use the volumes to the node on which they were restored. The former node sets its own aside. */
-export function recordRestoredVolumes(tx: WriteTx, { ids, clock }: MoveDeps, restored: RestoredVolumes): void {
+/**
+ * Leads the tasks that use the volumes to the node on which they were restored. The former node sets its own aside.
+ * With `standbyId`, the node first has to make the volumes of that standby copy.
+ */
+export function recordRestoredVolumes(
+  tx: WriteTx,
+  { ids, clock }: MoveDeps,
+  restored: RestoredVolumes,
+  standbyId = '',
+): void {
   const target = resolve(tx, 'node', restored.nodeId)
   for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
     useRelease(tx, volumeLocationsSince, 'recording where volumes are')
@@ -68,15 +77,14 @@ export function recordRestoredVolumes(tx: WriteTx, { ids, clock }: MoveDeps, res
     relocateVolumes(tx, move)
     tx.create('volumeMove', {
       ...move,
-      cause: 'restore',
-      phase: 'done',
+      ...(standbyId === ''
+        ? { cause: 'restore', phase: 'done', endedAtMs: clock.nowMs(), uncleanNodeIds: [move.sourceId] }
+        : { cause: 'auto-promote', phase: 'switched', uncleanNodeIds: [] }),
       error: '',
       totalBytes: 0,
       copiedBytes: 0,
       triedNodeIds: [],
-      endedAtMs: clock.nowMs(),
-      uncleanNodeIds: [move.sourceId],
-      takeover: { standbyId: '', momentMs: restored.momentMs, isSetAside: false, keptAside: [] },
+      takeover: { standbyId, momentMs: restored.momentMs, isSetAside: false, keptAside: [] },
     })
   }
 }
@@ -94,7 +102,10 @@ function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): v
   if (!source || source.status.state === NodeState.down) return
   for (const task of tx.tasksByNode(sourceId)) {
     const volume = localVolumesOf(task).find(({ name }) => names.includes(name))
-    if (volume && task.status.state <= TaskState.running)
+    const waitsForData =
+      task.status.state <= TaskState.preparing &&
+      localVolumesOf(task).some(({ name }) => hasVanished(tx, sourceId, name))
+    if (volume && task.status.state <= TaskState.running && !waitsForData)
       throw conflict(
         `volume ${volume.name} is in use by task ${taskName(task)} on ${nodeName(source)}: stop it with "${findStopCommand(tx, volume.name) ?? generalStopCommand}", and restore again`,
       )

@@ -1,4 +1,5 @@
-import type { VolumeCopies } from '#model/data/volume-copy.js'
+import type { DataProtection } from '#model/data/protection.js'
+import type { CopyRestoreResult, VolumeCopies } from '#model/data/volume-copy.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: all places that have data of a volume. Needs skep 0.3.0 or later. */
@@ -8,5 +9,20 @@ export class VolumeCopiesClient {
   /** A request for a node goes to the manager, which asks all nodes. */
   list(volume: string): Promise<VolumeCopies> {
     return this.client.splitNode().direct.json('GET', `/skep/v1/volumes/${encodeURIComponent(volume)}/copies`)
+  }
+
+  /** Makes a kept or unused volume the live one. */
+  restore(
+    volume: string,
+    options: { id: string; node?: string | undefined; alone?: boolean | undefined },
+  ): Promise<CopyRestoreResult> {
+    const { node, direct } = this.client.splitNode()
+    const query = { ...options, node: options.node ?? node }
+    return direct.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/restore-copy`, { query })
+  }
+
+  /** What the loss of a host would cost now, for the data of one service or of all. */
+  listProtection(service?: string): Promise<DataProtection[]> {
+    return this.client.splitNode().direct.json('GET', '/skep/v1/volume-protection', { query: { service } })
   }
 }

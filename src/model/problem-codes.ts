@@ -165,7 +165,20 @@ export const problemCodes = {
     section: 'services',
     check: 'standby copy',
     meaning: 'Data that was in the way of a standby copy is kept aside.',
-    remedy: 'if its data is not needed, remove it with "skep volume rm" on that node',
+    remedy:
+      'compare it with "skep volume copies VOLUME". If its data is not needed, remove it with "skep volume rm" on that node',
+  },
+  'protection-missing': {
+    section: 'services',
+    check: 'protection',
+    meaning: 'A service asks for backups or a standby copy of a volume, and they have never begun.',
+    remedy: 'put the labels on the volume, and see "skep volume copies"',
+  },
+  'protection-ended': {
+    section: 'services',
+    check: 'protection',
+    meaning: 'A service still uses a volume, but has lost the labels for its backups or its standby copy.',
+    remedy: 'add the labels again, or set skep.backup.schedule=off or skep.copies=1',
   },
   'cleanup-off': {
     section: 'services',

@@ -17,6 +17,7 @@ import { Restorer } from '#agent/data/backups/restorer.js'
 import { momentService } from '#agent/data/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import type { StandbyReport } from '#model/data/volume-standby-steps.js'
+import { systemClock } from '#sys/system-clock.js'
 import { mountDisk } from '../lab/lab-disk.js'
 import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/manual-clock.js'
@@ -218,6 +219,7 @@ describe('a standby copy on its nodes', function () {
 
   it('does not keep a restore from beginning while it captures the volume', async () => {
     const restorer = new Restorer({
+      clock: systemClock,
       volumes: primary.volumes,
       restores: primary.store.bucket('restores'),
       runningUsers: () => [],

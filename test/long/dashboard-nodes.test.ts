@@ -38,7 +38,10 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       'web:1',
     )
   const findRow = (...texts: (string | RegExp)[]): Locator =>
-    texts.reduce((rows: Locator, hasText) => rows.filter({ hasText }), page.getByRole('row'))
+    texts.reduce(
+      (rows: Locator, hasText) => rows.filter({ hasText }),
+      page.locator('table:not([aria-label="If a host is lost"] *)').getByRole('row'),
+    )
   const findButton = (name: string): Locator => page.getByRole('button', { name, exact: true })
   const openPage = (name: string): Promise<void> => page.getByRole('navigation').getByRole('link', { name }).click()
   const readAvailability = async ({ name }: LabHost): Promise<string | undefined> =>
@@ -262,6 +265,10 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await findRow('share', third.name).waitFor()
     await findRow('data', 'kept aside').waitFor()
     await findRow('files', first.name, /\d (Ki)?B/).waitFor()
+    await page
+      .getByRole('region', { name: 'If a host is lost' })
+      .getByRole('row', { name: /files .* \d+ (s|min) standby copy on/ })
+      .waitFor()
     await checkLooks('volumes')
   })
 

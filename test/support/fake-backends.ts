@@ -549,7 +549,7 @@ export function fakeDeps(): FakeDeps {
       },
       cluster: () => undefined,
     },
-    copies: { list: noContent },
+    copies: { list: noContent, restore: noContent, listProtection: noContent },
     standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     http: {
       listRoutes: async () => [],

@@ -194,6 +194,10 @@ export class HostBackups implements VolumeBackups {
     return { ...result, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
   }
 
+  restoreKept(kept: Parameters<Restorer['restoreKept']>[1]): Promise<RestoreResult['Volumes']> {
+    return this.restorer.restoreKept(this.deps.ids.hexId(), kept)
+  }
+
   private async prepare(call: BackupCall): Promise<ResticRepository> {
     checkVolumeName(call.volume)
     const repository = await ResticRepository.prepare(this.deps, call)

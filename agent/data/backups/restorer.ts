@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { lstat, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { delay, type Clock } from '#base/clock.js'
 import { conflict, internal, invalid } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
@@ -18,18 +19,23 @@ import type { ManifestVolume } from './snapshots.js'
 
 /** A restore under way, by its id. After a crash, one that is verified is finished, and any other is undone. */
 export interface RestoreRecord {
-  volumes: { name: string; labels: Record<string, string> }[]
+  /** `from` is set if the data is not downloaded, but is in the kept volume of that name. */
+  volumes: { name: string; labels: Record<string, string>; from?: string }[]
   isVerified: boolean
 }
 
 export interface RestorerDeps {
   volumes: VolumeStore
   restores: Bucket<RestoreRecord>
+  clock: Clock
   /** The names of the containers that run, or are about to, with the volume. */
   runningUsers(volume: string): string[]
   /** Called when these volumes have other data than before. After a crash, it may be called again. */
   onRestored?(volumes: readonly string[]): Promise<void>
 }
+
+const capturePollMs = 100
+const capturePollsMax = 100
 
 /** Replaces volumes with their content in a snapshot: all of them or none. */
 export class Restorer {
@@ -100,6 +106,34 @@ export class Restorer {
     }))
   }
 
+  /** Exchanges volumes for their copies that were kept aside. */
+  async restoreKept(id: string, kept: Required<RestoreRecord['volumes'][number]>[]): Promise<RestoreResult['Volumes']> {
+    const { volumes, restores } = this.deps
+    const record = { volumes: kept, isVerified: false }
+    await restores.put(id, record)
+    try {
+      for (const name of lockedNamesOf(record)) {
+        await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
+        this.checkReplaceable(name)
+        // The lock ends a capture that is under way.
+        for (let polls = 0; polls < capturePollsMax && volumes.holdersOf(name).length > 0; polls++)
+          await delay(this.deps.clock, capturePollMs)
+        this.checkReplaceable(name, true)
+      }
+      for (const { from } of kept) if (!volumes.has(from)) throw conflict(`volume ${from} was removed meanwhile`)
+    } catch (thrown) {
+      await this.cleanUp(id, record)
+      throw thrown
+    }
+    await restores.put(id, { ...record, isVerified: true })
+    await this.replace(id, record)
+    await this.cleanUp(id, record)
+    return kept.map(({ name }) => ({
+      Name: name,
+      ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }),
+    }))
+  }
+
   private async download(
     id: string,
     { repository, snapshotId, volumes }: Parameters<Restorer['restore']>[1],
@@ -138,10 +172,10 @@ export class Restorer {
   /** May be repeated. The present data is newer than any backup, so it stays until somebody removes it. */
   private async replace(id: string, record: RestoreRecord): Promise<void> {
     const { volumes } = this.deps
-    for (const { name, labels } of record.volumes) {
-      if (!existsSync(join(this.folderOf(id), name, '_data'))) continue
+    for (const { name, labels, from = join(incomingFolder, id, name) } of record.volumes) {
+      if (!existsSync(join(volumes.root, from, '_data'))) continue
       if (volumes.has(name)) await volumes.setAside(name, asideName(name, id))
-      await volumes.adopt(name, join(incomingFolder, id, name), labels)
+      await volumes.adopt(name, from, labels)
     }
     await this.deps.onRestored?.(record.volumes.map(({ name }) => name))
   }
@@ -149,11 +183,15 @@ export class Restorer {
   private async cleanUp(id: string, record: RestoreRecord): Promise<void> {
     // First, because nothing can be stored on a full disk.
     await removeTree(this.folderOf(id))
-    for (const { name } of record.volumes) await this.deps.volumes.unlock(name, id)
+    for (const name of lockedNamesOf(record)) await this.deps.volumes.unlock(name, id)
     await this.deps.restores.delete(id)
   }
 
   private folderOf(id: string): string {
     return join(this.deps.volumes.root, incomingFolder, id)
   }
+}
+
+function lockedNamesOf({ volumes }: RestoreRecord): string[] {
+  return volumes.flatMap(({ name, from }) => (from === undefined ? name : [name, from]))
 }

@@ -6,9 +6,15 @@ import type { Bucket } from '#base/key-value.js'
 import { findLastChange } from '#engine/volume/last-change.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asksForBackups, BackupLabel } from '#model/data/backup-labels.js'
-import { keptAsideLabel } from '#model/data/kept-volume.js'
-import { backupSeriesLabel, type RepositoryAccess, type VolumeBackups } from '#model/data/volume-backup.js'
-import type { BackupsQuestion, HeldCopies, HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
+import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
+import {
+  backupSeriesLabel,
+  type RepositoryAccess,
+  type RestoreResult,
+  type VolumeBackups,
+} from '#model/data/volume-backup.js'
+import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
+import { withLosses } from '#model/data/volume-loss.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'
@@ -17,7 +23,11 @@ export interface HostCopiesDeps {
   volumes: VolumeStore
   standbys: Pick<Bucket<CopyRecord>, 'list'>
   moves: Pick<Bucket<MoveRecord>, 'list'>
-  backups: Pick<VolumeBackups, 'list'>
+  backups: Pick<VolumeBackups, 'list'> & {
+    restoreKept(
+      kept: { name: string; from: string; labels: Record<string, string> }[],
+    ): Promise<RestoreResult['Volumes']>
+  }
   /** The repository that the labels of this host's volume name. */
   findAccess(volume: string): Promise<RepositoryAccess | undefined>
   environment: NodeJS.ProcessEnv
@@ -28,29 +38,36 @@ export interface HostCopiesDeps {
 const measureMaxMs = 8_000
 const readRepositoryMaxMs = 30_000
 
-/** Lists what this host has of a volume, and what it finds in repositories. */
+/** Lists what this host has of a volume, and what it finds in repositories. Takes kept copies into use again. */
 export class HostCopies {
+  /** The last restore of each volume, for a manager that has not got the answer. */
+  private readonly restores = new Map<string, { id: string; result: Promise<RestoreResult['Volumes']> }>()
+
   constructor(private readonly deps: HostCopiesDeps) {}
 
   async list(volume: string): Promise<HeldCopies> {
     const { volumes, clock } = this.deps
     using limit = new TimeLimit(clock, measureMaxMs, () => unavailable('measuring takes too long'))
     const labels = volumes.has(volume) ? volumes.labelsOf(volume) : {}
-    const isHere = volumes.has(volume) && (!volumes.isPlainFolder(volume) || existsSync(volumes.folder(volume)))
+    const isHere = volumes.has(volume) && !(await volumes.contents.hasVanished(volume))
     const copies = this.listStandbyCopies(volume)
     if (isHere) {
       const identity = identityOf(volumes.createdMsOf(volume), labels)
       copies.push({ kind: 'volume', ...identity, ...(await this.measure(volume, clock.nowMs(), limit.signal)) })
     }
     for (const name of volumes.listLabels().keys()) {
-      const { Labels: marks } = volumes.isPlainFolder(name) ? await volumes.inspect(name) : {}
-      if (marks?.[keptAsideLabel] !== volume) continue
+      if (!(await this.isKeptCopy(name, volume))) continue
       // A database that somebody starts on it to look for rows does not make it a newer copy.
       copies.push({ kind: 'kept', ...(await this.measure(name, volumes.createdMsOf(name), limit.signal)) })
     }
     const movedTo = isHere ? undefined : this.findDestination(volume)
     const repository = asksForBackups(labels) ? labels[BackupLabel.repository] : undefined
-    return { copies, ...(movedTo !== undefined && { movedTo }), ...(repository !== undefined && { repository }) }
+    return {
+      copies,
+      labels,
+      ...(movedTo !== undefined && { movedTo }),
+      ...(repository !== undefined && { repository }),
+    }
   }
 
   async listBackups({ volume, access: given }: BackupsQuestion): Promise<ListedBackup[]> {
@@ -60,6 +77,34 @@ export class HostCopies {
       unavailable(`it has not answered within ${readRepositoryMaxMs / 1000} s`),
     )
     return await this.deps.backups.list({ volume, ...access, signal: limit.signal })
+  }
+
+  async restore({ volume, id, beside, labels, isDryRun }: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
+    const { volumes, backups } = this.deps
+    const last = this.restores.get(volume)
+    if (last?.id === id && !isDryRun) return last.result
+    const names = [...new Set([volume, ...beside])]
+    // Unused volumes have their names already.
+    if (id === volume) return names.filter((name) => volumes.has(name)).map((name) => ({ Name: name }))
+    if (!(await this.isKeptCopy(id, volume))) throw notFound(`volume ${id} is no longer there`)
+    const kept = []
+    for (const name of names) {
+      const from = name === volume ? id : asideName(name, id.slice(asideName(volume, '').length))
+      const own = volumes.has(name) ? volumes.labelsOf(name) : {}
+      const inherited = withLosses({ ...own, ...(name === volume && labels) }, [])
+      if (await this.isKeptCopy(from, name)) kept.push({ name, from, labels: inherited })
+    }
+    if (isDryRun) return kept.map(({ name }) => ({ Name: name }))
+    const result = backups.restoreKept(kept)
+    this.restores.set(volume, { id, result })
+    result.catch(() => this.restores.delete(volume))
+    return result
+  }
+
+  private async isKeptCopy(name: string, volume: string): Promise<boolean> {
+    const { volumes } = this.deps
+    if (!volumes.isPlainFolder(name)) return false
+    return (await volumes.inspect(name)).Labels?.[keptAsideLabel] === volume && existsSync(volumes.folder(name))
   }
 
   /** A volume that is too large to measure counts as changed at `latestMs`, so that nothing takes it for an old one. */

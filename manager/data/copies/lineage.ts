@@ -27,7 +27,8 @@ export class Lineage {
   /** Empty if it is unknown. */
   homeOfHeld(nodeId: string, { kind, id, series, createdMs }: HeldCopy): string {
     if (kind !== 'standby' && this.homeIds.includes(nodeId)) return nodeId
-    if (kind === 'kept') return this.homeIds.length === 1 ? (this.homeIds[0] ?? '') : ''
+    // Only skep makes these two kinds, while anybody can create a volume of the same name.
+    if (kind !== 'volume' && this.homeIds.length === 1) return this.homeIds[0] ?? ''
     const standby = kind === 'standby' ? this.tx.get('volumeStandby', id) : undefined
     const isOf = (homeId: string): boolean =>
       (series !== undefined && this.seriesOf(homeId).includes(series)) ||
@@ -53,11 +54,18 @@ export class Lineage {
   /** Where the volume is after the moves that only the nodes remember. The id is empty if the swarm lacks that node. */
   findDestination(homeId: string): { id: string; name: string } | undefined {
     let last: { id: string; name: string } | undefined
-    for (let moves = 0; moves < this.answers.size; moves++) {
+    const visited = [homeId]
+    for (;;) {
       const name = this.answers.get(last?.id ?? homeId)?.movedTo
       if (name === undefined) break
-      const nodes = this.tx.allByName('node', name)
-      last = { id: (nodes.find(({ id }) => this.answers.has(id)) ?? nodes[0])?.id ?? '', name }
+      // Several nodes may have that name.
+      const ids = this.tx.allByName('node', name).flatMap(({ id }) => (visited.includes(id) ? [] : id))
+      const next =
+        ids.find((id) => this.volumeOn(id)) ??
+        ids.find((id) => this.answers.get(id)?.movedTo) ??
+        ids.find((id) => !this.answers.has(id))
+      last = { id: next ?? ids[0] ?? '', name }
+      visited.push(last.id)
     }
     return last
   }
@@ -67,7 +75,8 @@ export class Lineage {
   }
 
   private createdMsOf(homeId: string): number | undefined {
-    return this.volumeOn(homeId)?.createdMs
+    return (this.volumeOn(homeId) ?? this.locations.find(({ nodeId, data }) => nodeId === homeId && data)?.data)
+      ?.createdMs
   }
 
   private seriesOf(homeId: string): string[] {

@@ -29,9 +29,9 @@ export async function listBackupCopies(deps: AskDeps, lineage: Lineage, signal: 
   const copies = new Map<string, VolumeCopy>()
   const unasked: UnaskedPlace[] = []
   const read = async (source: Source): Promise<void> => {
-    const { repository } = source
+    const { repository, secret } = source
     const { found, errors } = await readRepository(deps, lineage, source, signal)
-    for (const copy of found) copies.set(copy.ID, copy)
+    for (const copy of found) copies.set(copy.ID, { ...copy, ...(secret !== undefined && { Secret: secret }) })
     if (errors.length === 0) return
     unasked.push({ Place: repository, Reason: errors.join('; ').slice(0, reasonLengthMax) })
     for (const copy of lineage.backupRecords.flatMap((record) => recordedCopy(lineage, record)))
@@ -105,7 +105,13 @@ function chooseReaders({ tx, answers }: Lineage, { repository, writerIds }: Sour
 function recordedCopy(lineage: Lineage, record: BackupRecord): VolumeCopy[] {
   const { last, volume, nodeId, nodeName: name } = record
   if (!last) return []
-  const place = { NodeID: nodeId, NodeName: name, HomeID: lineage.homeOfRecord(record), Repository: last.repository }
+  const place = {
+    NodeID: nodeId,
+    NodeName: name,
+    HomeID: lineage.homeOfRecord(record),
+    Repository: last.repository,
+    Secret: last.secret,
+  }
   return [
     {
       Kind: 'backup',

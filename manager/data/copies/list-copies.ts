@@ -100,7 +100,12 @@ function listOutOfReach(lineage: Lineage): VolumeCopy[] {
   }
   for (const homeId of homeIds) {
     const location = locations.find(({ nodeId }) => nodeId === homeId)
-    add({ kind: 'volume', id: volume }, homeId, location?.nodeName ?? homeId, homeId)
+    add(
+      { kind: 'volume', id: volume, ...(location?.data && { bytes: location.data.bytes }) },
+      homeId,
+      location?.nodeName ?? homeId,
+      homeId,
+    )
     const moved = lineage.findDestination(homeId)
     if (moved) add({ kind: 'volume', id: volume }, moved.id, moved.name, homeId)
   }

@@ -139,6 +139,7 @@ function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: Lo
     nodeName: node ? nodeName(node) : task.nodeId,
     kind: own?.nodeId === task.nodeId ? own.kind : 'unchecked',
     ...(old?.nodeId === task.nodeId && old.data && { data: old.data }),
+    ...(old?.protectedBy && { protectedBy: old.protectedBy }),
   }
   useRelease(tx, volumeLocationsSince, 'recording where volumes are')
   if (old) tx.update('volumeLocation', { ...location, meta: old.meta })

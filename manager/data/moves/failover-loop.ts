@@ -1,18 +1,22 @@
 import { messageOf } from '#base/errors.js'
 import { asksForAutoPromotion } from '#model/data/auto-promotion.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
+import { describeUnasked, findNewerCopies } from '#model/data/volume-copy.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
-import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
+import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
-import type { ReadTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { listCopies } from '../copies/list-copies.js'
 
 export interface FailoverDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
 
@@ -25,6 +29,8 @@ interface Outage {
   /** On this leader's monotonic clock. */
   sinceMs: number
   loggedError: string
+  /** Whether another copy is newer than the standby copy. The repositories are read once, not in each attempt. */
+  isOutdone?: boolean
 }
 
 /**
@@ -47,8 +53,12 @@ class FailoverLoop implements LoopHandler {
     this.promotions = loop.jobs({
       run: async ({ standbyId, outage }, signal) => {
         const confirmed = await confirmStandbyPromotion(deps, standbyId, signal)
+        outage.isOutdone ??= await hasNewerCopy(deps, confirmed, signal)
         await deps.store.update((tx) => {
-          if (this.isOver(tx, standbyId, outage)) switchToStandby(tx, deps, confirmed, 'auto-promote')
+          if (!this.isOver(tx, standbyId, outage)) return
+          checkAutomaticPromotion(tx, standbyId, deps.clock.nowMs())
+          if (outage.isOutdone) leaveToRestorer(tx, confirmed, deps.clock.nowMs())
+          else switchToStandby(tx, deps, confirmed, 'auto-promote')
         })
       },
       onFailure: ({ outage }, err) => {
@@ -96,6 +106,26 @@ class FailoverLoop implements LoopHandler {
     if (!standby || this.outages.get(standbyId) !== outage) return false
     return this.deps.clock.monotonicMs() - outage.sinceMs >= failoverAfterMs(tx, standby)
   }
+}
+
+/** A volume that only shares the name must not hold up a failover, and neither must a place that cannot be asked. */
+async function hasNewerCopy(
+  deps: FailoverDeps,
+  { volumes, sourceId, momentMs }: PlannedPromotion,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const lists = await Promise.all(volumes.map((volume) => listCopies(deps, volume, signal)))
+  const unasked = lists.flatMap(({ Unasked }) => Unasked.map(describeUnasked))
+  deps.log.info('compared the copies of volumes before their failover', { volumes, unasked })
+  const others = lists.flatMap(({ Copies }) => Copies).filter(({ Kind, HomeID }) => Kind !== 'standby' && HomeID !== '')
+  return findNewerCopies(others, sourceId, momentMs).length > 0
+}
+
+/** That loop goes on with the newest copy, or says why the tasks wait. */
+function leaveToRestorer(tx: WriteTx, { volumes, sourceId }: PlannedPromotion, nowMs: number): void {
+  const restore = { backupTimeMs: nowMs, targetId: '', status: 'waits for data that is newer than its standby copy' }
+  for (const record of volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)))
+    if (record.nodeId === sourceId && !record.restore) tx.update('volumeLocation', { ...record, restore })
 }
 
 function isInOutage(tx: ReadTx, standby: VolumeStandby): boolean {

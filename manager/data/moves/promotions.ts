@@ -8,12 +8,15 @@ import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-step
 import { Availability, NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { groupsOn, groupWith, isNameInUse } from './groups.js'
+import { taskName } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { groupsOn, groupWith, isNameInUse, tasksUsingVolumes } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
 import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { hasVanished } from '../rules/vanished-volumes.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /* A promotion is a move that begins at its switch, with the standby copy in place of the last pass. */
@@ -37,13 +40,17 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const sourceName = source ? nodeName(source) : standby.primaryName
   const [first] = standby.volumes
   const refuse = (problem: string): Error => conflict(`cannot promote ${standby.volumes.join(', ')}: ${problem}`)
-  if (source?.status.state === NodeState.ready)
+  const isReady = source?.status.state === NodeState.ready
+  if (isReady && !standby.volumes.some((name) => hasVanished(tx, source.id, name)))
     throw refuse(`its node ${sourceName} is ready. "skep volume move ${first} NODE" moves it without a loss`)
-  if (!isPrimaryLost(tx, standby))
+  if (!isReady && !isPrimaryLost(tx, standby))
     throw refuse(`its node ${sourceName} may be about to connect. Wait until "skep node ls" shows it as ready or down`)
-  const otherwise = `Bring ${sourceName} back, or use a backup with "skep volume restore --node"`
+  const otherwise = isReady
+    ? `See "skep volume copies ${first}"`
+    : `Bring ${sourceName} back, or use a backup with "skep volume restore --node"`
   const copy = goodCopyOf(standby)
-  if (!copy) throw refuse(`no standby copy was complete before ${sourceName} went down. ${otherwise}`)
+  if (!copy)
+    throw refuse(`no standby copy was complete before ${sourceName} ${isReady ? 'lost it' : 'went down'}. ${otherwise}`)
   const target = tx.get('node', copy.nodeId)
   if (!target) throw refuse(`its standby copy is on ${copy.nodeName}, which was removed from the swarm. ${otherwise}`)
   const targetName = nodeName(target)
@@ -56,6 +63,12 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), copy.volumes)
   const running = volumes.flatMap((name) => tx.movesOfVolume(name)).find((move) => !hasEnded(move))
   if (running) throw refuse(`it is on its way to ${running.targetName}. "skep volume moves" says what that waits for`)
+  const writer =
+    isReady && tasksUsingVolumes(tx, source.id, volumes).find(({ status }) => status.state > TaskState.preparing)
+  if (writer)
+    throw refuse(
+      `task ${taskName(writer)} still runs on ${sourceName}. Run "skep service update --force -d ${writer.serviceAnnotations.name}" first`,
+    )
   const lacking = volumes.filter((name) => !copy.volumes.includes(name))
   if (lacking.length > 0)
     throw refuse(
@@ -82,8 +95,9 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     targetName,
     momentMs: nowMs - lostMs,
     lostMs,
+    ...(isReady && { hasVanished: true }),
     // A node's record changes when it is found down, and perhaps later.
-    downForMs: source ? Math.min(lostMs, Math.max(0, nowMs - source.meta.updatedAtMs)) : 0,
+    downForMs: source && !isReady ? Math.min(lostMs, Math.max(0, nowMs - source.meta.updatedAtMs)) : 0,
   }
 }
 
@@ -119,6 +133,20 @@ export async function confirmStandbyPromotion(
   return { ...planned, lostMs, momentMs: nowMs - lostMs }
 }
 
+/** Throws `conflict` if the loss is not the one that the label for automatic promotions has agreed to. */
+export function checkAutomaticPromotion(tx: ReadTx, standbyId: string, nowMs: number): void {
+  const { volumes, sourceName, downForMs } = planPromotion(tx, standbyId, nowMs)
+  const overdueAtMs = copyOverdueAtMs(must(tx.get('volumeStandby', standbyId), 'it was planned'))
+  if (nowMs - downForMs > overdueAtMs + automaticOverdueMaxMs)
+    throw conflict(
+      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or run "skep volume promote"`,
+    )
+  if (tx.get('volumeStandby', standbyId)?.last?.isBeforeRestore)
+    throw conflict(
+      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or run "skep volume restore --node"`,
+    )
+}
+
 /** The one transaction after which the standby node counts. Returns the id of the move. Throws like `planPromotion`. */
 export function switchToStandby(
   tx: WriteTx,
@@ -131,15 +159,6 @@ export function switchToStandby(
   const { volumes, services, sourceId, sourceName, targetId, targetName } = planned
   if (sourceId !== confirmed.sourceId || targetId !== confirmed.targetId)
     throw conflict(`cannot promote ${volumes.join(', ')}: its nodes have changed meanwhile. Try again`)
-  const overdueAtMs = copyOverdueAtMs(must(tx.get('volumeStandby', standbyId), 'it was planned'))
-  if (cause === 'auto-promote' && clock.nowMs() - planned.downForMs > overdueAtMs + automaticOverdueMaxMs)
-    throw conflict(
-      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or run "skep volume promote"`,
-    )
-  if (cause === 'auto-promote' && tx.get('volumeStandby', standbyId)?.last?.isBeforeRestore)
-    throw conflict(
-      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or run "skep volume restore --node"`,
-    )
   useRelease(tx, volumeMovesSince, 'promoting standby copies')
   const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
   relocateVolumes(tx, move)

@@ -1,9 +1,11 @@
 import { groupBy } from '#base/group.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { hasEnded } from '#model/data/volume-move.js'
 import type { BackupSource, PendingRestore } from '#model/data/volume-restore.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { groupsOfSlots, type VolumeGroup } from '../moves/groups.js'
+import { endMove, type MoveDeps } from '../moves/transitions.js'
 import { findBackupSecret } from '../rules/backup-plans.js'
 
 /** Volumes that tasks of a restored swarm use together, and that no node is known to have yet. */
@@ -49,6 +51,14 @@ export function updatePending(tx: WriteTx, group: Placed, change: Partial<Pendin
     if (restore && (restore.status !== old.status || restore.targetId !== old.targetId))
       tx.update('volumeLocation', { ...record, restore })
   }
+}
+
+/** A move that the swarm's backup shows as under way would wait for its lost nodes for ever. */
+export function endLostMoves(tx: WriteTx, deps: MoveDeps, { volumes, sourceId }: Placed): void {
+  for (const volume of volumes)
+    for (const move of tx.movesOfVolume(volume))
+      if (!hasEnded(move) && [move.sourceId, move.targetId].some((id) => id === sourceId))
+        endMove(tx, deps, move, 'cancelled', 'the swarm was restored from a backup')
 }
 
 /** The records of the volumes' backups, without those of other nodes' volumes that have the same names. */

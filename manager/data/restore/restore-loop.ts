@@ -10,11 +10,15 @@ import {
   type RestoreReport,
 } from '#model/data/volume-restore.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
-import { ask, type AskDeps } from '#model/questions/question.js'
+import type { AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { runsAtLeast } from '#model/release.js'
+import { askAcrossSessions } from './ask-again.js'
+import { CopyChoices } from './copy-choices.js'
+import { LateVolumes } from './late-volumes.js'
 import {
   describeMissingBackup,
+  endLostMoves,
   findBackupRecords,
   findMarked,
   listLostGroups,
@@ -32,7 +36,7 @@ import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { GroupPlacer } from '../moves/group-placer.js'
 import { findUncleanTarget } from '../moves/takeovers.js'
-import { endMove } from '../moves/transitions.js'
+import { suggestCopies } from '../rules/promotion-hint.js'
 
 export interface RestoreLoopDeps extends LoopDeps, AskDeps {}
 
@@ -61,15 +65,17 @@ interface Failure {
 class LackingError extends Error {}
 
 /**
- * Finds a node for each volume of a restored swarm. Its old node comes first, if that has returned. Any other restores
+ * Finds a node for each volume of a restored swarm. The newest copy on a node comes first. Otherwise any node restores
  * it from its backups. Until then the volume's location has `restore`, which keeps its tasks waiting.
- * Only the restore of a swarm sets that mark, so no other swarm restores a volume by itself, and none does so twice.
+ * Only the restore of a swarm and an automatic failover set that mark, so no volume is restored unasked, or twice.
  */
 class RestoreLoop implements LoopHandler {
   readonly name = 'volume restorer'
   /** Both by the key of the group. */
   private readonly jobs: Jobs<Job>
   private readonly failures = new Map<string, Failure>()
+  private readonly choices: CopyChoices
+  private readonly lateVolumes: LateVolumes
   private hasLostVolumes = false
   private isDue = false
 
@@ -77,6 +83,8 @@ class RestoreLoop implements LoopHandler {
     private readonly deps: RestoreLoopDeps,
     private readonly loop: Loop,
   ) {
+    this.choices = new CopyChoices(deps, loop, () => (this.isDue = true))
+    this.lateVolumes = new LateVolumes(deps, loop)
     this.jobs = loop.jobs({
       run: (job, signal) => this.runJob(job, signal),
       onFailure: (job, thrown) => this.noteFailure(job, thrown),
@@ -91,6 +99,8 @@ class RestoreLoop implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
+    this.lateVolumes.observe(change)
+    this.hasLostVolumes ||= change.table === 'volumeLocation' && change.object.restore !== undefined
     if (!this.hasLostVolumes) return
     this.isDue ||=
       change.table !== 'task' || (change.action === 'create' && localVolumeMounts(change.object.spec).length > 0)
@@ -98,6 +108,7 @@ class RestoreLoop implements LoopHandler {
 
   async run(): Promise<void> {
     const { store } = this.deps
+    this.lateVolumes.run()
     if (!this.isDue || this.loop.hasTimer('tick')) return
     this.isDue = false
     const view = store.view()
@@ -107,6 +118,7 @@ class RestoreLoop implements LoopHandler {
     const keys = new Set(groups.map(({ key }) => key))
     for (const key of this.failures.keys()) if (!keys.has(key)) this.failures.delete(key)
     this.jobs.cancelWhere((job, key) => !keys.has(key) || !mayGoOn(view, job))
+    this.choices.prune(view, keys)
     if (groups.length === 0) return
     const placer = new GroupPlacer(view)
     const running = this.jobs.running()
@@ -122,6 +134,7 @@ class RestoreLoop implements LoopHandler {
 
   /** Starts a job if a node can take the group now. Returns what the store should say of it. */
   private advance(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Partial<PendingRestore> | undefined {
+    if (!this.choices.allowsRestore(tx, group)) return { status: this.choices.start(tx, group) }
     const failure = this.failures.get(group.key)
     if (failure && this.jobs.has(group.key)) return { status: failure.status }
     const target = this.chooseTarget(tx, placer, group)
@@ -187,7 +200,7 @@ class RestoreLoop implements LoopHandler {
   private async runJob(job: Job, signal: AbortSignal): Promise<void> {
     const { store } = this.deps
     const { group, target } = job
-    await store.update((tx) => this.endMoves(tx, job))
+    await store.update((tx) => endLostMoves(tx, this.deps, group))
     const { lacking = [], momentMs = 0 } = await this.askForVolumes(job, signal)
     const missing = group.volumes.filter((volume) => lacking.includes(volume))
     if (missing.length > 0) {
@@ -225,17 +238,9 @@ class RestoreLoop implements LoopHandler {
     const { volumes, sourceId, pending } = group
     const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
     for (; ; await delay(this.deps.clock, pollDelayMs, signal)) {
-      const report = await ask(this.deps, targetId, questions.volumeRestore, order, signal)
+      const report = await askAcrossSessions(this.deps, targetId, questions.volumeRestore, order, signal)
       if (report.isDone) return report
     }
-  }
-
-  /** A move that the swarm's backup shows as under way would wait for its lost nodes for ever. */
-  private endMoves(tx: WriteTx, { group: { volumes, sourceId } }: Job): void {
-    for (const volume of volumes)
-      for (const move of tx.movesOfVolume(volume))
-        if (!hasEnded(move) && [move.sourceId, move.targetId].some((id) => id === sourceId))
-          endMove(tx, this.deps, move, 'cancelled', 'the swarm was restored from a backup')
   }
 
   /** The one transaction after which the tasks start. The old node sets its data aside if it returns later. */
@@ -243,6 +248,8 @@ class RestoreLoop implements LoopHandler {
     const { group, target } = job
     const { volumes, sourceId } = group
     if (!mayGoOn(tx, job) || findMarked(tx, group).length === 0) return
+    // A node that has returned meanwhile may have a newer copy.
+    if (!this.choices.allowsRestore(tx, group)) return
     if (target.id === sourceId)
       for (const { restore: _, ...record } of findMarked(tx, group)) tx.update('volumeLocation', record)
     else recordRestoredVolumes(tx, this.deps, { volumes, nodeId: target.id, backupNodeId: sourceId, momentMs })
@@ -253,7 +260,7 @@ class RestoreLoop implements LoopHandler {
     const error = messageOf(thrown).slice(0, errorLengthMax)
     const status = isLacking
       ? thrown.message
-      : `${waitsFor(group)}, whose restore has failed on ${nodeName(target)} and is tried again: ${error}`
+      : `${waitsFor(group)}, whose restore has failed on ${nodeName(target)} and is tried again: ${error}${suggestCopies(this.deps.store.view(), group.sourceId, group.volumes[0] ?? '')}`
     const { log } = this.deps
     log.warn('cannot restore the volumes of a restored swarm', { volumes: group.volumes, node: target.id, status })
     const earlier = this.failures.get(group.key)?.triedIds ?? []

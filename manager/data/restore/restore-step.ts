@@ -3,6 +3,7 @@ import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/data/loc
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { volumeRestoresSince } from '#model/data/volume-restore.js'
+import { goodCopyOf } from '#model/data/volume-standby.js'
 import { pinnedIdsOf } from '#model/pinned-image.js'
 import type { Service } from '#model/service.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
@@ -31,6 +32,7 @@ export function prepareRestoredSwarm(
     ...listLostGroups(tx)
       .map((group) => describeGroup(tx, group))
       .sort(),
+    ...describeStandbyCopies(tx),
     ...services.flatMap((service) => describeUnboundVolumes(tx, service)),
     ...describeOwnImages(services),
     `Schedules are held: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
@@ -62,6 +64,16 @@ function describeGroup(tx: ReadTx, group: LostGroup): string {
   const repository = records.find(({ schedule }) => schedule)?.schedule?.settings.repository
   if (repository !== undefined) return `To be restored if ${repository} has a backup by now: ${subject}.`
   return `Without a backup: ${subject}, on ${group.sourceName}. The task waits for that node: "skep service ps --no-trunc" names the alternatives.`
+}
+
+function describeStandbyCopies(tx: ReadTx): string[] {
+  return tx
+    .list('volumeStandby')
+    .flatMap((standby) => goodCopyOf(standby) ?? [])
+    .map(
+      ({ volumes, nodeName }) =>
+        `Perhaps newer than any backup: the standby copy of ${volumes.join(', ')} on ${nodeName}. It counts only if that node returns before the restore ends.`,
+    )
 }
 
 /** The volumes that have no single place in the swarm, so that nothing restores them. */

@@ -211,5 +211,5 @@ export function workKeyOf({ primaryId, targetId, volumes, everyMs, restoredAtMs 
 function describeKept(node: string, { kept = [] }: StandbyReport): string {
   const names = kept.join(', ').slice(0, textLengthMax)
   if (names === '') return ''
-  return `${node} keeps an earlier copy as the volume ${names}, because its original was replaced, emptied or removed`
+  return `${node} keeps its former standby copy as the volume ${names}, because its original was replaced, emptied or removed. It may have newer data than the live volume`
 }

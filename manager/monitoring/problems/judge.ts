@@ -16,7 +16,7 @@ import { routeFaults } from './route-faults.js'
 import { deploymentFaults, serviceFaults } from './service-faults.js'
 import type { ServiceFacts } from './task-faults.js'
 import { freezeFaults, mismatchFaults } from './round-faults.js'
-import { backupFaults, moveFaults, standbyFaults } from './volume-faults.js'
+import { backupFaults, moveFaults, protectionFaults, standbyFaults } from './volume-faults.js'
 
 const restartMaxMs = 45_000
 
@@ -30,6 +30,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   standbyFaults,
   freezeFaults,
   mismatchFaults,
+  protectionFaults,
   routeFaults,
   cleanupFaults,
 ]

@@ -13,6 +13,7 @@ import {
 import { swarmSubject, type Fault } from '#model/problem.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
+import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
 import type { ReadTx } from '../../store/store.js'
 import { isDeadHost } from './node-faults.js'
 
@@ -55,6 +56,17 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
   return faults
 }
 
+export function protectionFaults(tx: ReadTx, nowMs: number): Fault[] {
+  return listProtectionGaps(tx, nowMs).map(({ volume, nodeId, label, hasEnded, message, remedy }) => ({
+    subject: { kind: 'volume', id: volume, name: volume },
+    key: `${nodeId}/${label}`,
+    code: hasEnded ? 'protection-ended' : 'protection-missing',
+    level: hasEnded ? 'warning' : 'problem',
+    message,
+    remedy,
+  }))
+}
+
 /** Several nodes may have a volume of one name. If a host that takes part is dead, the fault is put down to that one. */
 function placeOf(
   tx: ReadTx,
@@ -69,7 +81,7 @@ function placeOf(
 
 function moveRemedy({ Volumes: [volume = ''], Phase, SourceName, TargetName, Takeover }: VolumeMoveJson): string {
   if (Phase === 'done')
-    return `bring ${SourceName} back if you need those writes, or give it up with "skep node rm ${SourceName}"`
+    return `bring ${SourceName} back if you need those writes, or give it up with "skep node rm ${SourceName}". "skep volume copies ${volume}" shows whether another copy has them`
   if (Takeover)
     return `"skep volume moves" shows the promotion, and "skep service ps --no-trunc" what its tasks wait for`
   if (Phase === 'failed') return `"skep volume move ${volume} ${TargetName === '' ? 'NODE' : TargetName}" tries again`

@@ -1,3 +1,4 @@
+import { invalid } from '#base/errors.js'
 import type { CopiesBackend } from './copies-backend.js'
 import type { Handler, Route } from '../route.js'
 
@@ -5,5 +6,21 @@ import type { Handler, Route } from '../route.js'
 export function volumeCopyRoutes(copies: CopiesBackend): Route[] {
   const list: Handler = async (exchange) =>
     exchange.json(200, await copies.list(exchange.param('name'), exchange.signal))
-  return [{ method: 'GET', path: '/skep/v1/volumes/:name/copies', handle: list }]
+
+  const restore: Handler = async (exchange) => {
+    const { query, signal } = exchange
+    const id = query.text('id')
+    if (!id) throw invalid('name the copy in the query parameter "id"')
+    const request = { volume: exchange.param('name'), id, node: query.text('node'), isAlone: query.flag('alone') }
+    exchange.json(200, await copies.restore(request, signal))
+  }
+
+  const listProtection: Handler = async (exchange) =>
+    exchange.json(200, await copies.listProtection(exchange.query.text('service')))
+
+  return [
+    { method: 'GET', path: '/skep/v1/volumes/:name/copies', handle: list },
+    { method: 'POST', path: '/skep/v1/volumes/:name/restore-copy', handle: restore },
+    { method: 'GET', path: '/skep/v1/volume-protection', handle: listProtection },
+  ]
 }

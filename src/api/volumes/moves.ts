@@ -101,10 +101,11 @@ async function listMoves(control: Control): Promise<VolumeMoveJson[]> {
 async function tasksAfter(control: Control, move: VolumeMove): Promise<Task[]> {
   const services = (await control.listServices()).filter(({ spec }) => move.services.includes(spec.name))
   const tasks = await Promise.all(services.map(({ id }) => control.listTasks({ serviceId: id })))
+  // A task that has waited for a promotion is older than that.
   const goesOn = ({ nodeId, desiredState, meta }: Task): boolean =>
     nodeId === ''
       ? desiredState <= TaskState.running
-      : nodeId === move.targetId && meta.createdAtMs >= move.meta.createdAtMs
+      : nodeId === move.targetId && (desiredState <= TaskState.running || meta.createdAtMs >= move.meta.createdAtMs)
   return tasks
     .flat()
     .filter((task) => task.jobIteration === undefined && goesOn(task))

@@ -148,6 +148,8 @@ function describePause({ PausedAt, Services }: VolumeMoveJson, tasks: VolumeMove
 /** Only the source knows how long it keeps old copies. */
 async function describeOldCopies({ api, clock }: Context, move: VolumeMoveJson): Promise<string> {
   const { SourceName: source } = move
+  if (move.Takeover && move.CleanedUp)
+    return `"skep volume copies ${move.Volumes[0]}" lists what ${source} has kept aside.`
   if (move.Takeover)
     return `When ${source} returns, it stops its tasks and keeps its data aside. "skep doctor" then names it.`
   const filter = `label=${keptAsideLabel}`

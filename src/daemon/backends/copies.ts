@@ -4,10 +4,20 @@ import type { HostBackups } from '#agent/data/backups/host-backups.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import type { CopiesBackend } from '#api/volumes/copies-backend.js'
 import type { Clock } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { listCopies, type CopiesDeps } from '#manager/data/copies/list-copies.js'
-import { copyOfBackup, copyOfHeld, sortCopies, type VolumeCopies } from '#model/data/volume-copy.js'
+import { listProtection } from '#manager/data/copies/list-protection.js'
+import { findNamedCopy, restoreCopy } from '#manager/data/restore/restore-copy.js'
+import type { DataProtection } from '#model/data/protection.js'
+import {
+  copyOfBackup,
+  copyOfHeld,
+  sortCopies,
+  type CopyRestoreRequest,
+  type CopyRestoreResult,
+  type VolumeCopies,
+} from '#model/data/volume-copy.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { AgentHost } from '#node/agent-host.js'
@@ -39,12 +49,57 @@ export class DaemonCopies implements CopiesBackend {
     })
     answers.set(questions.volumeCopies, (volume) => this.here.list(volume))
     answers.set(questions.volumeBackups, (question) => this.here.listBackups(question))
+    answers.set(questions.copyRestore, (order) => this.here.restore(order))
+    answers.set(questions.repositoryPlace, (path) => this.locateRepository(path))
   }
 
   async list(volume: string, signal: AbortSignal): Promise<VolumeCopies> {
     checkVolumeName(volume)
     const cluster = this.findCluster()
     return cluster ? listCopies(cluster, volume, signal) : this.listHere(volume)
+  }
+
+  async restore(request: CopyRestoreRequest, signal: AbortSignal): Promise<CopyRestoreResult> {
+    const { swarm, parts } = this.deps
+    const { volume, id, isAlone } = request
+    checkVolumeName(volume)
+    const cluster = this.findCluster()
+    const node = request.node === 'self' ? swarm.membership?.identity?.nodeId : request.node
+    if (cluster)
+      return restoreCopy(
+        cluster,
+        { ...request, node },
+        (restored) => swarm.control().recordRestoredVolumes(restored),
+        signal,
+      )
+    if (node !== undefined || (await swarm.isInSwarm()))
+      throw invalid('only a manager leads tasks to a copy: run the command there')
+    const copy = findNamedCopy(await this.listHere(volume), request)
+    const beside = isAlone ? [] : [...parts.volumes.listLabels().keys()]
+    return {
+      Copy: copy,
+      Volumes: await this.here.restore({ volume, id, beside, labels: {}, isDryRun: false }),
+      Left: [],
+    }
+  }
+
+  async listProtection(service?: string): Promise<DataProtection[]> {
+    const cluster = this.findCluster()
+    if (!cluster)
+      throw unavailable("only a swarm's manager knows the data of services: run the command there, or name a volume")
+    return listProtection(cluster, service)
+  }
+
+  private async locateRepository(path: string): Promise<'disk' | 'share' | 'missing'> {
+    const { files } = this.deps.parts.engine.context
+    try {
+      // Every repository of restic has this file.
+      await files.findBelow('/', `${path}/config`)
+    } catch (thrown) {
+      if (kindOf(thrown) === 'notFound') return 'missing'
+      throw thrown
+    }
+    return (await files.isOnOwnDisk(path)) ? 'disk' : 'share'
   }
 
   /** Undefined unless this host is a manager. */

@@ -1,4 +1,4 @@
-import type { RepositoryAccess, VolumeBackup } from './volume-backup.js'
+import type { RepositoryAccess, RestoreResult, VolumeBackup } from './volume-backup.js'
 
 /** The first release whose nodes list their copies of a volume. */
 export const volumeCopiesSince = '0.3.0'
@@ -15,8 +15,9 @@ export interface VolumeCopy {
   NodeName: string
   /** The node whose live volume this is a copy of. Empty if it may only share that volume's name. */
   HomeID: string
-  /** Of a backup. `Foreign` is set if another swarm or host has made it. */
+  /** Of a backup. `Secret` is the name of the one that opens it. `Foreign` is set if another swarm or host has made it. */
   Repository?: string
+  Secret?: string
   Foreign?: boolean
   /** The directory with the files, on its node. */
   Path?: string
@@ -58,6 +59,7 @@ export interface HeldCopies {
   movedTo?: string
   /** Where the volume's own labels send its backups. */
   repository?: string
+  labels?: Record<string, string>
 }
 
 /** Has a node read a repository. Without `access`, it is the one in the labels of the node's volume. */
@@ -67,6 +69,31 @@ export interface BackupsQuestion {
 }
 
 export type ListedBackup = Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes' | 'Bytes' | 'Foreign' | 'Hostname' | 'NodeID'>
+
+/** A user's request to go on with a kept or unused volume. `node` is needed if several nodes have one with that id. */
+export interface CopyRestoreRequest {
+  volume: string
+  id: string
+  node?: string | undefined
+  /** Leaves the other volumes of its tasks alone. */
+  isAlone: boolean
+}
+
+/** Has a node give its volume `id` the name `volume`, and likewise those of `beside` that were set aside with it. */
+export interface CopyRestoreOrder {
+  volume: string
+  id: string
+  beside: string[]
+  /** The labels of the live volume, which may be on another node. A volume that is set aside loses its own. */
+  labels: Record<string, string>
+  isDryRun: boolean
+}
+
+export interface CopyRestoreResult extends Pick<RestoreResult, 'Volumes'> {
+  Copy: VolumeCopy
+  /** The other volumes of its tasks that have no copy of that moment. */
+  Left: string[]
+}
 
 export function copyOfHeld(
   { kind, id, path, timeMs, bytes }: HeldCopy,

@@ -23,6 +23,8 @@ export interface VolumeLocation {
    * service's spec need not show. Its data is then not bound to the node.
    */
   kind: 'unchecked' | 'local' | 'mounted'
+  /** The labels of `protections` with which services have protected the volume, and which none has turned off. */
+  protectedBy?: { labels: string[] }
   restore?: PendingRestore
   /** Absent until the node has reported it, and after a user has removed the volume. */
   data?: VolumeData

@@ -38,6 +38,8 @@ export interface PromotionPlanJson
   LostSeconds: number
   /** From then until the source was found down. */
   LostSecondsIfOff: number
+  /** Set if the source is not down, but has lost the volume. */
+  HasVanished?: boolean
 }
 
 /** The answer about one move. */
@@ -117,6 +119,7 @@ export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
     AsOf: new Date(plan.momentMs).toISOString(),
     LostSeconds: Math.ceil(plan.lostMs / 1000),
     LostSecondsIfOff: Math.ceil((plan.lostMs - plan.downForMs) / 1000),
+    ...(plan.hasVanished && { HasVanished: true }),
   }
 }
 

@@ -82,6 +82,8 @@ export interface PlannedPromotion
   lostMs: number
   /** For at least this part of `lostMs`, the source has been down. */
   downForMs: number
+  /** Set if the source is not down, but has lost one of the volumes. */
+  hasVanished?: boolean
 }
 
 /** A move as far as the store can tell. Only the nodes know about room and rsync. */

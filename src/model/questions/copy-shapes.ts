@@ -1,6 +1,6 @@
 import type { RepositoryAccess } from '../data/volume-backup.js'
-import type { BackupsQuestion, HeldCopies, HeldCopy, ListedBackup } from '../data/volume-copy.js'
-import { complete, flag, fraction, listOf, maybe, oneOf, text } from '../json-check.js'
+import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '../data/volume-copy.js'
+import { complete, flag, fraction, listOf, mapOf, maybe, oneOf, text } from '../json-check.js'
 
 /* The checks of the questions about the copies of a volume. The types explain the fields. */
 
@@ -18,6 +18,7 @@ export const heldCopies = complete<HeldCopies>({
   ),
   movedTo: maybe(text),
   repository: maybe(text),
+  labels: maybe(mapOf(text)),
 })
 
 export const backupsQuestion = complete<BackupsQuestion>({
@@ -34,3 +35,13 @@ export const listedBackup = complete<ListedBackup>({
   Hostname: text,
   NodeID: text,
 })
+
+export const copyRestoreOrder = complete<CopyRestoreOrder>({
+  volume: text,
+  id: text,
+  beside: listOf(text),
+  labels: mapOf(text),
+  isDryRun: flag,
+})
+
+export const restoredVolume = complete<{ Name: string; KeptAs?: string }>({ Name: text, KeptAs: maybe(text) })

@@ -136,7 +136,21 @@ export const questions = {
     since: volumeCopiesSince,
     timeoutMs: 35_000,
     body: json(copies.backupsQuestion),
-    answer: json(listOf(copies.listedBackup), 4 * 1024 * 1024),
+    answer: json(listOf(copies.listedBackup)),
+  }),
+  copyRestore: question({
+    kind: 'copy-restore',
+    since: volumeCopiesSince,
+    body: json(copies.copyRestoreOrder),
+    answer: json(listOf(copies.restoredVolume), 256 * 1024),
+  }),
+  /** Where the restic repository in this directory of the node is stored. */
+  repositoryPlace: question({
+    kind: 'repository-place',
+    since: volumeCopiesSince,
+    timeoutMs: 5_000,
+    body: json(text),
+    answer: json(oneOf('disk', 'share', 'missing')),
   }),
   /** Gives the node all the volumes that it is to back up. */
   backupSchedules: question({

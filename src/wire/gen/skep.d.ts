@@ -3630,6 +3630,9 @@ export namespace skep {
             /** VolumeLocation data. */
             data?: (skep.v1.VolumeData.$Properties|null);
 
+            /** VolumeLocation protectedBy. */
+            protectedBy?: (skep.v1.ProtectionLabels.$Properties|null);
+
             /**
              * Creates a new VolumeLocation instance using the specified properties.
              * @param [properties] Properties to set
@@ -3694,6 +3697,9 @@ export namespace skep {
 
                 /** VolumeLocation data */
                 data?: (skep.v1.VolumeData.$Properties|null);
+
+                /** VolumeLocation protectedBy */
+                protectedBy?: (skep.v1.ProtectionLabels.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3778,6 +3784,71 @@ export namespace skep {
 
             /** Shape of a VolumeData. */
             type $Shape = skep.v1.VolumeData.$Properties;
+        }
+
+        /**
+         * Properties of a ProtectionLabels.
+         * @deprecated Use skep.v1.ProtectionLabels.$Properties instead.
+         */
+        interface IProtectionLabels extends skep.v1.ProtectionLabels.$Properties {
+        }
+
+        /** Represents a ProtectionLabels. */
+        class ProtectionLabels {
+
+            /**
+             * Constructs a new ProtectionLabels.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ProtectionLabels.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ProtectionLabels labels. */
+            labels: string[];
+
+            /**
+             * Creates a new ProtectionLabels instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ProtectionLabels instance
+             */
+            static create(properties: skep.v1.ProtectionLabels.$Shape): skep.v1.ProtectionLabels & skep.v1.ProtectionLabels.$Shape;
+            static create(properties?: skep.v1.ProtectionLabels.$Properties): skep.v1.ProtectionLabels;
+
+            /**
+             * Encodes the specified ProtectionLabels message. Does not implicitly {@link skep.v1.ProtectionLabels.verify|verify} messages.
+             * @param message ProtectionLabels message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ProtectionLabels.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ProtectionLabels message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ProtectionLabels & skep.v1.ProtectionLabels.$Shape} ProtectionLabels
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ProtectionLabels & skep.v1.ProtectionLabels.$Shape;
+        }
+
+        namespace ProtectionLabels {
+
+            /** Properties of a ProtectionLabels. */
+            interface $Properties {
+
+                /** ProtectionLabels labels */
+                labels?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ProtectionLabels. */
+            type $Shape = skep.v1.ProtectionLabels.$Properties;
         }
 
         /**
@@ -16894,6 +16965,9 @@ export namespace skep {
             /** PlannedPromotion downForMs. */
             downForMs: number;
 
+            /** PlannedPromotion hasVanished. */
+            hasVanished?: (boolean|null);
+
             /**
              * Creates a new PlannedPromotion instance using the specified properties.
              * @param [properties] Properties to set
@@ -16955,6 +17029,9 @@ export namespace skep {
 
                 /** PlannedPromotion downForMs */
                 downForMs?: (number|null);
+
+                /** PlannedPromotion hasVanished */
+                hasVanished?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5468,6 +5468,7 @@ export const skep = $root.skep = (() => {
             VolumeLocation.prototype.kind = "";
             VolumeLocation.prototype.restore = null;
             VolumeLocation.prototype.data = null;
+            VolumeLocation.prototype.protectedBy = null;
 
             VolumeLocation.create = function(properties) {
                 return new VolumeLocation(properties);
@@ -5502,6 +5503,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.PendingRestore.encode(message.restore, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.data != null)
                     $root.skep.v1.VolumeData.encode(message.data, writer.uint32(122).fork(), _depth + 1).ldelim();
+                if (message.protectedBy != null)
+                    $root.skep.v1.ProtectionLabels.encode(message.protectedBy, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5623,6 +5626,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.data = $root.skep.v1.VolumeData.decode(reader, reader.size(), $undefined, _depth + 1, message.data);
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.protectedBy = $root.skep.v1.ProtectionLabels.decode(reader, reader.size(), $undefined, _depth + 1, message.protectedBy);
                             continue;
                         }
                     }
@@ -5753,6 +5762,93 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeData;
+        })();
+
+        v1.ProtectionLabels = (function() {
+
+            const ProtectionLabels = function (properties) {
+                this.labels = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ProtectionLabels.prototype.labels = $util.emptyArray;
+
+            ProtectionLabels.create = function(properties) {
+                return new ProtectionLabels(properties);
+            };
+
+            ProtectionLabels.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.labels != null && message.labels.length)
+                    for (let i = 0; i < message.labels.length; ++i)
+                        writer.uint32(10).string(message.labels[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ProtectionLabels.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ProtectionLabels();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.labels && message.labels.length))
+                                message.labels = [];
+                            message.labels.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ProtectionLabels;
         })();
 
         v1.PendingRestore = (function() {
@@ -26059,6 +26155,15 @@ export const skep = $root.skep = (() => {
             PlannedPromotion.prototype.momentMs = 0;
             PlannedPromotion.prototype.lostMs = 0;
             PlannedPromotion.prototype.downForMs = 0;
+            PlannedPromotion.prototype.hasVanished = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedPromotion.prototype, "_hasVanished", {
+                get: $util.oneOfGetter($oneOfFields = ["hasVanished"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             PlannedPromotion.create = function(properties) {
                 return new PlannedPromotion(properties);
@@ -26093,6 +26198,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(73).double(message.lostMs);
                 if (message.downForMs != null && !$Object.is(message.downForMs, 0))
                     writer.uint32(81).double(message.downForMs);
+                if (message.hasVanished != null)
+                    writer.uint32(88).bool(message.hasVanished);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26212,6 +26319,13 @@ export const skep = $root.skep = (() => {
                                 message.downForMs = value;
                             else
                                 delete message.downForMs;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasVanished = reader.bool();
+                            message._hasVanished = "hasVanished";
                             continue;
                         }
                     }

@@ -7,6 +7,7 @@ import type { VolumeMove } from '#model/data/volume-move.js'
 import type { MoveStep } from '#model/data/volume-move-steps.js'
 import type { NodeId } from '#model/ids.js'
 import { FakeDaemon } from '../../support/fake-backends.js'
+import { containerSpec, service, task, taskSpec } from '../../support/objects.js'
 
 const moveOf = (fields: Partial<VolumeMove>): VolumeMove => ({
   id: 'm1',
@@ -51,6 +52,23 @@ describe('moves of volumes in the API', () => {
       'the move of pgdata from h2 to h3 is under way: copying 2GB to h3 (25%)',
       'the move of logs from h2 to h3 has failed, and the data stays on h2: no room',
     ])
+  })
+
+  it('have the task that has waited since before a promotion', async () => {
+    const mounts = [{ type: 'volume' as const, source: 'pgdata', target: '/data', readOnly: false, consistency: '' }]
+    const meta = { version: 1, createdAtMs: 1, updatedAtMs: 1 }
+    const waiting = {
+      ...task('t1'),
+      meta,
+      nodeId: 'n3' as NodeId,
+      spec: taskSpec({ container: containerSpec({ mounts }) }),
+    }
+    answerWith({
+      listVolumeMoves: async () => [moveOf({ phase: 'done', meta: { ...meta, createdAtMs: 2 } })],
+      listServices: async () => [{ ...service('db'), meta }],
+      listTasks: async () => [waiting],
+    })
+    assert.equal((await api.volumes.moves.inspect('m1')).Tasks.length, 1)
   })
 
   it('name the upgrade under an old leader, which still lists volumes without a warning', async () => {

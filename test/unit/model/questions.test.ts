@@ -55,6 +55,12 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   ],
   volumeCopies: ['volume-copies', '"data"', '{"copies":[{"kind":"kept","id":"data.old-1","timeMs":5}],"movedTo":"h3"}'],
   volumeBackups: ['volume-backups', '{"volume":"data","access":{"repository":"/r","credentials":"c"}}', '[]'],
+  copyRestore: [
+    'copy-restore',
+    '{"volume":"data","id":"data.old-1","beside":[],"labels":{},"isDryRun":true}',
+    '[{"Name":"data"}]',
+  ],
+  repositoryPlace: ['repository-place', '"/backups"', '"share"'],
   volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],
   volumeMove: [
     'volume-move',

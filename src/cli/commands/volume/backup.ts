@@ -4,6 +4,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { BackupOptions } from '#client/volume-backups.js'
 import type { BackupMessage, BackupProgress, RestoreResult, VolumeBackup } from '#model/data/volume-backup.js'
+import { chooseBackup, isVolumeId, restoreFromNode } from './choose-copy.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -96,6 +97,7 @@ export const restore = verb({
   details: [
     'Restores all volumes of the backup, or none. No container may run with them.',
     'Their present data is kept aside. The tasks that use them follow to --node.',
+    'Without --id or --at, it warns if another copy is newer, and asks on a terminal.',
     'With --as, it restores this volume alone as a new one, while the original stays in use.',
   ].join('\n'),
   usage: 'VOLUME',
@@ -108,7 +110,7 @@ export const restore = verb({
     as: flag.string('Restore as a new volume of this name, beside the original'),
     at: flag.string('Take the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
     from: flag.string(repositoryHelp),
-    id: flag.string('Take this backup'),
+    id: flag.string('Take this backup, or this kept or unused volume of "skep volume copies"'),
     node: flag.string("Restore on this node, instead of the volume's"),
     quiet,
   },
@@ -116,7 +118,9 @@ export const restore = verb({
     if (flags.id === '') throw invalid('--id is empty: name a backup, or leave it out for the last one')
     const at = flags.at === undefined ? undefined : timeQuery(flags.at, context.clock.nowMs())
     const choice = { at, as: flags.as, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
-    const options = { ...(await readAccess(flags.from, flags)), ...choice }
+    const given = { ...(await readAccess(flags.from, flags)), ...choice }
+    if (isVolumeId(volume, flags.id)) return restoreFromNode(context, volume, flags.id, given)
+    const options = await chooseBackup(context, volume, given)
     const onProgress = progressOf(context, volume, flags.quiet)
     const result = await context.api.volumes.backups.restore(volume, options, onProgress)
     if (flags.as !== undefined)

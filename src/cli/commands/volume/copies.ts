@@ -1,6 +1,7 @@
 import { humanSize } from '#base/byte-size.js'
 import { notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { describeLoss, type DataProtection } from '#model/data/protection.js'
 import { describeUnasked, shortCopyId, type VolumeCopy } from '#model/data/volume-copy.js'
 import { verb } from '../../command.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -35,18 +36,33 @@ const copyListing: Listing<VolumeCopy> = {
   table: ['Kind', 'ID', 'Place', 'Time', 'Size'],
 }
 
+const protectionListing: Listing<DataProtection> = {
+  columns: {
+    Service: { header: 'SERVICE', value: ({ Service }) => Service },
+    Data: { header: 'DATA', value: ({ Data }) => Data },
+    Kind: { header: 'KIND', value: ({ Kind }) => Kind },
+    Node: { header: 'NODE', value: ({ NodeName }) => NodeName },
+    Loss: { header: 'LOST WITH NODE', value: describeLoss },
+    LossSeconds: { header: 'SECONDS', value: ({ LossSeconds }) => String(LossSeconds ?? '') },
+    Protection: { header: 'PROTECTION', value: ({ Details }) => Details.join('; ') },
+  },
+  table: ['Service', 'Data', 'Node', 'Loss', 'Protection'],
+}
+
 export const copies = verb({
   name: 'copies',
-  summary: 'List all copies of a volume',
+  summary: 'List all copies of a volume, or what the loss of a host would cost',
   details: [
     'Lists the live volume, its standby copy, copies that were kept aside, and its backups.',
     'Warns of each node and repository that cannot be asked.',
+    "Without a volume, says for each service's data how much would be lost with its node now.",
   ].join('\n'),
-  usage: 'VOLUME',
-  minArgs: 1,
+  usage: '[VOLUME]',
   maxArgs: 1,
   flags: { format: flag.string(listFormatHelp) },
-  async run({ context, args: [volume = ''], flags }) {
+  async run({ context, args: [volume], flags }) {
+    if (volume === undefined)
+      return printListing(context, await context.api.volumes.copies.listProtection(), protectionListing, flags)
     const { Copies: found, Unasked: unasked } = await context.api.volumes.copies.list(volume)
     for (const place of unasked) context.stderr.write(escapeInLines(`WARNING: ${describeUnasked(place)}\n`))
     if (found.length === 0)

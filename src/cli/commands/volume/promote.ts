@@ -1,6 +1,8 @@
 import { notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { findNewerCopies } from '#model/data/volume-copy.js'
 import type { PromotionPlanJson } from '#model/data/volume-move-json.js'
+import { listCopies, warnOfNewer } from './choose-copy.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { followMoves } from '../../progress/volume-moves.js'
@@ -9,7 +11,7 @@ import { escapeInLines } from '../../terminal-text.js'
 
 export const promote = verb({
   name: 'promote',
-  summary: 'Go on with the standby copy of a volume whose node is down',
+  summary: 'Go on with the standby copy of a volume whose node is down, or that has vanished',
   details: [
     'Says what will be lost, and asks before it goes on. Ends with 0 once the tasks run on the standby node.',
     'If the first node returns, it stops its tasks and keeps its data aside.',
@@ -26,7 +28,10 @@ export const promote = verb({
   async run({ context, args: [volume = ''], flags }) {
     const { api, stdout } = context
     const plan = await api.volumes.moves.planPromotion(volume, flags.from)
+    const copies = await listCopies(context, volume, plan.SourceName)
     stdout.write(escapeInLines(describePlan(plan)))
+    const others = copies.filter(({ Kind }) => Kind !== 'standby')
+    warnOfNewer(context, findNewerCopies(others, plan.SourceID, Date.parse(plan.AsOf)))
     if (flags.plan) return
     if (!flags.force && !(await askYesNo(context, `Go on with the copy on ${escapeInLines(plan.TargetName)}?`)))
       throw new ExitError(1, `${volume} was not promoted. Answer "y", or give --force`)
@@ -47,7 +52,7 @@ function describePlan(plan: PromotionPlanJson): string {
   const { SourceName: source, LostSeconds: lost, LostSecondsIfOff: ifOff } = plan
   const less = ifOff < lost ? ` (${ifOff} s if ${source} has been off since it was found down)` : ''
   return [
-    `${source} is down. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
+    `${source} ${plan.HasVanished ? 'has lost the volume' : 'is down'}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
     `Up to ${lost} s of writes will be lost${less}.`,
     '',
   ].join('\n')

@@ -24,7 +24,7 @@ export interface ProblemSources {
 /** The doctor's checks that the live findings have sooner. */
 const liveChecks = new Set(['nodes', 'ports', 'managers', 'tasks', 'job', 'update', 'settings'])
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
-const volumeChecks = new Set(['backup', 'standby copy', 'volume move', 'volume kept aside'])
+const volumeChecks = new Set(['backup', 'standby copy', 'protection', 'volume move', 'volume kept aside'])
 
 /** Problems before warnings, and within each, nodes before services, because they are often the cause. */
 export function listProblems({ findings, services, containers, report, isManager }: ProblemSources): Problem[] {

@@ -11,6 +11,7 @@ import { serviceName, stackOf } from '../live/objects.js'
 import { findService, healthByService, tasksByService } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
+import { Protection } from '../volumes/protection.js'
 import { ActionButtons, ServiceActionDialog, type ActionKind } from './actions.js'
 import { Charts } from './charts.js'
 import { Configuration, Variables } from './configuration.js'
@@ -80,6 +81,7 @@ function Service({ service }: { service: SwarmService }): VNode {
       )}
       <Runs service={service} tasks={tasks} />
       <Tasks service={service} tasks={tasks} />
+      <Protection service={name} />
       <Charts id={id} />
       <Decisions service={service} />
       {!isUpdateOpen(service) && (

@@ -2,6 +2,7 @@ import type { VNode } from 'preact'
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
 import { describeMove } from '#model/data/volume-move-json.js'
+import { Protection } from './protection.js'
 import { isAnonymous, listVolumeRows, protectionHealth, type VolumeRow } from './volume-rows.js'
 import type { HostVolumes, VolumeFacts } from '../../server/operations/volumes.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
@@ -112,6 +113,7 @@ function Volumes({ query }: PageProps): VNode {
           A volume keeps data when its container is replaced.
         </Empty>
       )}
+      {isManager && <Protection query={query} />}
       <DoctorFindings isOptional title="Doctor" select={(live, report) => listFindingsAbout('volumes', live, report)} />
     </>
   )

@@ -33,6 +33,9 @@ export const volumeOperations = {
     askHosts(context, hosts, measureVolumes, measureMaxMs),
   ),
   'volumes.statuses': defineCall('read', ({ api }) => api.volumes.listStatuses()),
+  'volumes.protection': defineCall('read', ({ api }, { service }: { service?: string | undefined }) =>
+    api.volumes.copies.listProtection(service),
+  ),
   'volumes.moves': defineCall('read', async ({ api }) => latestMoves(await api.volumes.moves.list())),
 }
 

@@ -8,6 +8,7 @@ import type { StoreEvent } from '#manager/store/store.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
+import type { HeldCopy } from '#model/data/volume-copy.js'
 import { awaitsSource, type MovePhase, type VolumeMove } from '#model/data/volume-move.js'
 import type { MoveStep } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
@@ -52,6 +53,8 @@ export class MoveFixture implements AsyncDisposable {
   readonly stalled = new Set<string>()
   private readonly written = new Map<string, number[]>()
   private readonly faults: string[] = []
+  /** What each node says that it has of a volume. */
+  readonly heldCopies = new Map<string, HeldCopy[]>()
   private loops: StoreLoop[] = []
 
   private constructor(readonly manager: TestManager) {
@@ -169,6 +172,7 @@ export class MoveFixture implements AsyncDisposable {
   }
 
   private async askNode(nodeId: string, kind: string, question: unknown): Promise<unknown> {
+    if (kind === questions.volumeCopies.kind) return { copies: this.heldCopies.get(nodeId) ?? [] }
     if (kind === questions.volumeKinds.kind)
       return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing'))
     const step = question as MoveStep | StandbyStep

@@ -270,6 +270,24 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual(swarm.moves, [])
   })
 
+  it('is left to the choice among all copies if another one is newer, but can be made by hand', async () => {
+    swarm.manager.leaveOut('volume restorer')
+    await standby.deploy(stopping('auto'))
+    await lose('n1')
+    swarm.heldCopies.set('n3', [{ kind: 'kept', id: 'data.old-1', timeMs: swarm.manager.clock.nowMs() }])
+    await standby.pass(74_000)
+    assert.deepEqual([swarm.moves, swarm.waitOf('db')], [[], 'waits for data that is newer than its standby copy'])
+    await promote()
+    assert.deepEqual(swarm.nodesOf('db'), ['n2'])
+  })
+
+  it('is not held up by a newer volume that only has the same name', async () => {
+    await standby.deploy(stopping('auto'))
+    await lose('n1')
+    swarm.heldCopies.set('n3', [{ kind: 'volume', id: 'data', timeMs: swarm.manager.clock.nowMs() }])
+    await assertPromotedAfterAMinute()
+  })
+
   it('waits the whole time again under a new leader', async () => {
     await standby.deploy(stopping('auto'))
     await lose('n1')

@@ -7,6 +7,7 @@ import { restoreLoop } from '#manager/data/restore/restore-loop.js'
 import { prepareRestoredSwarm } from '#manager/data/restore/restore-step.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
+import type { HeldCopies } from '#model/data/volume-copy.js'
 import type { RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
 import type { NodeId } from '#model/ids.js'
 import type { Node, NodeState } from '#model/node.js'
@@ -23,6 +24,8 @@ describe('the volumes of a swarm that was restored', () => {
   let control: Control
   let loops: StoreLoop[]
   let orders: RestoreOrder[]
+  /** What each node has of a volume. With null, its answer is malformed. */
+  let held: Record<string, HeldCopies | null>
   let answer: (order: RestoreOrder) => RestoreReport
   const done = (): RestoreReport => ({ isDone: true, lacking: [], momentMs: 7 })
   const notYet = (): RestoreReport => ({ isDone: false })
@@ -68,7 +71,21 @@ describe('the volumes of a swarm that was restored', () => {
         orders.push(order)
         return answer(order)
       },
-      inJson(async () => ({ isDone: true })),
+      inJson(async (nodeId, kind, body) => {
+        if (kind === questions.volumeCopies.kind) return nodeId in held ? held[nodeId] : { copies: [] }
+        const { volume } = body as { volume?: string }
+        const backup = {
+          ID: 'b1',
+          Time: new Date(100).toISOString(),
+          Bytes: 1,
+          Foreign: false,
+          Hostname: 'n1',
+          NodeID: 'n1',
+        }
+        return kind === questions.volumeBackups.kind
+          ? [{ ...backup, Volumes: [{ Name: volume, Series: `of-${volume}` }] }]
+          : { isDone: true }
+      }),
     )
     loops = [
       restoreLoop({ ...manager.deps, askNode }),
@@ -94,6 +111,7 @@ describe('the volumes of a swarm that was restored', () => {
     control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
     loops = []
     orders = []
+    held = {}
     answer = done
     for (const id of ['n2', 'n3']) await changeNode(id, { availability: 'pause' })
     await control.createSecret({ name: 'restic', labels: {}, data: Buffer.from('RESTIC_PASSWORD=a') })
@@ -125,6 +143,76 @@ describe('the volumes of a swarm that was restored', () => {
     // The old node is told to set its data aside.
     const [move] = await control.listVolumeMoves()
     assert.deepEqual([move?.uncleanNodeIds, move?.takeover?.momentMs], [['n1'], 7])
+  })
+
+  describe('with a copy on a node', () => {
+    const holding = (kind: 'volume' | 'standby' | 'kept', timeMs: number, series = 'of-data'): HeldCopies => ({
+      copies: [{ kind, id: kind === 'kept' ? 'data.old-1' : 'data', path: '/data', timeMs, series }],
+    })
+    const listTakeovers = async (): Promise<string[]> =>
+      (await control.listVolumeMoves())
+        .map(({ cause, sourceId, takeover }) => `${cause} ${sourceId} ${takeover?.momentMs}`)
+        .sort()
+
+    beforeEach(async () => {
+      await deploy('db', ['data'])
+      const last = { repository: '/backups', secret: 'restic', series: 'of-data', id: 'b1', timeMs: 100 }
+      await control.recordBackup({ nodeId: 'n1', volume: 'data', last })
+    })
+
+    it('come from the backup if that is newer', async () => {
+      held = { n3: holding('standby', 50) }
+      await restoreSwarm()
+      assert.deepEqual(await listTakeovers(), ['restore n1 7'])
+    })
+
+    it('come from a newer standby copy whose node returns during the restore', async () => {
+      held = { n3: holding('standby', 200) }
+      answer = notYet
+      await setState('n3', 'down')
+      await restoreSwarm()
+      await setState('n3', 'ready')
+      answer = done
+      await settle()
+      assert.deepEqual([stateOf('db'), await listTakeovers()], ['n3', ['auto-promote n1 200']])
+    })
+
+    it('wait for a ready node that does not answer, and for the node to which they have moved', async () => {
+      held = { n1: { ...holding('kept', 150), movedTo: 'n3' }, n2: null, n3: holding('volume', 150, 'new') }
+      await setState('n3', 'down')
+      await restoreSwarm()
+      assert.match(stateOf('db'), /n2 could not be asked for its copies/)
+      delete held['n2']
+      await setState('n1', 'ready')
+      await settle()
+      assert.match(stateOf('db'), /has moved to n3 after the swarm's backup/)
+      await setState('n3', 'ready')
+      await settle()
+      assert.deepEqual([stateOf('db'), orders], ['n3', []])
+    })
+
+    for (const [what, copies] of [
+      ['was kept aside', holding('kept', 200)],
+      ['may be unrelated', holding('volume', 200, 'other')],
+    ] as const)
+      it(`wait for the user if the newest copy ${what}`, async () => {
+        held = { n3: copies }
+        await restoreSwarm()
+        assert.match(
+          stateOf('db'),
+          /newest copy in reach is the volume .* "skep volume restore data --id data\S* --node n3"/,
+        )
+        assert.deepEqual(orders, [])
+      })
+
+    it('have their newer data set aside on a node that returns too late', async () => {
+      held = { n3: holding('volume', 200) }
+      await setState('n3', 'down')
+      await restoreSwarm()
+      await setState('n3', 'ready')
+      await settle()
+      assert.deepEqual([stateOf('db'), await listTakeovers()], ['n2', ['restore n1 7', 'restore n3 7']])
+    })
   })
 
   it('wait for a node that meets the constraints', async () => {

@@ -142,7 +142,7 @@ describe('the loop for standby copies', () => {
     assert.deepEqual([standby.record.targetId, standby.record.error], ['n2', 'n2: volume data has become empty'])
     swarm.node('n1').volumes.set('data', [7])
     await standby.pass(62_000)
-    assert.match(standby.record.notice, /n2 keeps an earlier copy as the volume data.old/)
+    assert.match(standby.record.notice, /n2 keeps its former standby copy as the volume data.old/)
     assert.deepEqual(standby.events, ['done', 'failed', 'overdue', 'done', 'kept-aside'])
   })
 

@@ -1,0 +1,133 @@
+import { messageOf } from '#base/errors.js'
+import type { BackupRecord } from '#model/data/backup-record.js'
+import type { DataProtection } from '#model/data/protection.js'
+import { goodCopyOf } from '#model/data/volume-standby.js'
+import { NodeState, nodeName } from '#model/node.js'
+import { ask, canAnswer } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { reasonLengthMax } from './list-backups.js'
+import type { CopiesDeps } from './list-copies.js'
+import type { ReadTx } from '../../store/store.js'
+import { listBackupStatuses } from '../rules/backup-statuses.js'
+import { dataOnNode, type NodeData } from '../rules/node-data.js'
+import { backupRecordsOf } from '../rules/promotion-hint.js'
+import { listProtectionGaps } from '../rules/protection-gaps.js'
+
+/** A copy. It has a moment only if it would outlive the host of its volume. */
+interface Fallback {
+  text: string
+  momentMs?: number
+}
+
+/** For the data of one service or of all: what the loss of its host would cost now. Unprotected data is first. */
+export async function listProtection(deps: CopiesDeps, service?: string): Promise<DataProtection[]> {
+  const tx = deps.store.view()
+  const nowMs = deps.clock.nowMs()
+  const gaps = listProtectionGaps(tx, nowMs)
+  const backups = new BackupJudge(deps, tx)
+  const names = new Map<string, string>([
+    ...tx.list('volumeLocation').map(({ nodeId, nodeName: name }) => [nodeId, name] as const),
+    ...tx.list('node').map((node) => [node.id, nodeName(node)] as const),
+  ])
+  const describe = async (
+    nodeId: string,
+    { kind, source, target, service: owner }: NodeData,
+  ): Promise<DataProtection> => {
+    const row = {
+      Service: owner,
+      Kind: kind,
+      Data: source || target,
+      NodeID: nodeId,
+      NodeName: names.get(nodeId) ?? nodeId,
+    }
+    if (kind !== 'volume') return { ...row, Details: ['not a named volume, so skep makes no copies'] }
+    const fallbacks = [...judgeStandby(tx, nodeId, source), ...(await backups.judge(nodeId, source))]
+    fallbacks.sort((a, b) => (b.momentMs ?? 0) - (a.momentMs ?? 0))
+    const momentMs = fallbacks[0]?.momentMs
+    const details = [
+      ...fallbacks.map(({ text }) => text),
+      ...gaps.filter((gap) => gap.volume === source && gap.nodeId === nodeId).map(({ summary }) => summary),
+    ]
+    return {
+      ...row,
+      ...(momentMs !== undefined && { LossSeconds: Math.max(0, Math.ceil((nowMs - momentMs) / 1000)) }),
+      Details: details.length > 0 ? [...new Set(details)] : ['no standby copy, no recorded backup'],
+    }
+  }
+  const isWanted = ({ service: name }: NodeData): boolean =>
+    (service ?? name) === name && tx.byName('service', name) !== undefined
+  const rows = await Promise.all(
+    [...names.keys()].flatMap((nodeId) =>
+      dataOnNode(tx, nodeId)
+        .filter(isWanted)
+        .map((data) => describe(nodeId, data)),
+    ),
+  )
+  const keyOf = (row: DataProtection): string =>
+    `${Number('LossSeconds' in row)} ${row.Service} ${row.Data} ${row.NodeName}`
+  return rows.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
+}
+
+function isLost(tx: ReadTx, nodeId: string): boolean {
+  return (tx.get('node', nodeId)?.status.state ?? NodeState.down) === NodeState.down
+}
+
+function judgeStandby(tx: ReadTx, nodeId: string, volume: string): Fallback[] {
+  const records = tx.standbysOfVolume(volume).filter(({ primaryId, everyMs }) => primaryId === nodeId && everyMs > 0)
+  return records.map((record) => {
+    const copy = goodCopyOf(record)
+    if (!copy?.volumes.includes(volume)) return { text: 'no standby copy yet' }
+    const text = `standby copy on ${copy.nodeName}`
+    if (isLost(tx, copy.nodeId)) return { text: `${text}, which is down` }
+    if (copy.isBeforeRestore) return { text: `${text}, but from before a restore` }
+    return { text: record.error === '' ? text : `${text}, whose last round has failed`, momentMs: copy.momentMs }
+  })
+}
+
+/** Finds out whether the last backups would outlive their hosts. It asks a node once about each directory. */
+class BackupJudge {
+  private readonly doubts = new Map<string, Promise<string | undefined>>()
+  private readonly damaged: Set<string | undefined>
+
+  constructor(
+    private readonly deps: CopiesDeps,
+    private readonly tx: ReadTx,
+  ) {
+    const statuses = listBackupStatuses(tx, deps.clock.nowMs())
+    this.damaged = new Set(statuses.filter(({ status }) => status.Damaged).map(({ status }) => status.Repository))
+  }
+
+  judge(nodeId: string, volume: string): Promise<Fallback[]> {
+    return Promise.all(backupRecordsOf(this.tx, nodeId, volume).map((record) => this.judgeRecord(nodeId, record)))
+  }
+
+  private async judgeRecord(homeId: string, { last, nodeId, schedule }: BackupRecord): Promise<Fallback> {
+    if (!last) return { text: 'no backup yet' }
+    const { repository, timeMs } = last
+    const text = `backup in ${repository}`
+    if (this.damaged.has(repository)) return { text: `${text}, which is damaged` }
+    const key = `${nodeId} ${homeId} ${repository}`
+    if (repository.startsWith('/') && !this.doubts.has(key))
+      this.doubts.set(key, this.findDoubt(nodeId, homeId, repository))
+    const doubt = await this.doubts.get(key)
+    if (doubt !== undefined) return { text: `${text}, ${doubt}` }
+    return { text: schedule?.error ? `${text}, whose last run has failed` : text, momentMs: timeMs }
+  }
+
+  /** Why a directory does not count. If the node that has written to it is away, a manager may see the same share. */
+  private async findDoubt(writerId: string, homeId: string, path: string): Promise<string | undefined> {
+    const managers = this.tx.list('node').filter(({ managerStatus }) => managerStatus)
+    const node = [this.tx.get('node', writerId), ...managers].find((one) => canAnswer(one, questions.repositoryPlace))
+    const unknown = 'whose host cannot be asked if that is a share'
+    if (!node) return unknown
+    try {
+      const place = await ask(this.deps, node.id, questions.repositoryPlace, path)
+      if (place === 'share') return undefined
+      if (node.id !== writerId) return unknown
+      if (place === 'missing') return `which ${nodeName(node)} does not find`
+      return writerId === homeId ? 'but on the same host' : undefined
+    } catch (thrown) {
+      return `${unknown} (${messageOf(thrown).slice(0, reasonLengthMax)})`
+    }
+  }
+}

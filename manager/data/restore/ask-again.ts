@@ -1,0 +1,20 @@
+import { delay } from '#base/clock.js'
+import { kindOf, messageOf } from '#base/errors.js'
+import { ask } from '#model/questions/question.js'
+
+const retryDelayMs = 500
+const retriesMax = 30
+
+/** As `ask`, for an order that may be repeated. A node reports a restore in a new session, which can lose its answer. */
+export const askAcrossSessions: typeof ask = async (deps, nodeId, question, body, signal) => {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await ask(deps, nodeId, question, body, signal)
+    } catch (thrown) {
+      // A repository that is unavailable is the node's own answer.
+      const isLost = kindOf(thrown) === 'unavailable' && /\bsession\b/.test(messageOf(thrown))
+      if (!isLost || retries >= retriesMax) throw thrown
+    }
+    await delay(deps.clock, retryDelayMs, signal)
+  }
+}

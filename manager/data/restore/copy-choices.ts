@@ -1,0 +1,94 @@
+import { backoffMs } from '#base/backoff.js'
+import { messageOf } from '#base/errors.js'
+import { describeCopy, describeUnasked, momentMsOf, type VolumeCopy } from '#model/data/volume-copy.js'
+import { NodeState } from '#model/node.js'
+import type { AskDeps } from '#model/questions/question.js'
+import { chooseCopy } from './choose-copy.js'
+import { endLostMoves, findMarked, waitsFor, type LostGroup } from './lost-volumes.js'
+import { recordRestoredVolumes } from '../../control/restored-volumes.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { LoopDeps } from '../../store/store-loop.js'
+
+/** Each comparison starts restic. */
+const comparedAtOnce = 4
+/** The texts come from nodes. */
+const errorLengthMax = 2_000
+
+interface Comparison {
+  group: LostGroup
+  /** The nodes that were ready at its start. Any other may bring a newer copy. */
+  readyIds: ReadonlySet<string>
+}
+
+/** Compares the copies of lost volumes before a backup is restored, and goes on with a newer copy that a node has. */
+export class CopyChoices {
+  /** These three are by the key of the group. */
+  private readonly jobs: Jobs<Comparison>
+  private readonly withoutNewerCopy = new Map<string, Comparison>()
+  private readonly obstacles = new Map<string, string>()
+
+  constructor(
+    private readonly deps: LoopDeps & AskDeps,
+    loop: Loop,
+    onEnd: () => void,
+  ) {
+    this.jobs = loop.jobs({
+      atOnce: comparedAtOnce,
+      run: (job, signal) => this.compare(job, signal),
+      onFailure: ({ group }, thrown) => void this.obstacles.set(group.key, messageOf(thrown).slice(0, errorLengthMax)),
+      pauseMs: (failures) => 1_000 + backoffMs(deps.rng, 2_000, 30_000, failures),
+      onEnd,
+    })
+  }
+
+  /** Whether it is known that no ready node has a newer copy than the old node or the backups. */
+  allowsRestore(tx: ReadTx, { key }: LostGroup): boolean {
+    const done = this.withoutNewerCopy.get(key)
+    return done !== undefined && isCurrent(tx, done)
+  }
+
+  /** Starts a comparison unless one is under way. Returns why the group's tasks wait. */
+  start(tx: ReadTx, group: LostGroup): string {
+    this.jobs.start(group.key, { group, readyIds: new Set(listReadyIds(tx)) })
+    return `${waitsFor(group)}: ${this.obstacles.get(group.key) ?? 'the copies on nodes and in repositories are being compared'}`
+  }
+
+  /** Forgets all groups but these, and ends the comparisons that lack a node. */
+  prune(tx: ReadTx, keys: ReadonlySet<string>): void {
+    this.jobs.cancelWhere((job, key) => !keys.has(key) || !isCurrent(tx, job))
+    for (const known of [this.withoutNewerCopy, this.obstacles])
+      for (const key of known.keys()) if (!keys.has(key)) known.delete(key)
+  }
+
+  private async compare(job: Comparison, signal: AbortSignal): Promise<void> {
+    const { store, log } = this.deps
+    const { group } = job
+    const { copy, unasked } = await chooseCopy(this.deps, group, signal)
+    this.obstacles.delete(group.key)
+    log.info('compared the copies of lost volumes', {
+      volumes: group.volumes,
+      newest: copy ? describeCopy(copy) : 'their old node or their backup',
+      unasked: unasked.map(describeUnasked),
+    })
+    if (copy) await store.update((tx) => signal.aborted || this.takeOver(tx, job, copy))
+    else this.withoutNewerCopy.set(group.key, job)
+  }
+
+  private takeOver(tx: WriteTx, job: Comparison, copy: VolumeCopy): void {
+    const { volumes, sourceId } = job.group
+    if (!isCurrent(tx, job) || findMarked(tx, job.group).length === 0) return
+    endLostMoves(tx, this.deps, job.group)
+    const restored = { volumes, nodeId: copy.NodeID, backupNodeId: sourceId, momentMs: momentMsOf(copy) }
+    recordRestoredVolumes(tx, this.deps, restored, copy.Kind === 'standby' ? copy.ID : '')
+  }
+}
+
+function listReadyIds(tx: ReadTx): string[] {
+  return tx.list('node').flatMap(({ id, status }) => (status.state === NodeState.ready ? id : []))
+}
+
+function isCurrent(tx: ReadTx, { readyIds }: Comparison): boolean {
+  return listReadyIds(tx).every((id) => readyIds.has(id))
+}

@@ -1,0 +1,70 @@
+import { conflict, messageOf, notFound } from '#base/errors.js'
+import type { RestoredVolumes } from '#model/data/volume-backup.js'
+import {
+  describeUnasked,
+  momentMsOf,
+  type CopyRestoreRequest,
+  type CopyRestoreResult,
+  type VolumeCopies,
+  type VolumeCopy,
+} from '#model/data/volume-copy.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { askAcrossSessions } from './ask-again.js'
+import { planTakeOver } from '../../control/restored-volumes.js'
+import { resolve } from '../../store/resolve.js'
+import { listNodeCopies, type CopiesDeps } from '../copies/list-copies.js'
+import { groupsOn, groupWith } from '../moves/groups.js'
+
+/** The kept or unused volume that a user has named. Throws unless it is exactly one, and in reach. */
+export function findNamedCopy(
+  { Copies, Unasked }: VolumeCopies,
+  { volume, id }: CopyRestoreRequest,
+  nodeId?: string,
+): VolumeCopy {
+  const found = Copies.filter(({ Kind, ID, InReach }) => (Kind === 'kept' || Kind === 'unused') && ID === id && InReach)
+  const [copy, second] = found.filter(({ NodeID }) => (nodeId ?? NodeID) === NodeID)
+  if (copy && !second) return copy
+  if (found.length > 0)
+    throw conflict(
+      `${id} is on ${found.map(({ NodeName }) => NodeName).join(' and on ')}, and is restored in place: name its node with --node`,
+    )
+  throw notFound(
+    [
+      `volume ${volume} has no kept or unused copy ${id}: see "skep volume copies ${volume}"`,
+      ...Unasked.map(describeUnasked),
+    ].join('. '),
+  )
+}
+
+/** Makes a kept or unused volume the live one, and has the leader `record` that its tasks follow it. */
+export async function restoreCopy(
+  deps: CopiesDeps,
+  request: CopyRestoreRequest,
+  record: (restored: RestoredVolumes) => Promise<void>,
+  signal: AbortSignal,
+): Promise<CopyRestoreResult> {
+  const { volume, id, node, isAlone } = request
+  const list = await listNodeCopies(deps, volume, signal)
+  const { tx, answers, homeIds } = list.lineage
+  const copy = findNamedCopy(list, request, node === undefined ? undefined : resolve(tx, 'node', node).id)
+  const homeId = copy.HomeID || (homeIds[0] ?? '')
+  const beside = isAlone ? [] : groupWith(groupsOn(tx, homeId), [volume]).volumes
+  const order = { volume, id, beside, labels: answers.get(homeId)?.labels ?? {} }
+  const planned = await ask(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: true }, signal)
+  const volumes = [...new Set([volume, ...beside])].filter((name) => planned.some(({ Name }) => Name === name))
+  const restored = { volumes, nodeId: copy.NodeID, backupNodeId: copy.HomeID, momentMs: momentMsOf(copy) }
+  const changesNode = planTakeOver(deps.store.view(), restored).size > 0
+  // From here on, it goes on without the client.
+  const results = await askAcrossSessions(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: false })
+  try {
+    if (changesNode) await record(restored)
+  } catch (thrown) {
+    const again = `skep volume restore ${volume} --id ${volume} --node ${copy.NodeName}`
+    throw conflict(
+      `${volume} was restored, but its tasks were not led to it, so run "${again}": ${messageOf(thrown)}`,
+      thrown,
+    )
+  }
+  return { Copy: copy, Volumes: results, Left: beside.filter((name) => !volumes.includes(name)) }
+}

@@ -1,0 +1,110 @@
+import { invalid, kindOf, messageOf } from '#base/errors.js'
+import type { BackupOptions } from '#client/volume-backups.js'
+import {
+  commandForCopy,
+  describeCopy,
+  describeUnasked,
+  findNewerCopies,
+  type VolumeCopies,
+  type VolumeCopy,
+} from '#model/data/volume-copy.js'
+import type { Context } from '../../context.js'
+import { ExitError } from '../../errors.js'
+import { askYesNo } from '../../prune.js'
+import { escapeInLines } from '../../terminal-text.js'
+
+/** The copies of a volume, after a warning for each place that could not be asked. It never holds up a recovery. */
+export async function listCopies(context: Context, volume: string, knownAsDown?: string): Promise<VolumeCopy[]> {
+  const { Copies: copies, Unasked: unasked } = await context.api.volumes.copies
+    .list(volume)
+    .catch((thrown: unknown): VolumeCopies => {
+      // An older daemon lacks the route, and the command itself explains a malformed name.
+      const isExpected = ['notFound', 'invalid'].includes(kindOf(thrown))
+      return { Copies: [], Unasked: isExpected ? [] : [{ Place: 'the daemon', Reason: messageOf(thrown) }] }
+    })
+  for (const place of unasked) if (place.Place !== knownAsDown) warn(context, describeUnasked(place))
+  return copies
+}
+
+/** Names the newest of each kind among copies that are sorted. */
+export function warnOfNewer(context: Context, newer: readonly VolumeCopy[]): void {
+  for (const copy of newer.filter((one) => one === newer.find(({ Kind }) => Kind === one.Kind)))
+    warn(context, `there is newer data in ${describeCopy(copy)}. ${commandForCopy(copy)} goes on with that`)
+}
+
+/**
+ * The options for the restore of a backup, after a look at all copies. Before it passes over a newer one that the user
+ * may not know, it asks on a terminal. A script gets the warning alone, since a restore removes no copy.
+ */
+export async function chooseBackup(context: Context, volume: string, options: BackupOptions): Promise<BackupOptions> {
+  const { id, at, as, repository } = options
+  if (id !== undefined) return repository === undefined ? withRepositoryOf(context, volume, id, options) : options
+  if (at !== undefined || as !== undefined) return options
+  const copies = await listCopies(context, volume)
+  // The user wants the live data replaced, and the standby copy has the same.
+  const liveIds = copies
+    .filter(({ Kind, InReach, Bytes }) => Kind === 'live' && InReach && Bytes !== 0)
+    .map(({ NodeID }) => NodeID)
+  const others = copies.filter(
+    ({ Kind, HomeID }) => Kind !== 'live' && !(Kind === 'standby' && liveIds.includes(HomeID)),
+  )
+  const isOfOneSeries = ({ Kind, Repository, HomeID }: VolumeCopy): boolean =>
+    Kind === 'backup' && Repository === (repository ?? others[0]?.Repository) && HomeID === others[0]?.HomeID
+  if (others.every(isOfOneSeries)) return options
+  const { Backup: backup } = await context.api.volumes.backups.restore(volume, { ...options, dryRun: true })
+  const homeId =
+    copies.find(({ ID }) => ID === backup.ID)?.HomeID || (copies.find(({ HomeID }) => HomeID)?.HomeID ?? '')
+  const newer = findNewerCopies(others, homeId, Date.parse(backup.Time))
+  warnOfNewer(context, newer)
+  if (newer.length === 0 || !context.stdin.isTTY || !context.stdout.isTTY) return options
+  if (await askYesNo(context, escapeInLines(`Restore the older backup of ${backup.Time}?`))) return options
+  throw new ExitError(1, escapeInLines(`${volume} was not restored. Answer "y", or give --id ${backup.ID.slice(0, 8)}`))
+}
+
+/** The backup may be in another repository than the usual one. */
+async function withRepositoryOf(
+  context: Context,
+  volume: string,
+  id: string,
+  options: BackupOptions,
+): Promise<BackupOptions> {
+  const named = (await listCopies(context, volume)).filter(({ ID }) => ID.startsWith(id))
+  const backup = named.find(({ Kind }) => Kind === 'backup')
+  if (!backup && named[0]?.Kind === 'standby')
+    throw invalid(`${id} is the standby copy: use ${commandForCopy(named[0])}`)
+  if (backup?.Secret === undefined || options.secret !== undefined || options.credentials !== undefined) return options
+  return { ...options, repository: backup.Repository, secret: backup.Secret }
+}
+
+/** Whether `--id` names a volume on a node, and not a backup. */
+export function isVolumeId(volume: string, id: string | undefined): id is string {
+  return id === volume || id?.includes('.old-') === true
+}
+
+export async function restoreFromNode(
+  context: Context,
+  volume: string,
+  id: string,
+  options: BackupOptions,
+): Promise<void> {
+  const { node, alone, at, as, repository } = options
+  if ([at, as, repository].some((value) => value !== undefined))
+    throw invalid(`${id} is a volume and not a backup: leave out --as, --at and --from`)
+  const {
+    Copy: copy,
+    Volumes: restored,
+    Left: left,
+  } = await context.api.volumes.copies.restore(volume, { id, node, alone })
+  const lines = [
+    `Restored ${restored.map(({ Name }) => Name).join(', ')} from ${describeCopy(copy)}.`,
+    ...left.map((name) => `${name} has no copy of that moment, and was left as it is.`),
+    ...restored.flatMap(({ Name, KeptAs }) =>
+      KeptAs === undefined ? [] : `The former data of ${Name} is kept as volume ${KeptAs}, until you remove it.`,
+    ),
+  ]
+  context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
+}
+
+function warn({ stderr }: Context, text: string): void {
+  stderr.write(escapeInLines(`WARNING: ${text}\n`))
+}

@@ -1,0 +1,43 @@
+import { asksForBackups, BackupLabel, type Labels } from './backup-labels.js'
+import { copyEveryMsOf, CopyLabel } from './copy-labels.js'
+
+/** The ways in which labels protect a volume, each with the value that turns it off. */
+export const protections = [
+  {
+    label: BackupLabel.schedule,
+    off: 'off',
+    name: 'scheduled backups',
+    isAskedBy: (labels: Labels) => asksForBackups(labels),
+  },
+  {
+    label: CopyLabel.copies,
+    off: '1',
+    name: 'standby copies',
+    isAskedBy: (labels: Labels) => copyEveryMsOf(labels) !== undefined,
+  },
+] as const
+
+export type Protection = (typeof protections)[number]
+
+/** What the loss of a host would cost now, for one volume or directory of a service. The API shows it as it is. */
+export interface DataProtection {
+  Service: string
+  /** `volume`, `directory`, `imageVolume`, or `path` for a bind mount that its node has not examined. */
+  Kind: string
+  /** The volume's name, the host's path, or for an image's volume the path in the container. */
+  Data: string
+  NodeID: string
+  NodeName: string
+  /** The age of the newest copy that would be left. Absent if everything would be lost. */
+  LossSeconds?: number
+  /** That copy, and why others do not count. */
+  Details: string[]
+}
+
+/** `40 s`, `9 h` or `everything`. It is rounded up, so that it never promises too much. */
+export function describeLoss({ LossSeconds: seconds }: Pick<DataProtection, 'LossSeconds'>): string {
+  if (seconds === undefined) return 'everything'
+  if (seconds < 120) return `${seconds} s`
+  if (seconds < 120 * 60) return `${Math.ceil(seconds / 60)} min`
+  return seconds < 48 * 3600 ? `${Math.ceil(seconds / 3600)} h` : `${Math.ceil(seconds / 86_400)} days`
+}

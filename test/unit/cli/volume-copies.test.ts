@@ -1,0 +1,58 @@
+import { strict as assert } from 'node:assert'
+import type { VolumeCopy } from '#model/data/volume-copy.js'
+import { FakeDaemon } from './support/fake-daemon.js'
+import { runLine, type LineOptions } from './support/run-line.js'
+
+const at = (hour: number): string => `2026-01-01T0${hour}:00:00.000Z`
+const common = { Volume: 'data', NodeID: 'n1', NodeName: 'h1', HomeID: 'n1', InReach: true }
+const live: VolumeCopy = { ...common, Kind: 'live', ID: 'data', Time: at(5), Bytes: 9 }
+const standby: VolumeCopy = { ...common, Kind: 'standby', ID: 's1', NodeID: 'n2', NodeName: 'h2', Time: at(3) }
+const backup: VolumeCopy = { ...common, Kind: 'backup', ID: 'aa', Repository: '/r', Time: at(2) }
+const elsewhere: VolumeCopy = { ...backup, ID: 'bb', Repository: '/other', Secret: 'key', Time: at(4) }
+
+async function run(line: string, copies: VolumeCopy[], options: LineOptions = {}) {
+  const volumes = [{ Name: 'data' }]
+  await using daemon = await FakeDaemon.start({
+    'GET /skep/v1/volumes/data/copies': { Copies: copies, Unasked: [{ Place: 'h3', Reason: 'it is down' }] },
+    'POST /skep/v1/volumes/data/restore': { aux: { Backup: { ...backup, Volumes: volumes }, Volumes: volumes } },
+    'POST /skep/v1/volumes/data/promote': { Volumes: ['data'], SourceID: 'n1', AsOf: standby.Time },
+  })
+  const result = await runLine(line, { host: daemon.host, ...options })
+  const changes = daemon.calls.filter(({ method, query }) => method === 'POST' && !query['dryRun'])
+  return { ...result, changes: changes.map(({ query }) => query) }
+}
+
+describe('a command that would take older data than is in reach', () => {
+  const lost = [{ ...live, InReach: false }, standby, backup]
+
+  it('asks on a terminal, and warns a script', async () => {
+    for (const [options, count] of [
+      [{ terminal: true, stdin: '\n' }, 0],
+      [{ terminal: true, stdin: 'y\n' }, 1],
+      [{}, 1],
+    ] as const) {
+      const { code, stderr, changes } = await run('volume restore data --node h2', lost, options)
+      assert.match(
+        stderr,
+        /h3 could not be asked.*\n.*newer data in the standby copy on h2.*"skep volume promote data"/,
+      )
+      assert.deepEqual([code, changes.length], [1 - count, count])
+    }
+  })
+
+  it('does not ask if the backup is named, or the standby copy only mirrors the volume', async () => {
+    for (const [flags, copies] of [
+      ['--id aa', lost],
+      ['--at 1h', lost],
+      ['', [live, standby, backup]],
+    ] as const)
+      assert.equal((await run(`volume restore data ${flags}`, [...copies], { terminal: true })).changes.length, 1)
+  })
+
+  it('names a newer backup in another repository, which its id then finds', async () => {
+    for (const line of ['volume restore data', 'volume promote --plan data'])
+      assert.match((await run(line, [elsewhere, ...lost])).stderr, /newer data in backup bb in \/other.*--id bb/)
+    const [query] = (await run('volume restore data --id bb', [elsewhere, ...lost])).changes
+    assert.deepEqual([query?.['repository'], query?.['secret']], ['/other', 'key'])
+  })
+})

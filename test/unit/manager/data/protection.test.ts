@@ -1,0 +1,61 @@
+import { strict as assert } from 'node:assert'
+import { listProtection } from '#manager/data/copies/list-protection.js'
+import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
+import { describeLoss } from '#model/data/protection.js'
+import { questions } from '#model/questions/questions.js'
+import { nodesAnswering } from '#test/support/asked-nodes.js'
+import { StandbyFixture, twoCopies, withLabels } from './standby/fixture.js'
+
+describe("the protection of a service's volume", () => {
+  let standby: StandbyFixture
+  beforeEach(async () => (standby = await StandbyFixture.start()))
+  afterEach(() => standby[Symbol.asyncDispose]())
+
+  async function faultsAfter(ms: number): Promise<string[]> {
+    const { store, clock } = standby.swarm.manager
+    await standby.pass(ms)
+    return protectionFaults(store.view(), clock.nowMs()).map(({ code, subject }) => `${code} ${subject.name}`)
+  }
+
+  it('is the newest copy that would outlive its host', async () => {
+    const { manager, control } = standby.swarm
+    const lossWith = async (place: 'disk' | 'share' | 'missing'): Promise<string> => {
+      const askNode = nodesAnswering(questions.repositoryPlace, () => place)
+      return (await listProtection({ ...manager.deps, askNode })).map(describeLoss).join()
+    }
+    await standby.deploy()
+    const last = {
+      repository: '/r',
+      secret: 's',
+      series: 'a',
+      id: 'b',
+      timeMs: manager.clock.nowMs() - 8.5 * 3_600_000,
+    }
+    await control.recordBackup({ nodeId: 'n1', volume: 'data', last })
+    assert.match(await lossWith('share'), /^\d+ s$/)
+    for (const id of ['n3', 'n2']) await standby.setState(id, 'down')
+    assert.deepEqual(
+      [await lossWith('share'), await lossWith('disk'), await lossWith('missing')],
+      ['9 h', 'everything', 'everything'],
+    )
+  })
+
+  it('is reported as ended without its label, also after a rename, until it is turned off', async () => {
+    const { swarm } = standby
+    await standby.deploy()
+    assert.deepEqual(await faultsAfter(40_000), [])
+    await swarm.control.removeService('db')
+    assert.deepEqual(await faultsAfter(5_000), [])
+    await swarm.deploy('postgres', withLabels({}))
+    assert.deepEqual(await faultsAfter(5_000), ['protection-ended data'])
+    for (const labels of [{ 'skep.copies': '1' }, {}] as Record<string, string>[]) {
+      await swarm.deploy('postgres', withLabels(labels))
+      assert.deepEqual(await faultsAfter(3_000), [])
+    }
+  })
+
+  it('is reported as never begun if its labels are on the service', async () => {
+    await standby.swarm.deploy('db', { labels: twoCopies })
+    assert.deepEqual([await faultsAfter(5_000), await faultsAfter(60_000)], [[], ['protection-missing data']])
+  })
+})
