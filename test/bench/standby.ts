@@ -1,5 +1,5 @@
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
-import { closeSync, existsSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { StandbyStatus } from '#model/data/standby-status.js'
@@ -25,9 +25,9 @@ const cleanUpMs = 500
 
 /**
  * The task never rests, or a round would have nothing to do in its freeze. It appends to a log and, like a database,
- * writes to every large file while the mark `busy` exists. It stops only once the bench has changed the data.
+ * writes to every large file while the mark `busy` exists. It does not stop while the mark `hold` exists.
  */
-const taskScript = `trap 'touch /marks/stopping; until [ -e /marks/changed ]; do usleep 10000; done; exit' TERM
+const taskScript = `trap 'touch /marks/stopping; while [ -e /marks/hold ]; do usleep 10000; done; exit' TERM
 touch /marks/started-$NODE
 while :; do
   echo >>/data/log
@@ -135,10 +135,11 @@ class CopiedVolume {
   async timeMove(): Promise<number> {
     const awaitMark = (name: string): Promise<boolean> =>
       eventually(name, () => existsSync(join(this.marks, name)), patiently)
+    writeFileSync(join(this.marks, 'hold'), '')
     await this.post('/skep/v1/volumes/data/move?node=h2')
     await awaitMark('stopping')
     this.writePages()
-    writeFileSync(join(this.marks, 'changed'), '')
+    rmSync(join(this.marks, 'hold'))
     const startMs = performance.now()
     await awaitMark('started-h2')
     return performance.now() - startMs
