@@ -1,4 +1,5 @@
 import { onAbort } from '#base/abort.js'
+import { withOomScoreAdj } from '../kernel/process.js'
 import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
 
 /** Finds a program on the `PATH`. */
@@ -41,7 +42,10 @@ export function startProgram(
   command: readonly string[],
   { descriptors, env, signal }: ProgramOptions,
 ): { child: SpawnedProcess; ended: Promise<ProgramEnd> } {
-  const child = spawnWithFds(envProgram, [...launcher, ...command], { descriptors, env, cwd: '/', pipeBytes })
+  // With the daemon's protection from the OOM killer, the program would outlive the database that it copies.
+  const child = withOomScoreAdj(0, () =>
+    spawnWithFds(envProgram, [...launcher, ...command], { descriptors, env, cwd: '/', pipeBytes }),
+  )
   let messages = ''
   const stderr = child.reader(2).setEncoding('utf8')
   stderr.on('data', (text: string) => {
