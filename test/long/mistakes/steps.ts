@@ -87,7 +87,8 @@ export const steps = {
     // A new stack has no revision to return to.
     while ((await shop.manager.trySkep('stack', 'rollback', '--plan', 'shop')).code === 1) await steps.redeploy(shop)
     await shop.run('stack rollback -y shop')
-    await shop.waitForWriter()
+    // The revision may be one in which the service was removed.
+    await ((await shop.api.services.list()).length > 0 ? shop.waitForWriter() : shop.waitUntilStopped())
   },
 
   'restore-backup': (shop) => restore(shop, 'backup'),
