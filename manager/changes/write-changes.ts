@@ -113,7 +113,7 @@ class ChangeWriter {
 
   private removeService(ref: string): void {
     const old = resolve(this.tx, 'service', ref)
-    this.recordService('remove', removeService(this.tx, old), old)
+    this.recordService('remove', removeService(this.tx, old, this.request.services), old)
   }
 
   /** Services outside the request get the new content too, each with one update for all files. */

@@ -43,12 +43,17 @@ export function rollBackService(tx: WriteTx, service: Service, origin: Origin): 
   }
 }
 
-/** The warnings name the routes, backups and standby copies that go with the service. */
-export function removeService(tx: WriteTx, service: Service): Written {
+/**
+ * The warnings name the routes, backups and standby copies that go with the service. `written` has the specs of the same
+ * deployment, which may go on protecting its volumes.
+ */
+export function removeService(tx: WriteTx, service: Service, written: readonly ServiceSpec[] = []): Written {
   tx.remove('service', service.id)
   const { name, labels } = service.spec
   const routes = httpRoutesOf(labels).map((route) => `removes the HTTP route ${routeAddress(route)}`)
-  const ended = volumeProtectionsOf(service.spec).map((protection) => `ends ${protection}`)
+  const ended = volumeProtectionsOf(service.spec)
+    .filter((protection) => !written.some((spec) => volumeProtectionsOf(spec).includes(protection)))
+    .map((protection) => `ends ${protection}`)
   const sentences = [...routes, ...ended].map((effect) => `removing service ${name} ${effect}`)
   return { service, warnings: limited(sentences, 'routes or protections go') }
 }
