@@ -1,25 +1,14 @@
-import { closeSync, constants, openSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { closeSync } from 'node:fs'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { errnoOf } from '#base/errors.js'
 import { SeqpacketSocket } from 'node-unix-socket'
-import { syscall, withDetail } from './ffi.js'
-import { nativeU16 } from './netlink-message.js'
 import { duplicateSocket } from './socket.js'
+import { connectTo, openUnixSocket, receive } from './unix-socket.js'
 
-const openSocket = syscall<[number, number, number]>('int socket(int domain, int type, int protocol)')
-const connect = syscall<[number, Uint8Array, number]>('int connect(int fd, const void *address, unsigned int length)')
-const receive = syscall<[number, Uint8Array, number, number]>(
-  'ssize_t recv(int fd, void *data, size_t length, int flags)',
-)
-
-const unixFamily = 1
 /** SOCK_SEQPACKET, SOCK_NONBLOCK and SOCK_CLOEXEC */
 const nonBlockingSeqpacket = 5 | 0o4000 | 0o2000000
 /** No packet is larger than a socket's default buffer. */
 const packetBytesMax = 256 * 1024
-/** `sun_path` has 108 bytes with the zero at its end. */
-const socketPathBytesMax = 107
 
 export interface SeqpacketHandlers {
   /** Called with each packet. */
@@ -40,25 +29,13 @@ export interface SeqpacketConnection {
 
 /** Connects to a listening socket. Rejects if nobody listens. */
 export async function connectSeqpacket(path: string, handlers: SeqpacketHandlers): Promise<SeqpacketConnection> {
-  const fd = openSocket(unixFamily, nonBlockingSeqpacket, 0)
+  const fd = openUnixSocket(nonBlockingSeqpacket)
   try {
     connectTo(fd, path)
     return serveConnection(fd, handlers)
   } catch (thrown) {
     closeSync(fd)
     throw thrown
-  }
-}
-
-function connectTo(fd: number, path: string): void {
-  const isTooLong = Buffer.byteLength(path) > socketPathBytesMax
-  const folder = isTooLong ? openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY) : undefined
-  try {
-    const reachable = folder === undefined ? path : join('/proc/self/fd', String(folder), basename(path))
-    const address = Buffer.concat([nativeU16(unixFamily), Buffer.from(reachable), Buffer.alloc(1)])
-    withDetail(path, () => connect(fd, address, address.length))
-  } finally {
-    if (folder !== undefined) closeSync(folder)
   }
 }
 

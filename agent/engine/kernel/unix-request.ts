@@ -1,19 +1,13 @@
 import { closeSync } from 'node:fs'
 import { syscall, withDetail } from './ffi.js'
-import { nativeU16 } from './netlink-message.js'
 import { setSocketOption, solSocket, SocketOption } from './socket.js'
+import { connectTo, openUnixSocket, receive } from './unix-socket.js'
 
-const socket = syscall<[number, number, number]>('int socket(int domain, int type, int protocol)')
-const connect = syscall<[number, Uint8Array, number]>('int connect(int fd, const void *address, unsigned int length)')
 const send = syscall<[number, Uint8Array, number, number]>(
   'ssize_t send(int fd, const void *data, size_t length, int flags)',
 )
-const receive = syscall<[number, Uint8Array, number, number]>(
-  'ssize_t recv(int fd, void *data, size_t length, int flags)',
-)
 const shutdown = syscall<[number, number]>('int shutdown(int fd, int how)')
 
-const unixFamily = 1
 const stream = 1
 const closeOnExec = 0o2000000
 /** MSG_NOSIGNAL */
@@ -28,14 +22,13 @@ const answerBytesMax = 1024 * 1024
  * an answer.
  */
 export function requestAtOnce(path: string, text: string, timeoutMs: number): string {
-  const fd = socket(unixFamily, stream | closeOnExec, 0)
+  const fd = openUnixSocket(stream | closeOnExec)
   try {
     const limit = new BigInt64Array([BigInt(Math.floor(timeoutMs / 1000)), BigInt((timeoutMs % 1000) * 1000)])
     for (const option of [SocketOption.receiveTimeout, SocketOption.sendTimeout])
       setSocketOption(fd, solSocket, option, new Uint8Array(limit.buffer))
-    const address = Buffer.concat([nativeU16(unixFamily), Buffer.from(path), Buffer.alloc(1)])
+    connectTo(fd, path)
     return withDetail(path, () => {
-      connect(fd, address, address.length)
       const bytes = Buffer.from(text)
       for (let sent = 0; sent < bytes.length; ) sent += send(fd, bytes.subarray(sent), bytes.length - sent, noSignal)
       shutdown(fd, writing)
