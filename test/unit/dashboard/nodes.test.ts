@@ -52,7 +52,8 @@ describe("the dashboard's drain and activation", () => {
     await using server = await startDashboardServer(daemon.host, { readOnly: true })
     const page = await PageSocket.open(server)
     const plan = await page.start(1, 'node.planDrain', { id: 'n2' })
-    assert.deepEqual(plan, { type: 'end', id: 1, value: { Moves: [], Tasks: [] } })
+    const value = { Moves: [], Tasks: [], Left: { Data: [], IsComplete: true } }
+    assert.deepEqual(plan, { type: 'end', id: 1, value })
     assert.equal((await page.start(2, 'node.setAvailability', { id: 'n2', availability: 'drain' })).type, 'error')
     assert.equal((await daemon.control.getNode('n2')).spec.availability, 'active')
   })

@@ -230,7 +230,7 @@ describe('stacks whose names make the same volume', () => {
     const labels = { [stackLabel]: stack }
     const volume = { noCopy: false, subpath: '', labels: isExternal ? {} : labels }
     const mounts = [{ type: 'volume', source, target: '/data', readOnly: false, consistency: '', volume } as const]
-    return { ...member('', 'db', { labels }, { mounts }), name: `${stack}_db` }
+    return { ...member('', `${stack}-db`, { labels }, { mounts }), name: `${stack}_db` }
   }
 
   it('are told in the plan, in the answer, and at a single request', async () => {
