@@ -206,11 +206,13 @@ export const controlService = service('Control', {
     codec<SubscribeLogsRequest>(skep.v1.SubscribeLogsRequest),
     codec<LogBatch>(skep.v1.LogBatch),
     managers,
+    readOnly,
   ),
   mergedLogs: serverStream(
     codec<SubscribeLogsRequest>(skep.v1.SubscribeLogsRequest),
     codec<MergedLogBatch>(skep.v1.MergedLogBatch),
     managers,
+    readOnly,
   ),
 })
 
