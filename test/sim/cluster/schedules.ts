@@ -31,7 +31,8 @@ export class RunsOnce {
     }
     if (runs.recent.filter(({ state }) => state === 'running').length > 1) this.violation(`runs of ${name} overlap`)
     const [dueMs, nextMs] = [old.runs.cursor.nextMs, runs.cursor.nextMs]
-    if (nextMs <= dueMs) return
+    // A rollback turns off the schedule of a job that had none.
+    if (nextMs <= dueMs || runs.schedule !== old.runs.schedule) return
     const added = decisionsSince(old.decisions, decisions)
     const isSkipped = added.some(({ kind }) => kind === 'run-skipped')
     if (!isSkipped && fresh[0]?.scheduledMs !== dueMs) this.violation(`${name} had no run for ${dueMs}`)
