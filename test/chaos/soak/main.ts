@@ -92,7 +92,7 @@ async function main(): Promise<void> {
     managers: 3,
     daemon: [...probedNode, join(programsFolder, 'skepd')],
     daemonFlags: ['--log-level', 'info', '--cleanup-interval', '20s'],
-    mountOptions: ['volume-label=skep.copies=2', 'volume-label=skep.copy-every=15s'],
+    mountOptions: ['volume-label=skep.copies=2', 'volume-label=skep.copy-every=30s'],
   })
   await soak(database).catch((thrown: unknown) => report(messageOf(thrown)))
   if (interrupt.signal.aborted) return
