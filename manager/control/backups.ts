@@ -2,12 +2,12 @@ import { invalid } from '#base/errors.js'
 import { autoscaleOf } from '#model/autoscale.js'
 import { backupSchedulesSince } from '#model/data/backup-labels.js'
 import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
-import { newerBackup } from '#model/data/backup-schedule.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
+import { withBackup } from '../data/rules/recorded-backups.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -50,8 +50,11 @@ export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup
   const ids = locations.filter((location) => location.nodeId === nodeId).map(({ id }) => id)
   for (const id of locations.length > 0 ? ids : [volumeLocationId(volume)]) {
     const old = tx.get('volumeBackup', id)
-    if (!old) tx.create('volumeBackup', { id, ...place, last, problem: '' })
-    else if (newerBackup(last, old.last) === last) tx.update('volumeBackup', { ...old, ...place, last })
+    const backups = withBackup(tx, old, last)
+    if (old) {
+      const { others: _, ...rest } = old
+      tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })
+    } else tx.create('volumeBackup', { id, ...place, ...backups, problem: '' })
   }
 }
 

@@ -126,11 +126,21 @@ describe('the copies of an external volume of a stack', function () {
     assert.equal(readFileSync(join((await waitForCopy('kept')).Path, 'rows'), 'utf8'), 'damaged')
   })
 
+  it('include the backups in a former repository, and the last one that was made with a file of credentials', async () => {
+    const backUpTo = (name: string, ...flags: string[]): Promise<string> =>
+      manager.skep('volume', 'backup', 'orders', '--to', join(lab.folder, name), ...flags)
+    await backUpTo('later', '--secret', 'restic')
+    await backUpTo('private', '--credentials-file', join(lab.folder, 'secret'))
+    const { stdout, stderr } = await manager.trySkep('volume', 'copies', 'orders')
+    assert.match(stdout, /\/private \(out of reach\)[^]*\/later +\d[^]*\/repository +\d/)
+    assert.match(stderr, /private could not be asked.*--credentials-file/)
+  })
+
   it('are listed from the records, with warnings, if their node and repository cannot be asked', async () => {
     await worker.stop()
     rmSync(join(lab.folder, 'repository'), { recursive: true })
     const { stdout, stderr } = await manager.trySkep('volume', 'copies', 'orders')
-    assert.match(stderr, /^WARNING: h2 could not be asked.*\nWARNING: \S+repository could not be asked/)
+    assert.match(stderr, /^WARNING: h2 could not be asked[^]*\nWARNING: \S+repository could not be asked/)
     assert.match(stdout, /live +orders +h2 \(out of reach\)[^]*backup +\w{8} +\S+ \(out of reach\)/)
   })
 })

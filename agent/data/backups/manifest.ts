@@ -17,7 +17,7 @@ const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
   ),
 })
 
-/** What the manifest of a backup says about these volumes. */
+/** Reads the entries of these volumes from a backup's manifest. */
 export async function readManifest(
   repository: ResticRepository,
   { manifestId = '', backup }: StoredBackup,

@@ -1,7 +1,7 @@
 import { groupBy } from '#base/group.js'
 import { backupSchedulesSince, mountsWithBackups } from '#model/data/backup-labels.js'
 import type { BackupOrder, BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
-import { applySettings, newerBackup, overdueAtMs } from '#model/data/backup-schedule.js'
+import { applySettings, overdueAtMs } from '#model/data/backup-schedule.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/equality.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
@@ -16,6 +16,7 @@ import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { planBackups, type BackupPlan } from '../rules/backup-plans.js'
+import { withBackup } from '../rules/recorded-backups.js'
 
 export interface BackupLoopDeps extends LoopDeps, AskDeps {}
 
@@ -215,7 +216,6 @@ function nextRecord(
   // A node must not choose the secret that a later restore sends to it, nor the repository.
   const made: LastBackup | undefined =
     report?.last?.repository === settings.repository ? { ...report.last, secret: settings.credentialsFrom } : undefined
-  const last = newerBackup(old?.last, made)
   const node = tx.get('node', nodeId)
   const isTooOld = node?.description !== undefined && !runsAtLeast(node, backupSchedulesSince)
   return {
@@ -223,7 +223,7 @@ function nextRecord(
     volume,
     nodeId,
     nodeName,
-    ...(last && { last }),
+    ...withBackup(tx, old, made),
     schedule: { ...state, isOverdue: !holdsSchedules(tx) && nowMs >= overdueAtMs(state) },
     problem: isTooOld ? `${nodeName} makes no backups: upgrade it to skep ${backupSchedulesSince}` : plan.problem,
   }
@@ -234,7 +234,7 @@ function closeRecord(tx: WriteTx, id: string): void {
   const record = tx.get('volumeBackup', id)
   if (!record) return
   const { schedule: _, ...rest } = record
-  if (record.last) tx.update('volumeBackup', { ...rest, problem: '' })
+  if (record.last || record.others) tx.update('volumeBackup', { ...rest, problem: '' })
   else tx.remove('volumeBackup', id)
 }
 

@@ -13,6 +13,7 @@ import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Lineage } from './lineage.js'
 import { findBackupSecret } from '../rules/backup-plans.js'
+import { listRecordedBackups } from '../rules/recorded-backups.js'
 
 /** The texts come from nodes. */
 export const reasonLengthMax = 500
@@ -28,16 +29,25 @@ interface Source {
 export async function listBackupCopies(deps: AskDeps, lineage: Lineage, signal: AbortSignal): Promise<VolumeCopies> {
   const copies = new Map<string, VolumeCopy>()
   const unasked: UnaskedPlace[] = []
+  const recorded = lineage.backupRecords.flatMap((record) => listRecordedCopies(lineage, record))
+  const addUnasked = (repository: string, reason: string): void => {
+    unasked.push({ Place: repository, Reason: reason.slice(0, reasonLengthMax) })
+    for (const copy of recorded) if (copy.Repository === repository && !copies.has(copy.ID)) copies.set(copy.ID, copy)
+  }
   const read = async (source: Source): Promise<void> => {
     const { repository, secret } = source
     const { found, errors } = await readRepository(deps, lineage, source, signal)
     for (const copy of found) copies.set(copy.ID, { ...copy, ...(secret !== undefined && { Secret: secret }) })
-    if (errors.length === 0) return
-    unasked.push({ Place: repository, Reason: errors.join('; ').slice(0, reasonLengthMax) })
-    for (const copy of lineage.backupRecords.flatMap((record) => recordedCopy(lineage, record)))
-      if (copy.Repository === repository && !copies.has(copy.ID)) copies.set(copy.ID, copy)
+    if (errors.length > 0) addUnasked(repository, errors.join('; '))
   }
-  await Promise.all(listSources(lineage).map(read))
+  const sources = listSources(lineage)
+  await Promise.all(sources.map(read))
+  for (const repository of new Set(recorded.flatMap(({ Repository }) => Repository ?? [])))
+    if (!sources.some((source) => source.repository === repository))
+      addUnasked(
+        repository,
+        'no secret has its credentials. Give --from and --credentials-file to "skep volume backups" or "restore"',
+      )
   signal.throwIfAborted()
   return { Copies: [...copies.values()], Unasked: unasked }
 }
@@ -50,7 +60,7 @@ function listSources(lineage: Lineage): Source[] {
       const writerIds = [...new Set([...earlier, lineage.homeOfRecord(record), record.nodeId])]
       sources.set(repository, { repository, secret, writerIds })
     }
-    if (record.last) add(record.last.repository, record.last.secret)
+    for (const { repository, secret } of listRecordedBackups(record)) if (secret !== '') add(repository, secret)
     if (record.schedule) add(record.schedule.settings.repository, record.schedule.settings.credentialsFrom)
   }
   const labelled = [...lineage.answers].flatMap(([nodeId, { repository }]) =>
@@ -102,24 +112,17 @@ function chooseReaders({ tx, answers }: Lineage, { repository, writerIds }: Sour
   return [...writers, ...able.filter(({ managerStatus }) => managerStatus)].slice(0, 1)
 }
 
-function recordedCopy(lineage: Lineage, record: BackupRecord): VolumeCopy[] {
-  const { last, volume, nodeId, nodeName: name } = record
-  if (!last) return []
-  const place = {
-    NodeID: nodeId,
-    NodeName: name,
+function listRecordedCopies(lineage: Lineage, record: BackupRecord): VolumeCopy[] {
+  return listRecordedBackups(record).map(({ id, repository, secret, timeMs }) => ({
+    Kind: 'backup',
+    Volume: record.volume,
+    ID: id,
+    NodeID: record.nodeId,
+    NodeName: record.nodeName,
     HomeID: lineage.homeOfRecord(record),
-    Repository: last.repository,
-    Secret: last.secret,
-  }
-  return [
-    {
-      Kind: 'backup',
-      Volume: volume,
-      ID: last.id,
-      ...place,
-      Time: new Date(last.timeMs).toISOString(),
-      InReach: false,
-    },
-  ]
+    Repository: repository,
+    ...(secret !== '' && { Secret: secret }),
+    Time: new Date(timeMs).toISOString(),
+    InReach: false,
+  }))
 }

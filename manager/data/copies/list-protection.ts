@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import type { BackupRecord } from '#model/data/backup-record.js'
+import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
 import type { DataProtection } from '#model/data/protection.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
@@ -12,6 +12,7 @@ import { listBackupStatuses } from '../rules/backup-statuses.js'
 import { dataOnNode, type NodeData } from '../rules/node-data.js'
 import { backupRecordsOf } from '../rules/promotion-hint.js'
 import { listProtectionGaps } from '../rules/protection-gaps.js'
+import { listRecordedBackups } from '../rules/recorded-backups.js'
 
 /** A copy. It has a moment only if it would outlive the host of its volume. */
 interface Fallback {
@@ -98,12 +99,20 @@ class BackupJudge {
   }
 
   judge(nodeId: string, volume: string): Promise<Fallback[]> {
-    return Promise.all(backupRecordsOf(this.tx, nodeId, volume).map((record) => this.judgeRecord(nodeId, record)))
+    return Promise.all(
+      backupRecordsOf(this.tx, nodeId, volume).flatMap((record) => {
+        const judged = listRecordedBackups(record).map((backup) => this.judgeBackup(nodeId, record, backup))
+        return judged.length > 0 ? judged : Promise.resolve({ text: 'no backup yet' })
+      }),
+    )
   }
 
-  private async judgeRecord(homeId: string, { last, nodeId, schedule }: BackupRecord): Promise<Fallback> {
-    if (!last) return { text: 'no backup yet' }
-    const { repository, timeMs } = last
+  private async judgeBackup(
+    homeId: string,
+    { last, nodeId, schedule }: BackupRecord,
+    backup: LastBackup,
+  ): Promise<Fallback> {
+    const { repository, timeMs } = backup
     const text = `backup in ${repository}`
     if (this.damaged.has(repository)) return { text: `${text}, which is damaged` }
     const key = `${nodeId} ${homeId} ${repository}`
@@ -111,7 +120,8 @@ class BackupJudge {
       this.doubts.set(key, this.findDoubt(nodeId, homeId, repository))
     const doubt = await this.doubts.get(key)
     if (doubt !== undefined) return { text: `${text}, ${doubt}` }
-    return { text: schedule?.error ? `${text}, whose last run has failed` : text, momentMs: timeMs }
+    const hasFailed = schedule?.error && (schedule.settings.repository === repository || backup === last)
+    return { text: hasFailed ? `${text}, whose last run has failed` : text, momentMs: timeMs }
   }
 
   /** Why a directory does not count. If the node that has written to it is away, a manager may see the same share. */

@@ -61,9 +61,12 @@ function findSuccessor(copies: VolumeCopy[], current: VolumeCopy[], sourceId: st
   return findNewerCopies(copies, sourceId, momentMsOf(latest)).find(isSuccessor) ?? latest
 }
 
-/** A backup that is out of reach counts too: another node may be able to read its repository. */
+/** A backup that is out of reach counts if it has a secret: another node may be able to read its repository. */
 function findNewest(copies: VolumeCopy[], sourceId: string): VolumeCopy | undefined {
-  const usual = copies.filter(({ Kind, HomeID }) => Kind === 'backup' && HomeID === sourceId)
+  const usual = copies.filter(
+    ({ Kind, HomeID, InReach, Secret }) =>
+      Kind === 'backup' && HomeID === sourceId && (InReach || Secret !== undefined),
+  )
   return findNewerCopies(
     copies,
     sourceId,

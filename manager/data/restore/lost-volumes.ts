@@ -61,10 +61,11 @@ export function endLostMoves(tx: WriteTx, deps: MoveDeps, { volumes, sourceId }:
         endMove(tx, deps, move, 'cancelled', 'the swarm was restored from a backup')
 }
 
-/** The records of the volumes' backups, without those of other nodes' volumes that have the same names. */
+/** The records of the backups that the swarm can open, without those of other nodes' volumes with the same names. */
 export function findBackupRecords(tx: ReadTx, { volumes, sourceId }: Placed): BackupRecord[] {
   return volumes
     .flatMap((volume) => tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity))
+    .filter(({ last, schedule }) => last ?? schedule)
     .filter(({ id, nodeId }) => (tx.get('volumeLocation', id)?.nodeId ?? nodeId) === sourceId)
 }
 

@@ -57,11 +57,17 @@ class BackupExchange {
       []
     await this.stream(async (onProgress) => {
       const made = await this.backupsOn(node).backUp({ ...call, forceInit, beside, onProgress })
-      if (this.cluster && secret !== undefined)
-        await this.record(made, node?.id ?? this.cluster.ownNodeId, call.repository, this.cluster.nameSecret(secret))
+      if (!this.cluster) return made
+      const nodeId = node?.id ?? this.cluster.ownNodeId
       const saved = made.Volumes.map(({ Name }) => Name)
-      const left = this.cluster ? this.deps.swarm.describeDataBeside(node?.id ?? this.cluster.ownNodeId, saved) : []
-      return left.length > 0 ? { ...made, Warnings: left.map((data) => `the backup leaves out ${data}`) } : made
+      const warnings = this.deps.swarm.describeDataBeside(nodeId, saved).map((data) => `the backup leaves out ${data}`)
+      if (secret !== undefined) await this.record(made, nodeId, call.repository, this.cluster.nameSecret(secret))
+      // A backup with a file of credentials also has to work in a swarm that has lost its quorum.
+      else if (this.cluster.recordsWithoutSecret())
+        await this.record(made, nodeId, call.repository, '').catch((thrown: unknown) =>
+          warnings.push(messageOf(thrown)),
+        )
+      return warnings.length > 0 ? { ...made, Warnings: warnings } : made
     })
   }
 

@@ -12,6 +12,8 @@ export interface BackupRecord {
   nodeName: string
   /** The last good backup, scheduled or made by hand with a secret. */
   last?: LastBackup
+  /** The last backup in each other repository, and those made with a file of credentials. The newest is first. */
+  others?: { backups: LastBackup[] }
   /** Set while a service asks for backups. */
   schedule?: ScheduleState
   /** Why the managers cannot have the schedule run. Empty if they can. */
@@ -29,7 +31,7 @@ export interface LastBackup {
   pauseMs?: number
 }
 
-/** A backup that was made by hand with a secret. */
+/** A backup that was made by hand. */
 export interface ManualBackup {
   nodeId: string
   volume: string

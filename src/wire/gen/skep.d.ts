@@ -3971,6 +3971,9 @@ export namespace skep {
             /** BackupRecord problem. */
             problem: string;
 
+            /** BackupRecord others. */
+            others?: (skep.v1.OtherBackups.$Properties|null);
+
             /**
              * Creates a new BackupRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -4027,12 +4030,80 @@ export namespace skep {
                 /** BackupRecord problem */
                 problem?: (string|null);
 
+                /** BackupRecord others */
+                others?: (skep.v1.OtherBackups.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a BackupRecord. */
             type $Shape = skep.v1.BackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of an OtherBackups.
+         * @deprecated Use skep.v1.OtherBackups.$Properties instead.
+         */
+        interface IOtherBackups extends skep.v1.OtherBackups.$Properties {
+        }
+
+        /** Represents an OtherBackups. */
+        class OtherBackups {
+
+            /**
+             * Constructs a new OtherBackups.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OtherBackups.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OtherBackups backups. */
+            backups: skep.v1.LastBackup.$Properties[];
+
+            /**
+             * Creates a new OtherBackups instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OtherBackups instance
+             */
+            static create(properties: skep.v1.OtherBackups.$Shape): skep.v1.OtherBackups & skep.v1.OtherBackups.$Shape;
+            static create(properties?: skep.v1.OtherBackups.$Properties): skep.v1.OtherBackups;
+
+            /**
+             * Encodes the specified OtherBackups message. Does not implicitly {@link skep.v1.OtherBackups.verify|verify} messages.
+             * @param message OtherBackups message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OtherBackups.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OtherBackups message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OtherBackups & skep.v1.OtherBackups.$Shape} OtherBackups
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OtherBackups & skep.v1.OtherBackups.$Shape;
+        }
+
+        namespace OtherBackups {
+
+            /** Properties of an OtherBackups. */
+            interface $Properties {
+
+                /** OtherBackups backups */
+                backups?: (skep.v1.LastBackup.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OtherBackups. */
+            type $Shape = skep.v1.OtherBackups.$Properties;
         }
 
         /**

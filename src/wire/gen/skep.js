@@ -5978,6 +5978,7 @@ export const skep = $root.skep = (() => {
             BackupRecord.prototype.last = null;
             BackupRecord.prototype.schedule = null;
             BackupRecord.prototype.problem = "";
+            BackupRecord.prototype.others = null;
 
             BackupRecord.create = function(properties) {
                 return new BackupRecord(properties);
@@ -6006,6 +6007,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ScheduleState.encode(message.schedule, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.problem != null && message.problem !== "")
                     writer.uint32(66).string(message.problem);
+                if (message.others != null)
+                    $root.skep.v1.OtherBackups.encode(message.others, writer.uint32(74).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6102,6 +6105,12 @@ export const skep = $root.skep = (() => {
                                 delete message.problem;
                             continue;
                         }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.others = $root.skep.v1.OtherBackups.decode(reader, reader.size(), $undefined, _depth + 1, message.others);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6120,6 +6129,93 @@ export const skep = $root.skep = (() => {
             };
 
             return BackupRecord;
+        })();
+
+        v1.OtherBackups = (function() {
+
+            const OtherBackups = function (properties) {
+                this.backups = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            OtherBackups.prototype.backups = $util.emptyArray;
+
+            OtherBackups.create = function(properties) {
+                return new OtherBackups(properties);
+            };
+
+            OtherBackups.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.backups != null && message.backups.length)
+                    for (let i = 0; i < message.backups.length; ++i)
+                        $root.skep.v1.LastBackup.encode(message.backups[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            OtherBackups.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.OtherBackups();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.backups && message.backups.length))
+                                message.backups = [];
+                            message.backups.push($root.skep.v1.LastBackup.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return OtherBackups;
         })();
 
         v1.LastBackup = (function() {

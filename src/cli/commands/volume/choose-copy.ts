@@ -13,8 +13,11 @@ import { ExitError } from '../../errors.js'
 import { askYesNo } from '../../prune.js'
 import { escapeInLines } from '../../terminal-text.js'
 
-/** The copies of a volume, after a warning for each place that could not be asked. It never holds up a recovery. */
-export async function listCopies(context: Context, volume: string, knownAsDown?: string): Promise<VolumeCopy[]> {
+/**
+ * The copies of a volume, after a warning for each place that could not be asked, except for the one that the command
+ * itself deals with. It never holds up a recovery.
+ */
+export async function listCopies(context: Context, volume: string, ownPlace?: string): Promise<VolumeCopy[]> {
   const { Copies: copies, Unasked: unasked } = await context.api.volumes.copies
     .list(volume)
     .catch((thrown: unknown): VolumeCopies => {
@@ -22,7 +25,7 @@ export async function listCopies(context: Context, volume: string, knownAsDown?:
       const isExpected = ['notFound', 'invalid'].includes(kindOf(thrown))
       return { Copies: [], Unasked: isExpected ? [] : [{ Place: 'the daemon', Reason: messageOf(thrown) }] }
     })
-  for (const place of unasked) if (place.Place !== knownAsDown) warn(context, describeUnasked(place))
+  for (const place of unasked) if (place.Place !== ownPlace) warn(context, describeUnasked(place))
   return copies
 }
 
@@ -40,7 +43,7 @@ export async function chooseBackup(context: Context, volume: string, options: Ba
   const { id, at, as, repository } = options
   if (id !== undefined) return repository === undefined ? withRepositoryOf(context, volume, id, options) : options
   if (at !== undefined || as !== undefined) return options
-  const copies = await listCopies(context, volume)
+  const copies = await listCopies(context, volume, repository)
   // The user wants the live data replaced, and the standby copy has the same.
   const liveIds = copies
     .filter(({ Kind, InReach, Bytes }) => Kind === 'live' && InReach && Bytes !== 0)

@@ -1,0 +1,28 @@
+import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
+import { volumeCopiesSince } from '#model/data/volume-copy.js'
+import { usesRelease } from '../../store/releases.js'
+import type { ReadTx } from '../../store/store.js'
+
+type RecordedBackups = Pick<BackupRecord, 'last' | 'others'>
+
+/** Listing a volume's copies starts restic once for each of them. */
+const otherBackupsMax = 8
+
+export function listRecordedBackups({ last, others }: RecordedBackups): LastBackup[] {
+  return [...(last ? [last] : []), ...(others?.backups ?? [])]
+}
+
+/** Adds a backup to those of a record. `last` always has a secret, so that the swarm can restore it by itself. */
+export function withBackup(tx: ReadTx, old: RecordedBackups | undefined, made?: LastBackup): RecordedBackups {
+  const all = [...listRecordedBackups(old ?? {}), ...(made ? [made] : [])].sort((a, b) => b.timeMs - a.timeMs)
+  const newest = all.filter((one, at) => !all.slice(0, at).some((newer) => replaces(newer, one)))
+  const last = newest.find(({ secret }) => secret !== '')
+  const backups = newest.filter((one) => one !== last).slice(0, otherBackupsMax)
+  const hasOthers = backups.length > 0 && usesRelease(tx, volumeCopiesSince)
+  return { ...(last && { last }), ...(hasOthers && { others: { backups } }) }
+}
+
+/** A backup without a secret must not hide which secret opens the repository. */
+function replaces(newer: LastBackup, older: LastBackup): boolean {
+  return newer.repository === older.repository && (newer.secret !== '' || older.secret === '')
+}
