@@ -69,9 +69,11 @@ export class Operator {
       (next: ServiceSpec): Remedy =>
       (control) =>
         control.updateService(id, meta.version, next, false)
-    // A job with a schedule never comes to rest.
-    if (runs?.recent.some(({ number, state }) => state === 'complete' && number > (this.runNumbers.get(id) ?? 0)))
-      return remedy('remove', (control) => control.removeService(id))
+    // A job with a schedule never comes to rest, and one whose schedule a rollback has turned off never runs.
+    const hasRun = runs?.recent.some(
+      ({ number, state }) => state === 'complete' && number > (this.runNumbers.get(id) ?? 0),
+    )
+    if (hasRun || runs?.schedule === 'off') return remedy('remove', (control) => control.removeService(id))
     const correction = this.corrected.has(id) ? undefined : correctionOf(cluster, service)
     if (correction && cluster.versions.hasFailedChange(service) && !this.rolledBack.has(id))
       return remedy('roll back', (control) => rollBackIfAdmitted(control, service), this.rolledBack)
