@@ -95,17 +95,24 @@ const translationRules = [
 
 const hasHop = (hop: number): string => `{ var(txn.hops) -m int ge ${hop} } trusted_client`
 
+/**
+ * Reads what one trusted proxy says of its peer, counted from the last proxy. Some append to the scheme and port too, as
+ * in `https, http`. Where a list is shorter, the variable keeps its value.
+ */
+const hopRules = (hop: number): string[] => [
+  ...['proto', 'port'].map(
+    (key) => `set-var(txn.told_${key}) req.hdr(x-forwarded-${key},-${hop})${hop > 1 ? ` if ${hasHop(hop)}` : ''}`,
+  ),
+  // An entry that is no address gives an empty text, which ends the walk.
+  `set-var-fmt(txn.client) %[req.hdr_ip(x-forwarded-for,-${hop}),set-var(txn.address)] if ${hasHop(hop)}`,
+]
+
 /** The client is the last address in the chain that is not trusted. It may have written all entries before its own. */
 const clientRules = [
   // Some balancers add the client's port, as in `[2001:db8::1]:5123`.
   `replace-value x-forwarded-for '^(?|\\[(.*)\\](?::[0-9]+)?|([0-9.]+):[0-9]+)$' '\\1'`,
   'set-var(txn.hops) req.hdr_cnt(x-forwarded-for)',
-  // An entry that is no address gives an empty text, which ends the walk.
-  ...Array.from(
-    { length: trustedHopsMax },
-    (_, at) =>
-      `set-var-fmt(txn.client) %[req.hdr_ip(x-forwarded-for,-${at + 1}),set-var(txn.address)] if ${hasHop(at + 1)}`,
-  ),
+  ...Array.from({ length: trustedHopsMax }, (_, at) => hopRules(at + 1)).flat(),
   `set-var(txn.client) str(unknown) if ${hasHop(trustedHopsMax + 1)}`,
   'set-var(txn.client) str(unknown) if { var(txn.client) -m len le 1 }',
   'unset-var(txn.address) if { var(txn.client) -m str unknown }',
@@ -113,13 +120,13 @@ const clientRules = [
 
 /** The port is the one in `X-Forwarded-Host`, else `X-Forwarded-Port`, else the one in `Host`, else the scheme's own. */
 const originRules = [
-  'set-var(txn.scheme) str(https) if !https { req.hdr(x-forwarded-proto,-1) -i -m str https wss }',
-  'set-var(txn.scheme) str(http) if tls { req.hdr(x-forwarded-proto,-1) -i -m str http ws }',
+  'set-var(txn.scheme) str(https) if !https { var(txn.told_proto) -i -m str https wss }',
+  'set-var(txn.scheme) str(http) if tls { var(txn.told_proto) -i -m str http ws }',
   `set-var(txn.origin) req.fhdr(host) if { req.fhdr(host) -m reg '${hostPattern}' }`,
   `set-var(txn.origin) req.hdr(x-forwarded-host,-1) if { req.hdr(x-forwarded-host,-1) -m reg '${hostPattern}' }`,
   `set-var(txn.port) var(txn.origin),field(-1,:) if { var(txn.origin) -m reg ':[0-9]+$' }`,
   `set-var(txn.origin) 'var(txn.origin),${withoutPort}' if { var(txn.port) -m found }`,
-  `set-var(txn.port) req.hdr(x-forwarded-port,-1) if { req.hdr(x-forwarded-port,-1) -m reg '^${portPattern}$' } !{ req.hdr(x-forwarded-host,-1) -m reg ':[0-9]+$' }`,
+  `set-var(txn.port) var(txn.told_port) if { var(txn.told_port) -m reg '^${portPattern}$' } !{ req.hdr(x-forwarded-host,-1) -m reg ':[0-9]+$' }`,
   // Port 80 with https describes a hop behind the one that ended TLS.
   'unset-var(txn.port) if { var(txn.port) -m str 80 443 }',
   'set-var(txn.origin) var(txn.origin),concat(:,txn.port) if { var(txn.port) -m found }',

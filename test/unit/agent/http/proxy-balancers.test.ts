@@ -61,6 +61,16 @@ describe('the proxy behind a load balancer', () => {
         forwarding({}, { forwarded: 'for=192.0.2.1, For="[2001:db8::1]:5";proto=https;host=b.test' }),
         '2001:db8::1 https b.test 443',
       ],
+      [
+        forwarding({ for: '192.0.2.7, 127.0.0.9', proto: 'https, http', port: '444,81' }),
+        '192.0.2.7 https a.test:444 444',
+      ],
+      [forwarding({ for: '192.0.2.7, 127.0.0.9', proto: 'https' }), '192.0.2.7 https a.test 443'],
+      [forwarding({ for: '192.0.2.1, 192.0.2.7', proto: 'https, http' }), '192.0.2.7 http a.test 80'],
+      [
+        forwarding({}, { forwarded: 'for=192.0.2.7;proto=https, for=127.0.0.9;proto=http' }),
+        '192.0.2.7 https a.test 443',
+      ],
       [{ ...forwarding({ ...usual, proto: 'http' }), tls: true }, '192.0.2.7 http a.test 80'],
     ]
     for (const [options, expected] of cases) {
