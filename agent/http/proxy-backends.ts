@@ -30,6 +30,10 @@ export type Servers = ReadonlyMap<string, Server>
 
 const protocolOf = ({ usesHttp2, usesTls }: HttpRoute): Protocol => `${usesHttp2 ? 'h2' : 'h1'}${usesTls ? '-tls' : ''}`
 
+/** The protocol for a task whose use of TLS may differ from its pool's. */
+export const withTls = (protocol: Protocol, usesTls = protocol.endsWith('-tls')): Protocol =>
+  `${protocol.startsWith('h2') ? 'h2' : 'h1'}${usesTls ? '-tls' : ''}`
+
 export const poolKey = ({ serviceId, route }: ProxyRoute): string =>
   `${serviceId}:${route.port}:${protocolOf(route)}${route.compresses ? ':gzip' : ''}`
 
@@ -74,7 +78,10 @@ export function serversOf({ port, protocol }: Pool, tasks: readonly ProxyTask[])
   return new Map(
     serving.map(({ id, address, ownPorts, weight = 1 }) => [
       id,
-      { target: serverArguments(address, portOfTask(ownPorts, port), protocol), weight },
+      {
+        target: serverArguments(address, portOfTask(ownPorts, port), withTls(protocol, ownPorts?.tlsByRoutePort[port])),
+        weight,
+      },
     ]),
   )
 }
@@ -89,12 +96,18 @@ export function serversOf({ port, protocol }: Pool, tasks: readonly ProxyTask[])
 export const serverArguments = (address: string, port: number, protocol: Protocol): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port} port ${port} pool-max-conn -1 pool-purge-delay 250ms${protocolArguments[protocol]}`
 
+/**
+ * A server name has no final dot (RFC 6066, section 3). Tasks choose their certificate by it, so with TLS it cannot be
+ * random, and before HAProxy 3.0 the HTTP/2 requests of one client may share a connection.
+ */
+const hostAsServerName = ' sni req.fhdr(host),field(1,:),rtrim(.)'
+
 /** Tasks mostly sign their own certificates, and only the swarm decides who has a task's address. */
 const protocolArguments: Record<Protocol, string> = {
   h1: '',
   h2: ' proto h2 sni uuid',
-  'h1-tls': ' ssl verify none sni req.fhdr(host),field(1,:)',
-  'h2-tls': ' proto h2 sni uuid ssl verify none alpn h2',
+  'h1-tls': ` ssl verify none${hostAsServerName}`,
+  'h2-tls': ` proto h2 ssl verify none alpn h2${hostAsServerName}`,
 }
 
 /** HAProxy's compression takes no condition, so only the backends of the pools that want it have these lines. */

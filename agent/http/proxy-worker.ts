@@ -7,6 +7,7 @@ import {
   relayServers,
   serverArguments,
   taskArguments,
+  withTls,
   type Server,
 } from './proxy-backends.js'
 import {
@@ -232,7 +233,7 @@ function parseMap(answer: string): Map<string, string> {
   return new Map([...answer.matchAll(/^0x\w+ (\S+) (\S+)$/gm)].map(([, key = '', value = '']) => [key, value]))
 }
 
-/** Parses `show servers state`. It lacks the protocol, which the key of the slot's pool has. */
+/** Parses `show servers state`. It lacks the version of HTTP, which the key of the slot's pool has. */
 function parseServers(
   answer: string,
   slots: ReadonlyMap<string, string>,
@@ -249,7 +250,8 @@ function parseServers(
     const isUntouched = adminState === '0' && weight === (isRelay ? '1' : '0')
     if (isRelay && isUntouched) continue
     const slot = Number(backend.slice(1))
-    const target = serverArguments(address, Number(columns[18]), protocols.get(slot) ?? 'h1')
+    const [port, usesTls] = [Number(columns[18]), columns[20] === '1']
+    const target = serverArguments(address, port, withTls(protocols.get(slot) ?? 'h1', usesTls))
     // A server that somebody has drained or weighted matches no plan. One that has failed its check does.
     const server = { target: isUntouched ? target : '' }
     // The lowest bit is maintenance that a command has set.

@@ -36,6 +36,8 @@ export interface NetworkEndpoint {
 /** The ports on which a task of an earlier version listens. */
 export interface OwnPorts {
   byRoutePort: Record<string, number>
+  /** Whether it speaks TLS there, where that differs from the route. */
+  tlsByRoutePort: Record<string, boolean>
 }
 
 /** A service on one network. */

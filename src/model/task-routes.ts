@@ -22,19 +22,24 @@ export function routeLabelsOf({ spec, previousSpec }: Versions, task: RoutedTask
   return previousSpec && taskSpecsEqual(previousSpec.task, task.spec) ? previousSpec.labels : own
 }
 
-/** Undefined if the task listens on the ports of its service's routes. */
+/** Undefined if the task listens as its service's routes say. */
 export function ownPortsOf(service: Versions, task: RoutedTask): OwnPorts | undefined {
   const labels = routeLabelsOf(service, task)
   if (labels[httpLabel] === service.spec.labels[httpLabel]) return undefined
-  const earlier = new Map(httpRoutesOf(labels).map((route) => [routeAddress(route), route.port]))
+  const earlier = new Map(httpRoutesOf(labels).map((route) => [routeAddress(route), route]))
   const found = new Map<number, number>()
+  const tls = new Map<number, boolean>()
   for (const route of httpRoutesOf(service.spec.labels)) {
     const own = earlier.get(routeAddress(route))
+    if (!own) continue
     // Routes with one port share their servers. If they had two ports, a public route could reach a protected one's.
-    if (own !== undefined) found.set(route.port, (found.get(route.port) ?? own) === own ? own : route.port)
+    found.set(route.port, (found.get(route.port) ?? own.port) === own.port ? own.port : route.port)
+    if (own.usesTls !== route.usesTls && found.get(route.port) === own.port) tls.set(route.port, own.usesTls ?? false)
+    else tls.delete(route.port)
   }
   const changed = [...found].filter(([port, own]) => port !== own)
-  return changed.length > 0 ? { byRoutePort: Object.fromEntries(changed) } : undefined
+  if (changed.length + tls.size === 0) return undefined
+  return { byRoutePort: Object.fromEntries(changed), tlsByRoutePort: Object.fromEntries(tls) }
 }
 
 /** The port on which a task takes the requests of routes with this port. */

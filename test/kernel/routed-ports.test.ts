@@ -169,7 +169,7 @@ describe('a task with routes', () => {
   })
 
   it('waits for its own port if the route has got another one since its version', async () => {
-    route('a.test=8080', { ownPorts: { byRoutePort: { 8080: 80 } } })
+    route('a.test=8080', { ownPorts: { byRoutePort: { 8080: 80 }, tlsByRoutePort: {} } })
     await listen('0.0.0.0', 80)
     await (await start()).started
   })

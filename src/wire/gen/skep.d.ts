@@ -22023,6 +22023,9 @@ export namespace skep {
             /** OwnPorts byRoutePort. */
             byRoutePort: { [k: string]: number };
 
+            /** OwnPorts tlsByRoutePort. */
+            tlsByRoutePort: { [k: string]: boolean };
+
             /**
              * Creates a new OwnPorts instance using the specified properties.
              * @param [properties] Properties to set
@@ -22057,6 +22060,9 @@ export namespace skep {
 
                 /** OwnPorts byRoutePort */
                 byRoutePort?: ({ [k: string]: number }|null);
+
+                /** OwnPorts tlsByRoutePort */
+                tlsByRoutePort?: ({ [k: string]: boolean }|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

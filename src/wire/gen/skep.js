@@ -33680,6 +33680,7 @@ export const skep = $root.skep = (() => {
 
             const OwnPorts = function (properties) {
                 this.byRoutePort = {};
+                this.tlsByRoutePort = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -33687,6 +33688,7 @@ export const skep = $root.skep = (() => {
             };
 
             OwnPorts.prototype.byRoutePort = $util.emptyObject;
+            OwnPorts.prototype.tlsByRoutePort = $util.emptyObject;
 
             OwnPorts.create = function(properties) {
                 return new OwnPorts(properties);
@@ -33702,6 +33704,9 @@ export const skep = $root.skep = (() => {
                 if (message.byRoutePort != null)
                     for (let keys = $Object.keys(message.byRoutePort), i = 0; i < keys.length; ++i)
                         writer.uint32(10).fork().uint32(10).string(keys[i]).uint32(16).uint32(message.byRoutePort[keys[i]]).ldelim();
+                if (message.tlsByRoutePort != null)
+                    for (let keys = $Object.keys(message.tlsByRoutePort), i = 0; i < keys.length; ++i)
+                        writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(16).bool(message.tlsByRoutePort[keys[i]]).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33769,6 +33774,42 @@ export const skep = $root.skep = (() => {
                             if (key === "__proto__")
                                 $util.makeProp(message.byRoutePort, key);
                             message.byRoutePort[key] = value;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.tlsByRoutePort === $util.emptyObject)
+                                message.tlsByRoutePort = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = false;
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 0)
+                                        break;
+                                    value = reader.bool();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.tlsByRoutePort, key);
+                            message.tlsByRoutePort[key] = value;
                             continue;
                         }
                     }

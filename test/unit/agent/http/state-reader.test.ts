@@ -64,7 +64,7 @@ describe("the proxy's state from the network tables", () => {
   it('sends the requests of a route to the own port of a task that has one', () => {
     const old = endpointRow('net', 'old', '10.0.1.6', {
       serviceId: 'web' as ServiceId,
-      ownPorts: { byRoutePort: { 8080: 80 } },
+      ownPorts: { byRoutePort: { 8080: 80 }, tlsByRoutePort: {} },
     })
     const { tasks } = read(service('web', 'a.test=8080'), task('new', 'web', 'n1'), { action: 'update', endpoint: old })
     const targetsOf = (port: number) =>

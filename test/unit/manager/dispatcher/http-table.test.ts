@@ -116,12 +116,17 @@ describe("the table of the HTTP proxies' network", () => {
         tx.update('service', { ...old, spec, previousSpec: old.spec, specVersion: old.specVersion + 1 })
       })
       await read()
-      return tables.http?.endpoints.get('t1')?.ownPorts?.byRoutePort
+      return tables.http?.endpoints.get('t1')?.ownPorts
     }
     const labels = { 'skep.http': 'app.test=8080' }
     const newer = taskSpec({ container: containerSpec({ image: 'newer' }) })
-    assert.deepEqual(await ownPortsAfter({ ...first, labels, task: newer }), { 8080: 80 })
+    assert.deepEqual(await ownPortsAfter({ ...first, labels, task: newer }), {
+      byRoutePort: { 8080: 80 },
+      tlsByRoutePort: {},
+    })
     assert.equal(await ownPortsAfter(first), undefined)
+    const withTls = { ...first, labels: { 'skep.http': 'app.test=80 task-https' }, task: newer }
+    assert.deepEqual(await ownPortsAfter(withTls), { byRoutePort: {}, tlsByRoutePort: { 80: false } })
   })
 
   it("follows changes of routes and of the proxies' settings, but sends nothing for other settings", async () => {
