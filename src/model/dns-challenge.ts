@@ -1,3 +1,5 @@
+import type { ServiceSpec } from './service.js'
+
 /** The first release whose managers order wildcards with DNS-01, and whose nodes answer it. */
 export const dnsChallengeSince = '0.3.0'
 
@@ -33,6 +35,11 @@ export function delegationRemedy(wildcard: string): string {
   const server = nameServerOf(wildcard)
   return `add the DNS record "${challengeNameOf(wildcard)}. NS ${server}.", point ${server} at one or more nodes, and open their port 53 for UDP and TCP`
 }
+
+export const publishesDnsPort = ({ endpoint }: ServiceSpec): boolean =>
+  endpoint?.ports.some(({ publishedPort }) => publishedPort === 53) ?? false
+
+export const dnsPortRemedy = 'publish it with mode=host on other nodes, or use cert=SECRET'
 
 export const notDelegatedError = (wildcard: string): string =>
   `for a certificate that browsers trust, ${delegationRemedy(wildcard)}; or use cert=SECRET`

@@ -62,8 +62,10 @@ class AcmeLoop implements LoopHandler {
     this.jobs = loop.jobs({
       atOnce: namesAtOnce,
       run: async ({ name, work, issuer }) => {
-        if (work === 'renewalInfo') await issuer.updateRenewal(name)
-        else if (!(await issuer.obtainCertificate(name))) throw unavailable('no certificate was issued')
+        if (work === 'renewalInfo') {
+          if (!(await issuer.recheckDelegation(name))) throw unavailable('the delegation does not work')
+          await issuer.updateRenewal(name)
+        } else if (!(await issuer.obtainCertificate(name))) throw unavailable('no certificate was issued')
       },
       onFailure: ({ name }, err) =>
         deps.log[kindOf(err) === 'unavailable' ? 'debug' : 'error']('cannot work on a certificate', { name, err }),

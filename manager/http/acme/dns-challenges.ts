@@ -3,8 +3,10 @@ import {
   challengeNameOf,
   delegationRemedy,
   dnsChallengeSince,
+  dnsPortRemedy,
   nameServerOf,
   notDelegatedError,
+  publishesDnsPort,
   swarmMarkerOf,
   type Delegation,
 } from '#model/dns-challenge.js'
@@ -42,7 +44,7 @@ export class DnsChallenges {
     // Even without the check, nodes must not take port 53 for a delegation that serves another ACME client.
     if (lacking.length > 0)
       throw new NameUnreachable(
-        `${subject}, and ${listSome(lacking)} is no name server of this swarm: remove that record, ${delegationRemedy(wildcard)}`,
+        `${subject}, and ${listSome(lacking)} is no name server of this swarm: remove that record, ${delegationRemedy(wildcard)}${this.portHint()}`,
       )
     if (addresses.length === 0 && !deps.settings.acmeSkipCheck)
       throw new NameUnreachable(`${subject}, which has no address: add an A or AAAA record with the address of a node`)
@@ -68,8 +70,15 @@ export class DnsChallenges {
     throw new NameUnreachable(
       lacking.length > 0
         ? `the name server at ${listSome(lacking)} does not have the challenge yet: run "skep doctor" there`
-        : `${zone} is delegated to ${listSome(nameServers)}, but no node answers at ${listSome(addresses)}: open port 53 for UDP and TCP, and check that skep ${dnsChallengeSince} or later runs there and no other program has the port. If the nodes cannot reach their own public address, use ${skipCheck}`,
+        : `${zone} is delegated to ${listSome(nameServers)}, but no node answers at ${listSome(addresses)}: open port 53 for UDP and TCP, and check that skep ${dnsChallengeSince} or later runs there and no other program has the port. If the nodes cannot reach their own public address, use ${skipCheck}${this.portHint()}`,
     )
+  }
+
+  /** A further sentence for an error, if a service may have taken the port of the nodes' name servers. */
+  private portHint(): string {
+    const services = this.deps.store.view().list('service')
+    const rival = services.find(({ spec }) => publishesDnsPort(spec))
+    return rival ? `. Service ${rival.spec.name} publishes port 53: ${dnsPortRemedy}` : ''
   }
 
   private async findZone(wildcard: string): Promise<DelegatedZone> {

@@ -67,6 +67,24 @@ export class Issuer {
     }
   }
 
+  /**
+   * Checks a wildcard's delegation between orders, so that its owner hears of a fault weeks before the renewal fails.
+   * Resolves with false after a failure, which it has recorded.
+   */
+  async recheckDelegation(name: string): Promise<boolean> {
+    if (!isWildcardName(name)) return true
+    try {
+      await this.dns.checkDelegation(name)
+    } catch (thrown) {
+      if (!(thrown instanceof NameUnreachable)) throw thrown
+      await this.recordFailure(name, new NameUnreachable(`it cannot be renewed: ${thrown.message}`))
+      return false
+    }
+    // The error of an order stays until the next attempt.
+    await this.change(name, (record) => (record.order || record.failures > 0 ? record : { ...record, error: '' }))
+    return true
+  }
+
   /** Asks when the name's certificate should be renewed. */
   async updateRenewal(name: string): Promise<void> {
     const { store, client, rng, clock, log, signal } = this.deps

@@ -1,8 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { X509Certificate } from 'node:crypto'
 import { must } from '#base/assert.js'
+import { routeWarnings } from '#manager/specs/http-routes.js'
+import { eventually } from '#test/support/eventually.js'
 import { testNode } from '#test/support/manager-loops.js'
 import { NameServer } from '#test/support/name-server.js'
+import { service, serviceSpec } from '#test/support/objects.js'
 import { AcmeSwarm, nodeAddress } from './acme-swarm.js'
 
 const wildcard = '*.shop.test'
@@ -36,6 +39,29 @@ describe('the order of a wildcard from pebble', () => {
     await swarm.skip(70 * 86_400_000)
     const { delegation, issued } = await swarm.waitForError(wildcard, /add the DNS record/)
     assert.deepEqual([delegation, issued?.chainPem, swarm.orders.length], [undefined, chainPem, 1])
+  })
+
+  it('reports a deleted delegation within a day, and its return', async () => {
+    delegate(nodeAddress)
+    await swarm.obtain(wildcard)
+    await eventually('the renewal is planned', () => swarm.record(wildcard).renewal)
+    swarm.names.records = []
+    await swarm.skip(86_400_000)
+    await swarm.waitForError(wildcard, /^it cannot be renewed: .*add the DNS record/)
+    delegate(nodeAddress)
+    assert.equal((await swarm.waitForError(wildcard, /^$/)).delegation?.zone, zone)
+    assert.equal(swarm.orders.length, 1)
+  })
+
+  it('names a service that publishes port 53, and warns its owner', async () => {
+    const port = { name: '', protocol: 'udp', targetPort: 53, publishedPort: 53, publishMode: 'ingress' } as const
+    const spec = serviceSpec('dns', { endpoint: { mode: 'vip', ports: [port] } })
+    assert.deepEqual(routeWarnings(swarm.store.view(), spec), [])
+    await swarm.store.update((tx) => tx.create('service', service('dns', { spec })))
+    delegate(deadAddress)
+    await swarm.addName(wildcard)
+    await swarm.waitForError(wildcard, /no node answers .*Service dns publishes port 53/)
+    assert.match(routeWarnings(swarm.store.view(), spec).join(), /port 53, .* challenge of \*.shop.test/)
   })
 
   it("starts no name server for another server's zone, a loop of aliases, or an alias of the domain", async () => {
