@@ -1,7 +1,8 @@
+import { challengePath } from '#model/http-route.js'
 import { mapFiles } from './proxy-maps.js'
 import type { ProxyState } from './proxy-state.js'
 
-const challenge = '/.well-known/acme-challenge/'
+const challenge = `${challengePath}/`
 
 export interface ChallengeInput {
   acmeThumbprint: string

@@ -60,6 +60,7 @@ export const routeFlags = {
   httpsOnly: 'r',
   httpOnly: 'o',
   redirects: 'w',
+  redirectsAway: 'y',
   addsSlash: 'd',
   setsHeaders: 'e',
   stripsAuth: 'x',
@@ -80,7 +81,7 @@ export const idOf = (text: string): string => digestOf(text).slice(7, 31)
 export function isSafeRoute({ serviceId, route }: ProxyRoute): boolean {
   return (
     /^[\w-]+$/.test(serviceId) &&
-    namesOf(route).every((name) => /^(\*\.)?[a-z0-9.:-]+$/.test(name)) &&
+    [...namesOf(route), route.redirectsTo ?? route.name].every((name) => /^(\*\.)?[a-z0-9.:-]+$/.test(name)) &&
     (route.responseHeaders ?? []).every(({ name }) => isHeaderName(name)) &&
     /^(\/[\w.~@:+-]+)*$/.test(route.path) &&
     Number.isInteger(route.port) &&
@@ -138,10 +139,12 @@ function entriesOf(served: ProxyRoute, pool: Pool): RouteEntries {
 }
 
 function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, redirects: boolean): string {
+  const target = route.redirectsTo ?? (redirects ? route.name : undefined)
   const flags = [
     route.https === 'redirect' && routeFlags.httpsOnly,
     route.https === 'off' && routeFlags.httpOnly,
-    redirects && routeFlags.redirects,
+    target !== undefined && routeFlags.redirects,
+    route.redirectsTo !== undefined && routeFlags.redirectsAway,
     route.addsSlash && routeFlags.addsSlash,
     route.responseHeaders && routeFlags.setsHeaders,
     route.stripsAuth && routeFlags.stripsAuth,
@@ -168,7 +171,7 @@ function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, redi
     allowedId: allowedIdOf(route),
     usersId: route.basicAuthSecret === undefined ? '-' : idOf(route.basicAuthSecret),
     serviceId,
-    redirectsTo: redirects ? hostOf(route.name) : '-',
+    redirectsTo: target === undefined ? '-' : hostOf(target),
     headers: route.responseHeaders?.map(encodeHeader).join('') ?? '-',
   }
   return routeFields.map((name) => fields[name]).join('|')

@@ -1,6 +1,14 @@
 import { messageOf } from '#base/errors.js'
 import { keptUntilMs, wildcardOf, type AcmeAccount, type HttpCertificate } from '#model/http-certificate.js'
-import { httpRoutesOf, httpRoutesSince, namesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
+import {
+  httpRoutesOf,
+  httpRoutesSince,
+  isChallengeRoute,
+  isWildcardName,
+  namesOf,
+  routeAddress,
+  type HttpRoute,
+} from '#model/http-route.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { letsEncryptStagingUrl, routeUrl } from '#model/http-settings.js'
 import {
@@ -39,7 +47,9 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
   const statuses = listRoutes(tx).map(({ service, route }) => {
     const owner = owners.get(routeAddress(route))
     if (!owner) owners.set(routeAddress(route), service)
-    const error = owner ? `service ${owner.spec.name} has the same route: remove one of them` : usersFault(tx, route)
+    const error = owner
+      ? `service ${owner.spec.name} has the same route: remove one of them`
+      : (usersFault(tx, route) ?? challengeFault(tx, route))
     return {
       Name: route.name,
       Path: route.path,
@@ -103,6 +113,13 @@ export function proxyProblems(tx: ReadTx): HttpProxyProblem[] {
       : `it runs skep ${description.engineVersion}, which has no proxy: upgrade it to ${httpRoutesSince}`
     return error ? [{ NodeID: node.id, NodeName: nodeName(node), Error: error }] : []
   })
+}
+
+function challengeFault(tx: ReadTx, route: HttpRoute): string | undefined {
+  if (!isChallengeRoute(route) || isWildcardName(route.name)) return undefined
+  const record = tx.get('httpCertificate', route.name)
+  if (record?.source !== 'acme' || record.unusedSinceMs > 0) return undefined
+  return `the proxy answers these challenges itself, because it orders the certificate of ${route.name}: give the name's routes https=off or cert=SECRET`
 }
 
 function usersFault(tx: ReadTx, { basicAuthSecret: name }: HttpRoute): string | undefined {

@@ -10,7 +10,7 @@ import { checkCanary } from './canaries.js'
 import type { Check, CheckContext, FormCheck } from './check.js'
 import { checkCopyLabels } from './copies.js'
 import { checkFeatures } from './features.js'
-import { chainWarnings, routeFormChecks, routeSecretChecks } from './http-routes.js'
+import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { routeConflictChecks } from './route-conflicts.js'
 import { checkScheduleLabels, checkScheduleRemoval } from './schedule.js'
@@ -106,7 +106,7 @@ export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): A
       ...losses,
       ...settingWarnings(spec),
       ...sharedVolumeWarnings(tx, spec),
-      ...chainWarnings(tx, spec),
+      ...routeWarnings(tx, spec),
       ...kept,
     ],
   }

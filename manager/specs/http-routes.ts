@@ -1,5 +1,7 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
+import { dnsPortRemedy, publishesDnsPort } from '#model/dns-challenge.js'
 import { httpLabel, httpRoutesOf, namesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
 import type { SecretSpec } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -30,8 +32,22 @@ export const routeSecretChecks: readonly Check[] = [
   }),
 ]
 
+/** What the spec puts at risk of the routes' certificates. */
+export function routeWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+  return [...chainWarnings(tx, spec), ...dnsPortWarnings(tx, spec)]
+}
+
+function dnsPortWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+  if (!publishesDnsPort(spec)) return []
+  const delegated = tx.list('httpCertificate').filter((record) => record.delegation && record.unusedSinceMs === 0)
+  if (delegated.length === 0) return []
+  return [
+    `service ${spec.name} publishes port 53, on which nodes answer the DNS challenge of ${listSome(delegated.map(({ id }) => id))}, and only one of the two can work on a node: ${dnsPortRemedy}`,
+  ]
+}
+
 /** A warning for each own certificate whose chain may be incomplete. */
-export function chainWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+function chainWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
   const names = new Set(routesOf(spec).flatMap(({ certificateSecret }) => certificateSecret ?? []))
   const secrets = [...names].flatMap((name) => tx.byName('secret', name) ?? [])
   return secrets.flatMap((secret) => findChainGap(secret.spec)?.message ?? [])

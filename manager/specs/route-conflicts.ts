@@ -3,6 +3,7 @@ import type { HttpSettings } from '#model/http-settings.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
 import { finalSpecOf, listing, once, type Check, type CheckContext } from './check.js'
+import { checkRedirectLoops } from './redirect-loops.js'
 import { portsOf } from './service-conflicts.js'
 import { httpSettingsIn } from '../http/rules/http-settings.js'
 import { checkProxiesHave } from '../http/rules/older-proxies.js'
@@ -95,6 +96,7 @@ export const routeConflictChecks: readonly Check[] = [
   publishedProxyPort,
   unreachableTasks,
   takenAddress,
+  checkRedirectLoops,
   missingSecret,
   takenProxyPort,
   unknownOption,

@@ -35,6 +35,8 @@ export interface HttpRoute {
   https: 'redirect' | 'optional' | 'off'
   /** The other names that redirect to this one, for the same path. */
   redirectedNames: string[]
+  /** The name to which all requests are redirected. It need not be one of the swarm's. */
+  redirectsTo?: string
   /** Whether `/app` redirects to `/app/`. */
   addsSlash?: true
   /** Whether the proxy speaks TLS to the tasks. It does not verify their certificates. */
@@ -101,12 +103,13 @@ export function parseHttpRoutes(label: string): HttpRoute[] {
   if (label.length > labelLengthMax) throw invalid(`the label ${httpLabel} has more than ${labelLengthMax} characters`)
   const texts = splitHttpRoutes(label)
   if (texts.length > routesMax) throw invalid(`a service can have at most ${routesMax} HTTP routes`)
+  checkCommasInHeaders(texts)
   const routes = texts.map(parseHttpRoute)
   if (routes.flatMap(namesOf).length > 2 * routesMax)
     throw invalid(`the HTTP routes of a service can have at most ${2 * routesMax} names, with those that redirect`)
   if (headerNamesOf(routes).length > headerNamesMax)
     throw invalid(`the HTTP routes of a service can set at most ${headerNamesMax} different headers`)
-  // An address either redirects or has tasks, so redirects cannot form a loop.
+  // An address either redirects or has tasks, so `redirect-from` cannot form a loop.
   const claimed = new Set<string>()
   for (const address of routes.flatMap(addressesOf)) {
     if (claimed.has(address)) throw invalid(`the HTTP route ${address} is given twice: keep one`)
@@ -115,8 +118,22 @@ export function parseHttpRoutes(label: string): HttpRoute[] {
   return routes
 }
 
+/** What follows the comma in `header=Cache-Control:public,max-age=60` would otherwise pass for a route named `max-age`. */
+function checkCommasInHeaders(texts: readonly string[]): void {
+  for (const [at, next] of texts.slice(1).entries()) {
+    const last = splitWords(texts[at] ?? '').at(-1) ?? ''
+    const [address, port] = splitAtEquals(splitWords(next)[0] ?? '')
+    const isRoute = port !== undefined && !/^(max-age|s-maxage|stale-[a-z-]+)$/i.test(address)
+    if (/^header=[^"]/.test(last) && !isRoute)
+      throw invalid(
+        `the comma after ${quote(last)} ends the HTTP route: a header with commas needs double quotes, as in header="NAME: A, B"`,
+      )
+  }
+}
+
 const newerOptions = new Set([
   'redirect-from',
+  'redirect-to',
   'add-slash',
   'task-https',
   'header',
@@ -125,9 +142,10 @@ const newerOptions = new Set([
   'pass-preflight',
 ])
 
-/** Names the first option of the routes that releases before `httpOptionsSince` cannot read. */
+/** Names the first option or path of the routes that releases before `httpOptionsSince` cannot read. */
 export function newerOptionOf(labels: Labels): string | undefined {
   if (httpRoutesOf(labels).length === 0) return undefined
+  if (httpRoutesOf(labels).some(isChallengeRoute)) return `a route for ${challengePath}`
   const options = splitHttpRoutes(labels[httpLabel] ?? '').flatMap((text) => splitWords(text).slice(1))
   const key = options.map((word) => splitAtEquals(word)[0]).find((one) => newerOptions.has(one))
   return key && `the route option ${key}`
@@ -166,6 +184,11 @@ export function addressesOf(route: HttpRoute): string[] {
 export function secretsOf({ basicAuthSecret, certificateSecret }: HttpRoute): string[] {
   return [basicAuthSecret, certificateSecret].filter((name) => name !== undefined)
 }
+
+/** Where authorities fetch the tokens of HTTP-01 challenges (RFC 8555, section 8.3). */
+export const challengePath = '/.well-known/acme-challenge'
+
+export const isChallengeRoute = ({ path }: HttpRoute): boolean => `${path}/`.startsWith(`${challengePath}/`)
 
 export const isWildcardName = (name: string): boolean => name.startsWith('*.')
 
@@ -239,6 +262,7 @@ const routeOptions = new Map<string, ReadOption>([
   ['https', (value) => ({ https: parseHttpsMode(value) })],
   ['redirect-www', (value, key, route) => switchOn(redirectFrom(wwwNameOf(route), route))(value, key, route)],
   ['redirect-from', (value = '', _, route) => redirectFrom(value, route)],
+  ['redirect-to', (value = '') => ({ redirectsTo: parseRedirectTarget(value) })],
   ['add-slash', switchOn({ addsSlash: true })],
   ['task-https', switchOn({ usesTls: true })],
   ['compress', switchOn({ compresses: true })],
@@ -261,6 +285,8 @@ const routeOptions = new Map<string, ReadOption>([
 ])
 
 function checkCombination(route: HttpRoute): void {
+  if (route.redirectsTo !== undefined && route.stripsPrefix)
+    throw invalid('redirect-to keeps the whole path: leave out strip-prefix')
   if (route.addsSlash && route.path === '') throw invalid('add-slash needs a path, as in example.com/app=3001')
   if (route.stripsPrefix && route.path === '') throw invalid('strip-prefix needs a path, as in example.com/api=3001')
   if (route.https === 'off' && (route.hstsSeconds !== undefined || route.certificateSecret !== undefined))
@@ -289,6 +315,12 @@ function redirectFrom(text: string, { name, redirectedNames }: HttpRoute): Parti
   return { redirectedNames: [...redirectedNames, from] }
 }
 
+function parseRedirectTarget(text: string): string {
+  if (text === '' || /[/*]|^[^:]*:\d+$/.test(text))
+    throw invalid('redirect-to needs one name without scheme, port or path, as in redirect-to=example.org')
+  return parseName(text)
+}
+
 function parseName(text: string): string {
   const address = /^\[(.*:.*)\]$/.exec(text)?.[1] ?? text
   if (familyOf(address) === 4) return address
@@ -315,8 +347,6 @@ function parsePath(text: string): string {
   if (path.includes('*')) throw invalid('a path is a prefix and needs no wildcard: write /api for all below /api')
   if (!/^(\/[\w.~@:+-]+)*$/.test(path) || /\/\.\.?(\/|$)/.test(path))
     throw invalid('the segments of a path may have ASCII letters, digits and ._~@:+- and cannot be empty, "." or ".."')
-  if (/^\/\.well-known\/acme-challenge(\/|$)/.test(path))
-    throw invalid('the proxy answers /.well-known/acme-challenge itself')
   return path
 }
 

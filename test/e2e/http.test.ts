@@ -141,6 +141,21 @@ describe('HTTP routes on three hosts', function () {
     await waitForRoute(lab, manager, url)
   })
 
+  it('redirects from port 80 to a changed HTTPS port, except behind a balancer', async () => {
+    const waitForRedirect = (location: string, ...curlArgs: string[]): Promise<unknown> =>
+      eventually(`the redirect leads to ${location}`, async () => {
+        const { headers } = await askProxy(lab, manager, 'http://tls.internal/', { curlArgs })
+        return headers['location'] === location
+      })
+    await manager.skep('service', 'update', '-d', '--http-add', 'tls.internal=80', 'web')
+    await manager.skep('swarm', 'update', '--https-port', '8443')
+    await waitForRedirect('https://tls.internal:8443/')
+    await manager.skep('swarm', 'update', '--http-trusted-proxy', lab.outside.ipv4)
+    await waitForRedirect('https://tls.internal/')
+    await manager.skep('swarm', 'update', '--http-trusted-proxy', '', '--http-proxy-protocol-from', lab.outside.ipv4)
+    await waitForRedirect('https://tls.internal/', '--haproxy-protocol')
+  })
+
   it('ends the proxy of a node that leaves, and all others with the last route', async () => {
     await latecomer.skep('swarm', 'leave')
     assert.ok(hasNoProxy(latecomer))

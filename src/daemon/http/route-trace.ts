@@ -123,7 +123,8 @@ async function traceAddress(
   const request = `HEAD ${url.pathname} at ${target.address}`
   if ('failure' in answer) return { port, answer: problem('answer', `${request}: ${answer.failure}`) }
   const message = `${request}: status ${answer.value}`
-  const remedy = "check that the program listens on the route's port at 0.0.0.0, and read its logs"
+  const remedy =
+    "check that the program listens on the route's port at 0.0.0.0, with TLS only for task-https, and read its logs"
   // 501 only says that the program does not know HEAD.
   const isFailure = answer.value >= 500 && answer.value !== 501
   return { port, answer: isFailure ? problem('answer', message, remedy) : ok('answer', message) }
@@ -161,6 +162,7 @@ function certificateStep({ view, clock }: RouteTraceDeps, name: string): Finding
 }
 
 function routeStep({ route, service }: ServiceRoute, name: string, status: HttpRouteStatus | undefined): Finding {
+  if (route.redirectsTo !== undefined) return ok('route', `${name} redirects to ${route.redirectsTo}`)
   if (route.redirectedNames.length > 0 && name !== route.name) return ok('route', `${name} redirects to ${route.name}`)
   const message = `${routeAddress(route)} leads to port ${route.port} of service ${service.spec.name}`
   return status?.Error === undefined ? ok('route', message) : problem('route', `${message}, but ${status.Error}`)

@@ -119,6 +119,15 @@ secrets: {users: {content: "ann:$$6$$salt$$${'h'.repeat(86)}"}}`
   it('cannot redirect in a loop through two services', async () => {
     await succeed(`${create} --http 'a.test=80 redirect-from=b.test' x:1`)
     await fail(`${create}2 --http 'b.test=80 redirect-from=a.test' x:1`, /b.test is already in use by service 'web'/)
+    await succeed(`${create}2 --http 'c.test=80 redirect-to=b.test, d.test=80 redirect-to=x.e.test' x:1`)
+    for (const route of [
+      'f.test=80 redirect-to=F.test.',
+      '*.e.test=80 redirect-to=www.e.test',
+      'a.test/x=80 redirect-to=c.test',
+      'd.test/x=80 redirect-from=*.e.test',
+    ])
+      await fail(`${create}3 --http '${route}' x:1`, /can lead into a loop/)
+    await succeed(`${create}3 --http 'x.e.test=80 redirect-from=*.e.test' x:1`)
   })
 
   it('have settings for load balancers and large headers', async () => {
@@ -143,6 +152,8 @@ secrets: {users: {content: "ann:$$6$$salt$$${'h'.repeat(86)}"}}`
     await setRelease('0.2.0')
     await succeed(`${create} --http 'a.test=80 redirect-www' x:1`)
     assert.equal(problems(), '')
+    for (const route of ['b.test=80 redirect-to=c.test', 'b.test/.well-known/acme-challenge=80'])
+      await fail(`${create}2 --http '${route}' x:1`, /needs skep 0.3.0 on all nodes/)
     for (const [line, problem] of [
       ['swarm update --http-proxy-protocol-from 10.0.0.1', /ignores --http-proxy-protocol-from: upgrade it/],
       [`service update -d --http 'a.test=80 compress' web`, /serves no route of web, .* option compress: upgrade it/],

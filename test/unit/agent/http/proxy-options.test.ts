@@ -38,6 +38,37 @@ describe('the options of a route at the proxy', () => {
     for (const address of ['www.a.test', 'a.test/own']) assert.equal(await proxy.status(address, { tls: true }), 200)
   })
 
+  it("redirects to a name outside the swarm, without the swarm's ports", async () => {
+    await proxy.serve('a.test=PORT redirect-www redirect-to=b.example, c.test=PORT https=off redirect-to=b.example', [
+      echo,
+    ])
+    for (const tls of [false, true])
+      for (const name of ['a.test', 'www.a.test', 'a.test:8080'])
+        assert.equal(await locationOf(`${name}/x?y=%20`, tls), 'https://b.example/x?y=%20')
+    assert.equal(await locationOf('c.test:8080/x', false), 'http://b.example/x')
+  })
+
+  it("keeps the route's cache headers off the proxy's own errors and redirects", async () => {
+    const options = 'header=Cache-Control:max-age=9 header=CDN-Cache-Control:max-age=8 header=X-A:1'
+    await proxy.serve(`a.test=PORT ${options}, b.test=PORT basic-auth=staff ${options}`, [site])
+    await proxy.apply({ routes: [...proxy.state.routes, ...proxy.routes('idle', `c.test=PORT ${options}`)] })
+    const summaryOf = async (name: string, tls = true): Promise<string> => {
+      const { status, headers } = await proxy.request(name, { tls })
+      return [status, headers['cache-control'], headers['cdn-cache-control'], headers['x-a']].join()
+    }
+    assert.equal(await summaryOf('a.test'), '200,max-age=9,max-age=8,1')
+    assert.equal(await summaryOf('a.test', false), '308,private,,1')
+    assert.equal(await summaryOf('b.test'), '401,no-store,,1')
+    assert.equal(await summaryOf('c.test'), '503,no-store,,1')
+  })
+
+  it('speaks plain HTTP to the old task of an update that brings task-https', async () => {
+    const ownPorts = { byRoutePort: { 443: proxy.taskPort }, tlsByRoutePort: { 443: false } }
+    await proxy.serve('a.test=443 task-https', [{ ...echo, ownPorts }])
+    assert.equal(await proxy.status('a.test', { tls: true }), 200)
+    assert.equal(await proxy.configurator.findDrift(), undefined)
+  })
+
   it('adds a slash to the prefix alone', async () => {
     await proxy.serve('a.test/app=PORT add-slash strip-prefix', [echo])
     assert.deepEqual([await locationOf('a.test/app'), await locationOf('a.test/app?x=/?')], ['/app/', '/app/?x=/?'])
@@ -95,8 +126,8 @@ describe('the options of a route at the proxy', () => {
     for (const isReloaded of [false, true]) {
       if (isReloaded) await proxy.load()
       for (const method of ['GET', 'POST']) {
-        assert.equal((await proxy.request('a.test:8443', { method, tls: true })).body, '1.1 a.test')
-        assert.match((await proxy.request('b.test', { method, tls: true })).body, /^2.0 /)
+        assert.equal((await proxy.request('a.test.:8443', { method, tls: true })).body, '1.1 a.test')
+        assert.equal((await proxy.request('b.test', { method, tls: true })).body, '2.0 b.test')
       }
       assert.equal(await proxy.configurator.findDrift(), undefined)
     }

@@ -1,8 +1,9 @@
 import { strict as assert } from 'node:assert'
-import { certificateStatuses } from '#manager/http/status.js'
-import { chainWarnings } from '#manager/specs/http-routes.js'
+import { certificateStatuses, routeStatuses } from '#manager/http/status.js'
+import { routeWarnings } from '#manager/specs/http-routes.js'
 import { httpLabel } from '#model/http-route.js'
 import { certificateFinding, type HttpCertificateStatus } from '#model/http-status.js'
+import { eventually } from '#test/support/eventually.js'
 import { issueCertificate } from '#test/support/issue-certificate.js'
 import { serviceSpec } from '#test/support/objects.js'
 import { x509 } from '#pki/x509.js'
@@ -29,6 +30,20 @@ describe("the state of a user's own certificate", () => {
     assert.equal(statusOf(swarm, 'x.a.com').Source, 'acme')
   })
 
+  it("lets a route take a name's challenges, and says so if the proxy answers them instead", async () => {
+    await using swarm = await CertificateFixture.start()
+    const errors = (): string =>
+      routeStatuses(swarm.store.view(), swarm.clock.nowMs())
+        .map((one) => one.Error)
+        .join('')
+    await swarm.setSecret('own', await ownPem('a.com'))
+    await swarm.route('certbot', 'a.com/.well-known/acme-challenge=80 https=off')
+    await swarm.route('web', 'a.com=80 cert=own')
+    assert.equal(errors(), '')
+    await swarm.route('web', 'a.com=80')
+    await eventually('the route has an error', () => errors().startsWith('the proxy answers these challenges itself'))
+  })
+
   it('warns of a missing intermediate', async () => {
     await using swarm = await CertificateFixture.start()
     const { AuthorityInfoAccessExtension } = await x509()
@@ -37,7 +52,7 @@ describe("the state of a user's own certificate", () => {
     const { pem, keyPem } = await issueCertificate('a.com', issuer, undefined, [link])
     const label = 'a.com=80 cert=own'
     const warnings = (): string[] =>
-      chainWarnings(swarm.store.view(), serviceSpec('web', { labels: { [httpLabel]: label } }))
+      routeWarnings(swarm.store.view(), serviceSpec('web', { labels: { [httpLabel]: label } }))
     await swarm.setSecret('own', pem + keyPem)
     await swarm.route('web', label)
     assert.match(warnings().join(), /^secret own lacks the issuer/)
