@@ -6,7 +6,7 @@ import type { LabHost } from '../lab/lab-host.js'
 
 const sectorBytes = 512
 
-/** What the daemon and its programs have read from files, pipes and sockets. proc(5) adds ended children to their parent. */
+/** Counts the reads of the daemon and its programs, also from sockets. proc(5) adds ended children to their parent. */
 export function readBytesOf(host: LabHost): number {
   const rows = execFileSync('ps', ['-eo', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n')
   const pairs = rows.map((row) => row.trim().split(/\s+/).map(Number))
@@ -17,7 +17,7 @@ export function readBytesOf(host: LabHost): number {
   return sumTree(host.daemon?.pid ?? -1)
 }
 
-/** What has reached the host's own disk, with the file system's journal. See the kernel's Documentation/block/stat.rst. */
+/** Counts the writes to the host's own disk, including the journal. See the kernel's Documentation/block/stat.rst. */
 export function writtenBytesOf({ dataRoot }: LabHost): number {
   execFileSync('sync', ['-f', dataRoot])
   const device = execFileSync('findmnt', ['-nfvo', 'SOURCE', dataRoot], { encoding: 'utf8' }).trim()

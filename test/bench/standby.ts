@@ -1,7 +1,6 @@
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
-import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, globSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { StandbyStatus } from '#model/data/standby-status.js'
 import { converged, startSwarm } from '../e2e/support.js'
 import type { Lab } from '../lab/lab.js'
@@ -20,8 +19,6 @@ const largeFiles = 4
 const newFiles = 5
 const pageBytes = 8192
 const patiently = { timeoutMs: 600_000, everyMs: 10 }
-/** The primary cleans up after the leader has recorded the round. */
-const cleanUpMs = 500
 
 /**
  * The task never rests, or a round would have nothing to do in its freeze. It appends to a log and, like a database,
@@ -38,7 +35,7 @@ done`
 type Change = 'a few new files' | 'scattered pages'
 type Costs = Record<'freezeMs' | 'readBytes' | 'writtenBytes', number>
 
-/** What a round of a standby copy costs, and the pause of a move on btrfs. All is measured from outside the daemons. */
+/** Measures the cost of a round of a standby copy, and the pause of a move on btrfs, from outside the daemons. */
 export async function benchStandby(context: BenchContext, daemon: string, release?: EarlierRelease): Promise<Figure[]> {
   // An earlier release takes up to a minute for a round, so it gets only one of each kind.
   const earlier = release ? await measureDaemon(context, await earlierDaemon(release), 1) : []
@@ -173,9 +170,15 @@ class CopiedVolume {
     }
     await eventually('a round ends', hasEnded, { ...patiently, everyMs: 100 })
     await copyEvery('168h')
-    await sleep(cleanUpMs)
+    await eventually('the primary has ended the round', () => this.hasCleanedUp(), patiently)
     const error = (await this.readStatus())?.Error
     if (error !== undefined) throw new Error(`a round has failed: ${error}`)
+  }
+
+  /** The primary keeps two snapshots on btrfs. An earlier release removes its whole local copy. */
+  private hasCleanedUp(): boolean {
+    const count = (pattern: string): number => globSync(pattern, { cwd: join(this.primary.dataRoot, 'volumes') }).length
+    return count('.moments/*') === 0 && count('.captures/*/data/snapshots/*') <= 2
   }
 
   private async readStatus(): Promise<StandbyStatus | undefined> {

@@ -27,7 +27,7 @@ const interruptWriters = (): Promise<boolean> => Promise.resolve(true)
 const numRuns = Number(process.env['CAPTURE_RUNS'] ?? 5)
 
 const edits = fc.array(anyFileEdit, { maxLength: 8 })
-/** What changes before the first pass, and between the passes. */
+/** The edits before the first pass, and those between the passes. */
 const round = fc.tuple(edits, edits)
 /** The second write goes to a page that is dirty already, unless the capture has synced it. */
 const mapped: FileEdit[] = [{ kind: 'mmap', path: 'a', other: '', page: 0, byte: 0 }]

@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { LabHost } from '../lab/lab-host.js'
 import type { ImageRecipe } from './busybox-image.js'
 import { eventually } from './eventually.js'
@@ -11,7 +10,6 @@ import type { Acknowledged } from './pgbench.js'
 
 const accounts = 20_000
 const writeEveryMs = 20
-const reconnectAfterMs = 200
 
 /**
  * An image with the MariaDB of this machine's package, with its data in `/data` and no passwords. The small buffer pool
@@ -93,7 +91,9 @@ export class MariadbLoad {
   private async writeUntilStopped(): Promise<void> {
     while (!this.isStopped) {
       await this.writeUntilDisconnected()
-      await sleep(reconnectAfterMs)
+      await eventually('MariaDB answers again', () => this.isStopped || this.query('select 1'), {
+        timeoutMs: Infinity,
+      })
     }
   }
 

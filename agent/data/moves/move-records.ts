@@ -24,7 +24,7 @@ export interface VolumeDetails extends TreeSize {
   hasVersions?: boolean
 }
 
-/** What a node stores about a move, by its id. It outlives the move, so that a former leader's step is refused. */
+/** A node stores this under the id of a move. It outlives the move, so that a former leader's step is refused. */
 export interface MoveRecord {
   state: MoveState
   volumes: string[]

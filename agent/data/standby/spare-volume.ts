@@ -9,10 +9,10 @@ import { cloneTree } from '#engine/volume/tree-clone.js'
 import { copyTreeLocally } from '#engine/volume/tree-copy.js'
 import type { CopyDetails } from './standby-deps.js'
 
-/** What is known about the two generations while the good one has this version. */
+/** Describes the spare generation for as long as the good one has this version. */
 interface Known {
   version: string | undefined
-  /** What the spare generation lacks, if that is known. */
+  /** The changes that the spare generation lacks. Undefined if they are not known. */
   log: ChangeLog | undefined
   /** Set if the good generation has just been checked against this digest. The spare one is checked too. */
   digest?: string | undefined
@@ -20,7 +20,7 @@ interface Known {
 
 /**
  * Writes the spare generation of one volume: first it catches up with the good one, and then it gets the primary's
- * changes. What it holds is known only in memory, so everything is compared after a restart or a broken round.
+ * changes. Its state is kept only in memory, so everything is compared after a restart or a broken round.
  */
 export class SpareVolume {
   /** Whether the last full comparison has found a difference. */

@@ -7,7 +7,7 @@ import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { VolumeMark } from '#model/data/volume-standby-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
 
-/** What the primary tells the standby about a volume, as of the moment. */
+/** The primary's description of a volume, as of the moment. */
 export interface CopyDetails extends VolumeMark, TreeSize {
   labels: Record<string, string>
   /** These two are those of the `Moment`. A primary of an older release gives neither. */
@@ -26,7 +26,7 @@ export interface Generation {
   roundId: string
 }
 
-/** What a node stores about a standby copy, by the id of the swarm's record. */
+/** A node stores this for each standby copy, under the id of the swarm's record. */
 export interface CopyRecord {
   /** Nothing writes to it. The other generation is the spare one. */
   good?: Generation

@@ -3,7 +3,7 @@ import { finished, type Readable, type Writable } from 'node:stream'
 import { internal, unavailable } from '#base/errors.js'
 
 /*
- * What the sender of a copy writes: frames of a 32-bit length and a program's bytes, then a length of 0, and then a
+ * The sender of a copy writes frames of a 32-bit length and a program's bytes, then a length of 0, and then a
  * text, the verdict. Every byte of a volume passes here, so nothing is copied, and no promise is made for a chunk.
  */
 
@@ -38,7 +38,7 @@ export function writeFrames(readEnd: number, stream: Writable): Promise<void> {
   }).finally(() => pipe.destroy())
 }
 
-/** What follows the last frame. */
+/** The verdict follows the last frame. */
 export function encodeVerdict(verdict: string): Buffer {
   return Buffer.concat([Buffer.alloc(lengthBytes), Buffer.from(verdict)])
 }

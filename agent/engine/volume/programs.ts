@@ -11,7 +11,7 @@ export function programEnvironment(environment: NodeJS.ProcessEnv): Record<strin
 }
 
 /**
- * What runs before a program. rsync forks, and notices the end of its peer only at its next message. As the first process
+ * Prefixes each command. rsync forks, and notices the end of its peer only at its next message. As the first process
  * of a PID namespace it takes its children with it, and the kernel kills it when the daemon dies.
  */
 export const launcher = ['setpriv', '--pdeathsig', 'KILL', 'unshare', '--pid', '--fork', '--kill-child']

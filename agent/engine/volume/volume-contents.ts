@@ -105,7 +105,7 @@ export class VolumeContents {
     return this.deps.recordOf(name)?.content !== undefined
   }
 
-  /** What the swarm records. Undefined unless the volume is a plain directory. */
+  /** Returns the identity and size that the swarm records. Undefined unless the volume is a plain directory. */
   dataOf(name: string): VolumeData | undefined {
     const record = this.deps.recordOf(name)
     if (!record) return undefined

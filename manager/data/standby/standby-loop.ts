@@ -33,7 +33,7 @@ const targetFailuresMax = 3
 /** For first copies and for later ones each, so that a long first copy holds up no other. */
 const roundsPerNodeMax = 2
 
-/** What the leader knows about a record beyond the store. */
+/** The leader keeps this in memory for each record. */
 interface Progress {
   /** When this differs from the record's, the rest is void. */
   workKey: string

@@ -15,7 +15,7 @@ export const pooledBytesMin = 64 * 1024
 
 const zeros = Buffer.alloc(chunkBytes)
 
-/** What the copy has of one file. */
+/** Tells which blocks of a file the copy already has. */
 export interface Baseline {
   /** A power of two, up to `chunkBytes`. */
   blockBytes: number
@@ -117,7 +117,7 @@ function isSparse(fd: number): boolean {
   return blocks * 512 < size / 2
 }
 
-/** What lies beyond the end of the file reads as zeros. */
+/** Bytes beyond the end of the file read as zeros. */
 async function fill(buffer: Buffer, fd: number, offset: number): Promise<void> {
   let done = 0
   while (done < buffer.length) {

@@ -10,8 +10,8 @@ import { canSnapshot, removeCopies, removeOtherCopies } from './subvolumes.js'
 const fullComparisonEveryMs = 24 * 3600_000
 
 /**
- * What is kept from one moment of some volumes to the next: in `FOLDER/VOLUME`, either `copy` or `snapshots`. The
- * series of a backup has only one moment.
+ * Keeps the copies of some volumes from one moment to the next, in `FOLDER/VOLUME/copy` or `FOLDER/VOLUME/snapshots`.
+ * The series of a backup has only one moment.
  */
 export class CaptureSeries {
   /** Whether the last moment has reached the other node. If not, its round was broken. */

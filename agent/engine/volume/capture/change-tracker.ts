@@ -22,7 +22,7 @@ export interface SuspectFile {
   path: ByteString
   fd: number
   entry: Entry
-  /** What the last pass has listed at this path. Undefined if the copy's file is new. */
+  /** The last pass's entry for this path. Undefined if the copy's file is new. */
   old: Entry | undefined
 }
 

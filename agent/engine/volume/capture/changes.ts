@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import type { ByteString } from '../../snapshot/paths.js'
 import type { Attributes, Entry, Listing } from './listing.js'
 
-/** What is done to one path of a copy. */
+/** An operation on one path of a copy. */
 export type FileChange =
   | { kind: 'remove'; path: ByteString }
   | { kind: 'create'; path: ByteString; mode: number; target: ByteString }
@@ -23,7 +23,7 @@ export type Change = FileChange | BlockChange
 export const typeOf = ({ mode }: { mode: number }): number => mode & constants.S_IFMT
 export const parentOf = (path: ByteString): ByteString => path.slice(0, Math.max(0, path.lastIndexOf('/')))
 
-/** What turns a copy of one listing into a copy of another. An entry that both have as one object is unchanged. */
+/** Lists the changes that turn a copy of `before` into a copy of `after`. Entry objects in both are unchanged. */
 export function planChanges(before: Listing, after: Listing): FileChange[] {
   const stays = (path: ByteString): boolean => {
     const [old, entry] = [before.get(path), after.get(path)]

@@ -22,8 +22,8 @@ import { ListingError, type Listing } from './listing.js'
 
 /**
  * Captures moments in a copy on this host, of which each pass writes only the changed blocks. Where files can share
- * blocks, a large file is only reflinked during the freeze, and compared after it. What the copy holds is known only in
- * memory, so it is of no use after a failure or to the next daemon.
+ * blocks, a large file is only reflinked during the freeze, and compared after it. The copy's listing is kept only in
+ * memory, so the copy is of no use after a failure or to the next daemon.
  */
 export class LocalCopy implements Capturer {
   readonly folder: string

@@ -44,7 +44,7 @@ export interface IncomingCopy {
 
 export interface ReceivedCopy {
   form: 'snapshot' | 'changes' | 'rsync'
-  /** What was done to the base, if changes were sent. */
+  /** Records the applied changes. Only the form `changes` has it. */
   log?: ChangeLog
 }
 
