@@ -158,8 +158,8 @@ export const problemCodes = {
   'standby-mismatch': {
     section: 'services',
     check: 'standby copy',
-    meaning: 'A full comparison has found, and repaired, a difference between a volume and its standby copy.',
-    remedy: 'check the disks and clocks of both nodes: this ends once a daily comparison finds nothing',
+    meaning: 'A difference between a volume and its standby copy was found and repaired.',
+    remedy: 'check the disks and clocks of both nodes: this ends after a day without a difference',
   },
   'standby-kept-aside': {
     section: 'services',
@@ -311,6 +311,12 @@ export const problemCodes = {
     check: 'volume data',
     meaning: 'A volume has lost most of its content.',
     remedy: 'restore a copy from before, or run "skep volume confirm VOLUME"',
+  },
+  'volume-not-in-snapshots': {
+    section: 'host',
+    check: 'btrfs snapshots',
+    meaning: 'Your btrfs snapshots of the data directory leave out volumes that have no backup.',
+    remedy: 'take snapshots of the volumes too, or back them up with "skep volume backup"',
   },
   'volume-kept-aside': {
     section: 'host',

@@ -1,5 +1,5 @@
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
-import { closeSync, existsSync, globSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StandbyStatus } from '#model/data/standby-status.js'
 import { converged, startSwarm } from '../e2e/support.js'
@@ -177,8 +177,12 @@ class CopiedVolume {
 
   /** The primary keeps two snapshots on btrfs. An earlier release removes its whole local copy. */
   private hasCleanedUp(): boolean {
-    const count = (pattern: string): number => globSync(pattern, { cwd: join(this.primary.dataRoot, 'volumes') }).length
-    return count('.moments/*') === 0 && count('.captures/*/data/snapshots/*') <= 2
+    const list = (path: string): string[] => {
+      const folder = join(this.primary.dataRoot, 'volumes', path)
+      return existsSync(folder) ? readdirSync(folder) : []
+    }
+    const snapshots = list('.captures').flatMap((id) => list(`.captures/${id}/data/snapshots`))
+    return list('.moments').length === 0 && snapshots.length <= 2
   }
 
   private async readStatus(): Promise<StandbyStatus | undefined> {

@@ -122,6 +122,17 @@ describe('a copy of a tree by rsync', () => {
       assert.ok(statSync(join(copy, name)).blocks <= statSync(join(source, name)).blocks + 64, name)
   })
 
+  it('leaves no old data where a file now ends with zeros', async () => {
+    writeFileSync(join(source, 'file'), randomBytes(1 << 20))
+    await pass(false)
+    shell(source, 'truncate -s 64K file; truncate -s 1M file')
+    const { ino } = statSync(join(copy, 'file'))
+    await pass(true)
+    assertSame()
+    // A new rsync would get it right in place too.
+    assert.notEqual(statSync(join(copy, 'file')).ino, ino)
+  })
+
   it('searches for zeros in the exact pass only if the source has a hole', async () => {
     const blocksOf = (name: string): number => statSync(join(copy, name)).blocks
     writeFileSync(join(source, 'zeros'), Buffer.alloc(1 << 20))

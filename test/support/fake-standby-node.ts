@@ -62,14 +62,9 @@ export class FakeStandbyNode {
         return { isDone: true }
       case 'inspect': {
         const present = [...disk.volumes].filter(([name]) => step.volumes.includes(name))
-        const originals = present.map(([name, [first]]) => ({
-          name,
-          createdMs: first ?? 0,
-          isEmpty: first === undefined,
-        }))
         return {
           isDone: true,
-          originals,
+          originals: present.map(markOf),
           pauseMaxMs: this.pauseMaxMs,
           isLabelled: present.some(([name]) => this.labelled.has(name)),
         }
@@ -107,7 +102,8 @@ export class FakeStandbyNode {
       round.hasBegun = true
       return { isDone: false }
     }
-    const kept = this.dropCopy(id, originals)
+    const others = originals.filter(({ name }) => !moment.volumes.has(name))
+    const kept = this.dropCopy(id, [...[...moment.volumes].map(markOf), ...others])
     this.copies.set(id, { volumes: moment.volumes, momentMs: round.timeMs })
     this.rounds.delete(id)
     return { isDone: true, kept }
@@ -122,4 +118,8 @@ export class FakeStandbyNode {
     this.copies.delete(id)
     return only.map(([name]) => `${name}.old`)
   }
+}
+
+function markOf([name, [first]]: [string, readonly number[]]): VolumeMark {
+  return { name, createdMs: first ?? 0, isEmpty: first === undefined }
 }

@@ -91,7 +91,7 @@ export class MariadbLoad {
   private async writeUntilStopped(): Promise<void> {
     while (!this.isStopped) {
       await this.writeUntilDisconnected()
-      await eventually('MariaDB answers again', () => this.isStopped || this.query('select 1'), {
+      await eventually('MariaDB answers again', async () => this.isStopped || this.query('select 1'), {
         timeoutMs: Infinity,
       })
     }

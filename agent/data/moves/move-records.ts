@@ -5,6 +5,7 @@ import type { TreeSize } from '#engine/volume/tree-size.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { ContentHistory } from '#model/data/volume-loss.js'
 import type { Departure } from '#model/data/volume-move-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
 
@@ -22,6 +23,8 @@ export interface VolumeDetails extends TreeSize {
   createdMs: number
   /** Whether the source understands a `WantedCopy`. One of an older release does not. */
   hasVersions?: boolean
+  /** Absent if the source has never measured the volume, or is of an older release. */
+  history?: ContentHistory
 }
 
 /** A node stores this under the id of a move. It outlives the move, so that a former leader's step is refused. */

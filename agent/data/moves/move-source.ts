@@ -47,10 +47,12 @@ export class MoveSource {
     const details: VolumeDetails[] = []
     for (const name of names) {
       await volumes.contents.checkPresent(name)
-      // The target starts its own measurements, so a loss has to be in the labels by now.
+      // A target of an older release ignores the history, so a loss has to be in the labels by now.
       if (volumes.contents.isMeasured(name)) await volumes.contents.refresh(name, signal)
       const [labels, createdMs] = [volumes.labelsOf(name), volumes.createdMsOf(name)]
-      details.push({ name, labels, createdMs, ...(await measureTree(volumes.folder(name), environment, signal)) })
+      const history = volumes.contents.historyOf(name)
+      const size = await measureTree(volumes.folder(name), environment, signal)
+      details.push({ name, labels, createdMs, ...size, ...(history && { history }) })
     }
     return details.map((volume) => ({ ...volume, hasVersions: true }))
   }
@@ -79,6 +81,8 @@ export class MoveSource {
     if (isLast && !this.isQuiet(moveId, volume)) throw unavailable(`the source does not hold volume ${volume} yet`)
     const wanted = wantedCopy(call.request, 'request')
     const signal = AbortSignal.any([call.signal, offer.revoked.signal])
+    // The empty directory under a disk that was unmounted must not arrive as the volume.
+    await this.deps.volumes.contents.checkPresent(volume)
     await offer.passes.send(volume, isLast, { wanted, accept: () => call.accept(), signal })
   }
 

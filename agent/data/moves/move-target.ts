@@ -79,12 +79,13 @@ export class MoveTarget {
         throw internal(`the copy in ${this.folderOf(moveId)} was removed: the source still has the data`)
       await this.save(moveId, { ...record, state: 'adopting' })
     }
-    for (const { name, labels, createdMs } of record.details ?? []) {
+    for (const { name, labels, createdMs, history } of record.details ?? []) {
       if (isWaiting(name) && volumes.has(name)) {
         const untilMs = (await isEmptyFolder(volumes.folder(name))) ? keptUntilMs(this.deps) : undefined
         await volumes.setAside(name, asideName(name, moveId), untilMs)
       }
       await volumes.adopt(name, join(incomingFolder, moveId, name), labels, createdMs)
+      if (history) await volumes.contents.inherit(name, createdMs, history)
     }
     await this.cleanUp(moveId, record.volumes)
     await this.save(moveId, { state: 'adopted', volumes: record.volumes })

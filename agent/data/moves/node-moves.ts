@@ -2,8 +2,9 @@ import { withTimeout, type Timer } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
+import type { ContentHistory } from '#model/data/volume-loss.js'
 import { stepAnswerWithinMs, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
-import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
+import { complete, count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { Departures } from './departures.js'
 import { copyService, isOver, type MoveDeps, type VolumeDetails } from './move-records.js'
 import { MoveSource } from './move-source.js'
@@ -21,6 +22,14 @@ const volumeDetails = listOf(
     bytes: count,
     inodes: count,
     hasVersions: flag,
+    history: complete<ContentHistory>({
+      atMs: fraction,
+      bytes: count,
+      isEmpty: flag,
+      peak: complete<ContentHistory['peak']>({ bytes: count, atMs: fraction }),
+      fullMs: fraction,
+      isCopied: flag,
+    }),
   }),
 )
 

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { applyChanges } from '#engine/volume/capture/apply-changes.js'
 import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import { ChangeLog } from '#engine/volume/capture/change-log.js'
+import { RecentMismatch, showsMismatch } from '#engine/volume/capture/mismatch.js'
 import { receiveCopy, receiveDigest, type IncomingCopy } from '#engine/volume/capture/receive-copy.js'
 import { digestTree } from '#engine/volume/capture/tree-digest.js'
 import { NoRoomError } from '#engine/volume/room.js'
@@ -23,15 +24,19 @@ interface Known {
  * changes. Its state is kept only in memory, so everything is compared after a restart or a broken round.
  */
 export class SpareVolume {
-  /** Whether the last full comparison has found a difference. */
-  hasMismatch = false
+  readonly mismatch: RecentMismatch
   private known: Known | undefined
   /** Whether the good generation has come from a round that ended well, and no later round has failed. */
   private isInStep = false
   /** The version that the spare generation has after `catchUp`. */
   private base: string | undefined
 
-  constructor(private readonly deps: CaptureDeps) {}
+  constructor(
+    private readonly deps: CaptureDeps,
+    private readonly name: string,
+  ) {
+    this.mismatch = new RecentMismatch(deps.clock)
+  }
 
   /** `version` is that of the good generation. Throws `NoRoomError`. */
   async catchUp(good: string, spare: string, version: string | undefined, signal: AbortSignal): Promise<void> {
@@ -54,6 +59,7 @@ export class SpareVolume {
     } catch (err) {
       signal.throwIfAborted()
       if (err instanceof NoRoomError) throw err
+      if (showsMismatch(err)) this.noteMismatch(spare)
       log.warn('cannot update the spare standby copy from the good one: comparing all of it', { spare, err })
       return
     }
@@ -61,21 +67,26 @@ export class SpareVolume {
     this.base = version
   }
 
+  /** Makes the next `receive` compare everything. */
+  distrust(): void {
+    this.isInStep = false
+  }
+
   /** Resolves once the spare generation has the moment, on disk. */
   async receive(details: CopyDetails, incoming: Omit<IncomingCopy, 'version' | 'base'>): Promise<void> {
     const { version } = details
-    const copy = { ...incoming, version, base: existsSync(incoming.folder) ? this.base : undefined }
+    const onMismatch = (): void => this.noteMismatch(incoming.folder)
+    const copy = { ...incoming, version, onMismatch, base: existsSync(incoming.folder) ? this.base : undefined }
     const isCheckDue = details.isFullyCompared === true || !this.isInStep
     this.known = this.base = undefined
     this.isInStep = false
     let received = await receiveCopy(this.deps, copy)
     let digest: string | undefined
-    if (isCheckDue) this.hasMismatch = false
     // rsync has compared everything itself.
     if (isCheckDue && version !== undefined && received.form !== 'rsync') {
       digest = await receiveDigest(copy, version)
       if (digest === undefined || digest !== (await digestTree(copy.folder, copy.signal))) {
-        if (digest !== undefined) this.noteMismatch(copy.folder)
+        if (digest !== undefined) onMismatch()
         received = await receiveCopy(this.deps, { ...copy, base: undefined, wantsWholeSnapshot: false })
       }
     }
@@ -84,7 +95,7 @@ export class SpareVolume {
   }
 
   private noteMismatch(folder: string): void {
-    this.hasMismatch = true
+    this.mismatch.note(`the standby copy of volume ${this.name} differed from the moment that it was made of`)
     this.deps.log.error('a standby copy differs from its volume: comparing all of it', { folder })
   }
 }

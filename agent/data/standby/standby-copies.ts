@@ -113,10 +113,9 @@ export class StandbyCopies {
     await this.finishBegun()
   }
 
-  /** Says which copy the last full comparison has found to be wrong. */
+  /** Names a copy that was recently found to be wrong. */
   describeMismatch(): string | undefined {
-    const found = this.record.good?.volumes.find(({ name }) => this.spares.get(name)?.hasMismatch)
-    return found && `the standby copy of volume ${found.name} differed from the moment that it was made of`
+    return this.record.good?.volumes.map(({ name }) => this.spares.get(name)?.mismatch.text).find(Boolean)
   }
 
   listKept(): string[] {
@@ -201,7 +200,7 @@ export class StandbyCopies {
     const { spare } = this
     const names = details.map(({ name }) => name)
     for (const folder of [spare, receivedFolder]) await removeOtherCopies(this.pathOf(folder), names, environment)
-    const [wanted, present] = [sumOf(details), await measureTree(this.pathOf(spare), environment, signal)]
+    const [wanted, present] = [sumOf(details), await this.measureSpare(names, signal)]
     // A first copy is of little use if no second one fits beside it.
     const count = canShare || this.record.good ? 1 : 2
     await checkRoom(this.pathOf(), {
@@ -226,8 +225,22 @@ export class StandbyCopies {
     }
   }
 
+  /** The spare generation has caught up, so another number of files than the good one's is a sign of damage. */
+  private async measureSpare(names: readonly string[], signal: AbortSignal): Promise<TreeSize> {
+    const sizes: TreeSize[] = []
+    for (const name of names) {
+      const folder = this.pathOf(this.spare, name, '_data')
+      if (!existsSync(folder)) continue
+      const size = await measureTree(folder, this.deps.environment, signal)
+      const good = this.record.good?.volumes.find((volume) => volume.name === name)
+      if (size.inodes !== good?.inodes) this.spareOf(name).distrust()
+      sizes.push(size)
+    }
+    return sumOf(sizes)
+  }
+
   private spareOf(name: string): SpareVolume {
-    const spare = this.spares.get(name) ?? new SpareVolume(this.deps)
+    const spare = this.spares.get(name) ?? new SpareVolume(this.deps, name)
     this.spares.set(name, spare)
     return spare
   }

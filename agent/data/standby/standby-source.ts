@@ -2,7 +2,7 @@ import type { Timer } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { isEmptyFolder, measureTree } from '#engine/volume/tree-size.js'
+import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
@@ -69,18 +69,18 @@ export class StandbySource {
       // The two differ only if the clock was set meanwhile.
       const sinceStartMs = clock.monotonicMs() - monotonicStartMs
       const afterMs = Math.min(moment.timeMs - startMs, sinceStartMs - (clock.nowMs() - moment.timeMs), sinceStartMs)
-      for (const name of names) await volumes.contents.measure(name, signal)
+      const details: CopyDetails[] = []
+      for (const { name, createdMs } of before) {
+        const isEmpty = await isEmptyFolder(folderIn(moment, name))
+        const { size, contentBytes } = await moment.survey(name, signal)
+        const sample = { atMs: moment.timeMs, bytes: isEmpty ? 0 : contentBytes, isEmpty }
+        await volumes.contents.measure(name, signal, volumes.createdMsOf(name) === createdMs ? sample : undefined)
+        details.push({ name, createdMs, isEmpty, labels: volumes.labelsOf(name), ...size })
+      }
       // A volume was replaced or has lost its content, and nobody knows whether before the moment or after it.
       if (before.some(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)) {
         await moment[Symbol.asyncDispose]()
         return this.capture(step, signal)
-      }
-      const details: CopyDetails[] = []
-      for (const { name, createdMs } of before) {
-        if (volumes.createdMsOf(name) !== createdMs) throw conflict(`volume ${name} was replaced during the copy`)
-        const folder = folderIn(moment, name)
-        const [size, isEmpty] = [await measureTree(folder, environment, signal), await isEmptyFolder(folder)]
-        details.push({ name, createdMs, isEmpty, labels: volumes.labelsOf(name), ...size })
       }
       signal.throwIfAborted()
       const offer = { roundId, targetId, volumes: names, moment, revoked: new AbortController() }

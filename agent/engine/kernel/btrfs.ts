@@ -13,6 +13,22 @@ const listNestedRequest = 0xd000_943d
 const argumentBytes = 4096
 const nestedCountAt = 4088
 
+/** BTRFS_IOC_GET_SUBVOL_INFO, and the place of `uuid` in its argument. */
+const infoRequest = 0x81f8_943c
+const uuidAt = 296
+
+/** Returns the UUID of the subvolume that a directory is in, without dashes. */
+export function readSubvolumeUuid(folder: string): string {
+  const fd = openSync(folder, constants.O_RDONLY | constants.O_DIRECTORY)
+  try {
+    const argument = Buffer.alloc(argumentBytes)
+    ioctl(fd, infoRequest, argument)
+    return argument.toString('hex', uuidAt, uuidAt + 16)
+  } finally {
+    closeSync(fd)
+  }
+}
+
 export function isOnBtrfs(path: string): boolean {
   return statfsSync(path).type === btrfsMagic
 }

@@ -10,7 +10,7 @@ import { openPipe } from '../kernel/posix-spawn.js'
 import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
 import { pipeBytes, programEnvironment, startProgram, type ProgramEnd } from './programs.js'
 import { NoRoomError } from './room.js'
-import { surveyFiles } from './tree-size.js'
+import { surveyTree } from './tree-size.js'
 
 /**
  * One pass of rsync over any stream. The sender is rsync's client, so it reads with arguments of its own and never
@@ -110,14 +110,15 @@ export async function sendTree(stream: Duplex, pass: Pass): Promise<void> {
 }
 
 async function chooseExactArguments({ folder, environment, signal }: Pass): Promise<string[]> {
-  const { largestBytes, hasHoles } = await surveyFiles(folder, environment, signal)
+  const { largestBytes, hasHoles } = await surveyTree(folder, environment, signal)
   return [
     // A write through mmap may change neither the size nor any time of a file.
     '--checksum',
     // Blocks of the size of a database's pages save a fifth of the time, but the sender keeps a sum of each in memory.
     ...(largestBytes <= 4 * 1024 ** 3 ? ['--block-size=8192'] : []),
     // The search for zeros takes a third of the time, because it also covers the blocks that have not changed.
-    ...(hasHoles ? ['--sparse'] : []),
+    // In place, a receiver before rsync 3.3.0 leaves old data where a file now ends with zeros (rsync's NEWS).
+    ...(hasHoles ? ['--sparse', '--no-inplace'] : []),
   ]
 }
 

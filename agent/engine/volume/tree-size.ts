@@ -7,84 +7,93 @@ import { exec } from '#sys/exec.js'
 import { spawnWithFds } from '../kernel/spawn.js'
 import { envProgram, programEnvironment } from './programs.js'
 
-/** What a directory with its content takes on its disk. */
+/** The room that a directory with its content takes on its disk. Holes and further hard links do not count. */
 export interface TreeSize {
   bytes: number
   inodes: number
 }
 
-/** Counts neither holes nor further hard links. Files may come and go meanwhile. */
+export interface TreeSurvey {
+  size: TreeSize
+  /**
+   * The sizes of the files, to tell whether data was lost. A copy has the same sum on any file system. It leaves out the
+   * two files that SQLite deletes when it closes a database, and that are often larger than the database.
+   */
+  contentBytes: number
+  largestBytes: number
+  /** Whether any file takes less room on its disk than its size. */
+  hasHoles: boolean
+}
+
+/** The true size of a directory depends on the file system, and on the names that it once had. */
+const directoryBytes = 4096
+
+/** Prints a line for each name. SQLite's temporary files get the type `temporary`. %b counts blocks of 512 bytes. */
+const surveyExpression = [
+  ...['-type', 'f', '(', '-name', '*-wal', '-o', '-name', '*-shm', ')', '-printf', 'temporary %s %b %n %D:%i\\n'],
+  ...['-o', '-printf', '%y %s %b %n %D:%i\\n'],
+]
+
+/** Walks through a tree once. Files may come and go meanwhile. */
+export async function surveyTree(
+  folder: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<TreeSurvey> {
+  signal.throwIfAborted()
+  const find = spawnWithFds(envProgram, ['find', '-H', folder, ...surveyExpression], {
+    descriptors: ['ignore', 'output', 'output'],
+    env: programEnvironment(environment),
+  })
+  using _killer = onAbort(signal, () => find.kill('SIGKILL'))
+  const survey = { size: { bytes: 0, inodes: 0 }, contentBytes: 0, largestBytes: 0, hasHoles: false }
+  const linked = new Set<string>()
+  let failure: string | undefined
+  createInterface(find.reader(2)).once('line', (line) => (failure = line))
+  createInterface(find.reader(1)).on('line', (line) => {
+    const [type, size, blocks, names, inode = ''] = line.split(' ')
+    if (type !== 'd' && names !== '1') {
+      if (linked.has(inode)) return
+      linked.add(inode)
+    }
+    const [bytes, diskBytes] = [Number(size), Number(blocks) * 512]
+    survey.size.inodes++
+    survey.size.bytes += diskBytes
+    if (type !== 'temporary') survey.contentBytes += type === 'd' ? directoryBytes : bytes
+    if (type !== 'f' && type !== 'temporary') return
+    survey.largestBytes = Math.max(survey.largestBytes, bytes)
+    survey.hasHoles ||= diskBytes < bytes
+  })
+  const { code } = await find.ended
+  signal.throwIfAborted()
+  // find also fails if a file vanishes, and still lists the others.
+  if (code === null || survey.size.inodes === 0)
+    throw internal(`cannot measure ${folder}: ${failure ?? 'find was killed'}`)
+  return survey
+}
+
 export async function measureTree(
   folder: string,
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<TreeSize> {
-  const sum = (unit: string): Promise<number> => runDu(folder, [unit], environment, signal)
-  const [bytes, inodes] = await Promise.all([sum('--block-size=1'), sum('--inodes')])
-  return { bytes, inodes }
+  return (await surveyTree(folder, environment, signal)).size
 }
 
 /** The sizes of the files with their holes. */
-export function measureApparentBytes(
+export async function measureApparentBytes(
   folder: string,
-  environment: NodeJS.ProcessEnv,
-  signal: AbortSignal,
-): Promise<number> {
-  return runDu(folder, ['--bytes'], environment, signal)
-}
-
-/**
- * The sizes of the files, to tell whether data was lost. It leaves out the two files that SQLite deletes when it closes a
- * database, and that are often larger than the database.
- */
-export function measureContentBytes(
-  folder: string,
-  environment: NodeJS.ProcessEnv,
-  signal: AbortSignal,
-): Promise<number> {
-  // The patterns must not match the volume's own name.
-  const patterns = ['wal', 'shm'].map((suffix) => `--exclude=*/_data/*-${suffix}`)
-  return runDu(folder, ['--bytes', '--dereference-args', ...patterns], environment, signal)
-}
-
-async function runDu(
-  folder: string,
-  flags: readonly string[],
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<number> {
   // du fails if a file vanishes, and still prints the sum.
-  const { stdout, stderr } = await exec('du', ['-s', ...flags, folder], {
+  const { stdout, stderr } = await exec('du', ['-s', '--bytes', folder], {
     env: programEnvironment(environment),
     signal,
   })
   const total = Number.parseInt(stdout, 10)
   if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
   return total
-}
-
-/** The size of the largest file in a tree, and whether any file takes less room on its disk than its size. */
-export async function surveyFiles(
-  folder: string,
-  environment: NodeJS.ProcessEnv,
-  signal: AbortSignal,
-): Promise<{ largestBytes: number; hasHoles: boolean }> {
-  // %b counts blocks of 512 bytes.
-  const find = spawnWithFds(envProgram, ['find', folder, '-type', 'f', '-printf', '%s %b\\n'], {
-    descriptors: ['ignore', 'output', 'ignore'],
-    env: programEnvironment(environment),
-  })
-  using _killer = onAbort(signal, () => find.kill('SIGKILL'))
-  const survey = { largestBytes: 0, hasHoles: false }
-  createInterface(find.reader(1)).on('line', (line) => {
-    const [bytes = 0, blocks = 0] = line.split(' ').map(Number)
-    survey.largestBytes = Math.max(survey.largestBytes, bytes)
-    survey.hasHoles ||= blocks * 512 < bytes
-  })
-  const { code } = await find.ended
-  signal.throwIfAborted()
-  // A file that was not listed may be of any kind.
-  return code === 0 ? survey : { largestBytes: Infinity, hasHoles: true }
 }
 
 /** True for a missing directory too. */

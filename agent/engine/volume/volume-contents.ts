@@ -13,9 +13,11 @@ import {
   lossesOf,
   withLosses,
   type ConfirmedLoss,
+  type ContentHistory,
+  type ContentSample,
 } from '#model/data/volume-loss.js'
 import { makeDataFolder } from './capture/subvolumes.js'
-import { measureContentBytes } from './tree-size.js'
+import { surveyTree } from './tree-size.js'
 import type { FolderState, VolumeFiles } from './volume-files.js'
 import { localDriver, type VolumeRecord } from './volume-record.js'
 
@@ -72,10 +74,11 @@ export class VolumeContents {
 
   /**
    * Call it after a capture, and before the copy replaces an older one. A loss gives the volume a new identity, so a
-   * standby node keeps its last copy aside. Throws `conflict` if the volume has vanished.
+   * standby node keeps its last copy aside. With the sample of the `captured` moment, the volume needs no walk.
+   * Throws `conflict` if the volume has vanished.
    */
-  async measure(name: string, signal: AbortSignal): Promise<void> {
-    await this.takeSample(name, true, signal)
+  async measure(name: string, signal: AbortSignal, captured?: ContentSample): Promise<void> {
+    await this.takeSample(name, true, signal, captured)
     if (this.vanished.has(name)) await this.checkPresent(name)
   }
 
@@ -103,6 +106,20 @@ export class VolumeContents {
 
   isMeasured(name: string): boolean {
     return this.deps.recordOf(name)?.content !== undefined
+  }
+
+  historyOf(name: string): ContentHistory | undefined {
+    return this.deps.recordOf(name)?.content
+  }
+
+  /** Goes on from the measurements of the volume's former node, so that a loss during the move is noticed too. */
+  async inherit(name: string, createdMs: number, history: ContentHistory): Promise<void> {
+    const folder = await this.inspectFolder(name)
+    await this.deps.change(name, async (record) =>
+      folder && record?.createdMs === createdMs
+        ? { ...record, content: { ...history, folderId: folder.id } }
+        : undefined,
+    )
   }
 
   /** Returns the identity and size that the swarm records. Undefined unless the volume is a plain directory. */
@@ -168,17 +185,22 @@ export class VolumeContents {
     return isReplaced ? undefined : folder
   }
 
-  private takeSample(name: string, isForCopy: boolean, signal: AbortSignal): Promise<void> {
+  private takeSample(name: string, isForCopy: boolean, signal: AbortSignal, captured?: ContentSample): Promise<void> {
     const { clock, recordOf, folderOf } = this.deps
     return this.measurements.run(name, async () => {
       const [createdMs, atMs] = [recordOf(name)?.createdMs, clock.nowMs()]
       const folder = await this.inspectFolder(name)
       if (!folder) return
       const { isEmpty, id: folderId } = folder
-      const bytes = isEmpty ? 0 : await measureContentBytes(folderOf(name), process.env, signal)
+      // After a later sample of a volume that grows, the captured one would look like a loss.
+      const isNewest = captured && captured.atMs >= (recordOf(name)?.content?.atMs ?? 0)
+      const sample =
+        isNewest && !isEmpty
+          ? captured
+          : { atMs, isEmpty, bytes: isEmpty ? 0 : (await surveyTree(folderOf(name), process.env, signal)).contentBytes }
       await this.deps.change(name, async (record) => {
         if (!record || record.createdMs !== createdMs) return undefined
-        const { history, loss } = addSample(record.content, { atMs, bytes, isEmpty }, isForCopy)
+        const { history, loss } = addSample(record.content, sample, isForCopy)
         const measured = { ...record, content: { ...history, folderId } }
         const losses = lossesOf(record.labels)
         if (!loss || losses.length >= lossesMax) return measured

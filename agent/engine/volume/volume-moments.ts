@@ -14,6 +14,7 @@ import { MovingVolume } from './capture/moving-volume.js'
 import { sendCopy, type CopyCall } from './capture/send-copy.js'
 import { removeCopies } from './capture/subvolumes.js'
 import { watchRoom } from './room.js'
+import { surveyTree, type TreeSurvey } from './tree-size.js'
 import type { VolumeStore } from './volume-store.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
 
@@ -36,8 +37,10 @@ export interface Moment extends AsyncDisposable {
   pauseMs: number
   /** Whether no file was passed over. Copies on other nodes should then be checked too. */
   isFullyCompared: boolean
-  /** Says which change only the last full comparison has found. */
+  /** Names a recent change that only a full comparison has found. */
   mismatch: string | undefined
+  /** Measures the copy of a volume. Throws `unavailable` if it has lost or gained files. */
+  survey(volume: string, signal: AbortSignal): Promise<TreeSurvey>
   /** See `sendCopy`. */
   send(volume: string, call: CopyCall): Promise<void>
   /** Aborted with the caller's signal, and when the disk is nearly full: stop reading and dispose of the moment. */
@@ -200,24 +203,30 @@ export class VolumeMoments {
       await this.use(capture, name, async (source) => {
         capturers.set(name, await series.chooseCapturer(name, source, volumes.isPlainFolder(name)))
         const interruptWriters = (): Promise<boolean> => this.freeze(capture, [name], () => Promise.resolve(true))
-        await capturerOf(name).prepare(source, { version, isFull, interruptWriters, signal })
+        const onMissed = (path: string): void => {
+          log.error('a full comparison has found a change that copies had missed', { volume: name, path })
+          series.mismatch.note(
+            `the file ${JSON.stringify(path)} of volume ${name} differed from its copy, although its times had not changed`,
+          )
+        }
+        await capturerOf(name).prepare(source, { version, isFull, interruptWriters, onMissed, signal })
       })
     const timeMs = await this.copyUnderPause(capture, (name, source, late) => capturerOf(name).take(source, late))
     for (const name of names) await capturerOf(name).finish?.(signal)
-    const missed = names.find((name) => capturerOf(name).missedPath !== undefined)
-    const mismatch =
-      missed &&
-      `the file ${JSON.stringify(capturerOf(missed).missedPath)} of volume ${missed} differed from its copy, although its times had not changed`
-    if (mismatch && isFull) log.error('a full comparison has found a change that copies had missed', { mismatch })
     const methods = names.map((name) => capturerOf(name).method)
     return {
       timeMs,
       version,
-      mismatch,
+      mismatch: series.mismatch.text,
       volumes: names.map((name) => ({ name, folder: capturerOf(name).folder })),
       method: (['copy', 'reflink'] as const).find((method) => methods.includes(method)) ?? 'snapshot',
       pauseMs: capture.pauseMs,
       isFullyCompared: isFull,
+      async survey(name, callerSignal) {
+        const survey = await surveyTree(capturerOf(name).folder, environment, callerSignal)
+        capturerOf(name).checkInodes?.(survey.size.inodes)
+        return survey
+      },
       async send(name, call) {
         series.wasSent = false
         await sendCopy(capturerOf(name), call, environment)

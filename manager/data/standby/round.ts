@@ -68,14 +68,14 @@ export class StandbyRound {
     let captured: StandbyReport
     let received: StandbyReport
     let momentMs = clock.nowMs()
-    let originals: VolumeMark[]
+    let originals: VolumeMark[] = []
     try {
       const askedAtMs = clock.monotonicMs()
       captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
       const afterMs = Math.max(0, Math.min(captured.afterMs ?? 0, clock.monotonicMs() - askedAtMs))
       // The primary reports a duration instead of a time, so that no two clocks are compared.
       momentMs = Math.floor(momentMs + afterMs)
-      ;({ originals = [] } = await this.inspectPrimary())
+      if (this.hasOtherCopies()) originals = (await this.inspectPrimary()).originals ?? []
       const { details } = captured
       received = await this.runStep(targetId, { step: 'receive', roundId, primaryId, afterMs, details, originals })
     } catch (thrown) {
@@ -126,6 +126,12 @@ export class StandbyRound {
     await this.change((tx) => {
       if (tx.get('volumeStandby', id)?.holderIds.length === 0) tx.remove('volumeStandby', id)
     })
+  }
+
+  /** Whether this round ends copies that it does not replace. Only they need an inspection, which walks the volumes. */
+  private hasOtherCopies(): boolean {
+    const { holderIds, targetId, volumes, last } = this.record
+    return holderIds.some((id) => id !== targetId) || (last?.volumes ?? []).some((name) => !volumes.includes(name))
   }
 
   private inspectPrimary(): Promise<StandbyReport> {

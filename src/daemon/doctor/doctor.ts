@@ -28,6 +28,7 @@ import { lossFindings } from './loss-findings.js'
 import { supersededFindings } from './move-findings.js'
 import { nameFindings } from './name-findings.js'
 import { networkFindings } from './network-findings.js'
+import { snapshotFindings } from './snapshot-findings.js'
 import { swarmReport } from './swarm-report.js'
 
 interface DoctorDeps {
@@ -124,6 +125,8 @@ export class Doctor {
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
       ...(await lossFindings(parts.volumes)),
+      // A host without volumes or without btrfs-progs has nothing to report.
+      ...(await snapshotFindings(parts.volumes).catch(() => [])),
       ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),

@@ -4,6 +4,7 @@ import { removeTree } from '#sys/remove-tree.js'
 import type { CaptureDeps, Capturer } from './capturer.js'
 import { hasClockStepped, readClockOffsetMs } from './change-tracker.js'
 import { LocalCopy } from './local-copy.js'
+import { RecentMismatch } from './mismatch.js'
 import { Snapshots } from './snapshots.js'
 import { canSnapshot, removeCopies, removeOtherCopies } from './subvolumes.js'
 
@@ -18,6 +19,7 @@ export class CaptureSeries {
   wasSent = false
   /** By the monotonic clock. */
   usedAtMs: number
+  readonly mismatch: RecentMismatch
   /** By volume. */
   private readonly capturers = new Map<string, Capturer>()
   private compared: { atMs: number; clockOffsetMs: number } | undefined
@@ -28,6 +30,7 @@ export class CaptureSeries {
     public names: readonly string[] = [],
   ) {
     this.usedAtMs = deps.clock.monotonicMs()
+    this.mismatch = new RecentMismatch(deps.clock)
   }
 
   /** Begins a moment of these volumes. Returns whether everything has to be compared for it. */

@@ -15,16 +15,15 @@ export interface Preparation {
   version: string
   /** Whether to check the short cut, by comparing the files that seem unchanged too. */
   isFull: boolean
-  /** See `TrackedPass`. */
+  /** See `TrackedPass` for these two. */
   interruptWriters: () => Promise<boolean>
+  onMissed?: (path: string) => void
   signal: AbortSignal
 }
 
 /** Captures one moment of a volume after another, each with the calls in this order. */
 export interface Capturer extends Sendable {
   readonly method: CaptureMethod
-  /** A file whose change only the last full comparison has found. */
-  readonly missedPath?: string | undefined
   /** False if a new capturer would do better for the next moment. */
   readonly isReusable?: boolean
   /** Does all that can be done while the volume is in use. */
@@ -33,6 +32,8 @@ export interface Capturer extends Sendable {
   take(source: string, signal: AbortSignal): Promise<void>
   /** Afterwards `folder` has the moment. */
   finish?(signal: AbortSignal): Promise<void>
+  /** Throws `unavailable` unless the moment should have so many inodes. */
+  checkInodes?(count: number): void
   /** Removes what the next moment does not need. */
   release?(): Promise<void>
 }

@@ -5,7 +5,7 @@ import type { Clock } from '#base/clock.js'
 import { btrfsMagic } from '../../kernel/btrfs.js'
 import { syncFileSystem } from '../../kernel/files.js'
 import { ignoreVanished } from '../../snapshot/pack-file.js'
-import type { ByteString } from '../../snapshot/paths.js'
+import { textOf, type ByteString } from '../../snapshot/paths.js'
 import { planChanges, type BlockChange, type Change, type FileChange } from './changes.js'
 import { HeldTree } from './held-tree.js'
 import { listTree, stampOf, type Entry, type Listing } from './listing.js'
@@ -35,6 +35,8 @@ export interface TrackedPass {
   interruptWriters?: () => Promise<boolean>
   /** Whether to compare the files that seem unchanged too. */
   isFull?: boolean
+  /** Called when a full pass finds a change in a file that would have been passed over. */
+  onMissed?: (path: string) => void
   /** Yields what the copy lacks. In a pass that is not exact, it may leave out a file that is not settled. */
   compare(file: SuspectFile): AsyncIterable<BlockChange>
   signal: AbortSignal
@@ -58,8 +60,6 @@ export const hasClockStepped = (clock: Clock, earlierOffsetMs: number): boolean 
  */
 export class ChangeTracker {
   listing: Listing = new Map()
-  /** A file that the last full pass has found changed, although it would have been passed over. */
-  missedPath: ByteString | undefined
   private last: { root: string; clockOffsetMs: number } | undefined
 
   constructor(private readonly clock: Clock) {}
@@ -73,7 +73,6 @@ export class ChangeTracker {
     const hasSettled = plan.some(({ kind, path }) => kind === 'content' && entryOf(path).isSettled)
     const canTrust = hasSettled && (await interruptWriters?.()) === true
     if (canTrust) await syncFileSystem(source)
-    if (pass.isFull) this.missedPath = undefined
     using tree = new HeldTree(source)
     for (const [at, change] of plan.entries()) {
       signal.throwIfAborted()
@@ -92,7 +91,7 @@ export class ChangeTracker {
       // The name may have been another file's when it was opened.
       if (stampOf(fstatSync(file.fd, { bigint: true })) !== entry.stamp) continue
       entry.isTrusted = canTrust && entry.isSettled
-      if (hasChanged && old?.isTrusted && old.stamp === entry.stamp) this.missedPath ??= path
+      if (hasChanged && old?.isTrusted && old.stamp === entry.stamp) pass.onMissed?.(textOf(path))
     }
   }
 

@@ -1,4 +1,5 @@
 import { lstatSync, readlinkSync, type BigIntStats } from 'node:fs'
+import { errnoOf, messageOf } from '#base/errors.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { getXattr, listXattrs, type RawPath } from '../../kernel/xattr.js'
 import { HeldFolder } from '../../snapshot/held-folder.js'
@@ -92,7 +93,7 @@ function readAttributes(path: RawPath, stat: BigIntStats): Attributes {
   const xattrs: Record<string, string> = {}
   for (const name of listPortableXattrs(path)) {
     if (name.includes('\ufffd')) throw new ListingError('the name of an extended attribute is not UTF-8')
-    const value = getXattr(path, name)
+    const value = readXattr(path, name)
     if (value) xattrs[name] = value.toString('base64')
   }
   return {
@@ -102,6 +103,15 @@ function readAttributes(path: RawPath, stat: BigIntStats): Attributes {
     accessedNs: String(stat.atimeNs),
     modifiedNs: String(stat.mtimeNs),
     xattrs,
+  }
+}
+
+/** The kernel refuses to read a malformed capability with `EINVAL`, which must not pass for a file that has vanished. */
+function readXattr(path: RawPath, name: string): Buffer | undefined {
+  try {
+    return getXattr(path, name)
+  } catch (thrown) {
+    throw errnoOf(thrown) === 'EINVAL' ? new ListingError(messageOf(thrown)) : thrown
   }
 }
 

@@ -2,10 +2,10 @@ import { constants } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
-import { messageOf } from '#base/errors.js'
+import { messageOf, unavailable } from '#base/errors.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { cloneContent, syncFileSystem } from '../../kernel/files.js'
-import { textOf, type ByteString } from '../../snapshot/paths.js'
+import type { ByteString } from '../../snapshot/paths.js'
 import { checkRoom, NoRoomError } from '../room.js'
 import { checkRsync } from '../rsync.js'
 import { canClone } from '../tree-clone.js'
@@ -49,10 +49,6 @@ export class LocalCopy implements Capturer {
     this.tracker = mayHang ? undefined : new ChangeTracker(deps.clock)
   }
 
-  get missedPath(): string | undefined {
-    return this.tracker?.missedPath && textOf(this.tracker.missedPath)
-  }
-
   async prepare(source: string, { version, ...pass }: Preparation): Promise<void> {
     if (this.version === undefined) await this.create(source, pass.signal)
     else this.base = this.tracker && { version: this.version, listing: this.tracker.listing, log: new ChangeLog() }
@@ -70,6 +66,15 @@ export class LocalCopy implements Capturer {
     if (this.tracker && this.staged.length > 0) await this.apply(this.compareStaged(this.tracker.listing, signal))
     this.staged.length = 0
     await removeTree(this.stage)
+  }
+
+  checkInodes(count: number): void {
+    if (!this.tracker) return
+    let listed = 0
+    for (const { firstName } of this.tracker.listing.values()) if (firstName === undefined) listed++
+    if (listed === count) return
+    this.isReusable = false
+    throw unavailable(`another program has added or removed files in ${this.folder}: the next round copies them again`)
   }
 
   findChanges(baseVersion: string, signal: AbortSignal): AsyncIterable<Change> | undefined {

@@ -14,6 +14,7 @@ import { applyChanges } from './apply-changes.js'
 import type { CaptureDeps } from './capturer.js'
 import { ChangeLog } from './change-log.js'
 import { decodeChanges } from './change-stream.js'
+import { showsMismatch } from './mismatch.js'
 import type { WantedCopy } from './send-copy.js'
 import {
   canUseSubvolumes,
@@ -39,6 +40,8 @@ export interface IncomingCopy {
   isExact: boolean
   open(wanted: WantedCopy): Promise<Duplex>
   onBytes: (count: number) => void
+  /** Called if `folder` turns out not to have the version `base`. rsync then repairs it. */
+  onMismatch?: () => void
   signal: AbortSignal
 }
 
@@ -65,6 +68,7 @@ export async function receiveCopy(deps: CaptureDeps, copy: IncomingCopy): Promis
   } catch (thrown) {
     signal.throwIfAborted()
     if (thrown instanceof NoRoomError || kindOf(thrown) === 'unavailable') throw thrown
+    if (showsMismatch(thrown)) copy.onMismatch?.()
     log.warn('cannot receive the changes of a volume: comparing all of it', { folder, reason: messageOf(thrown) })
     await makeDataFolder(folder, environment)
   }
