@@ -45,7 +45,8 @@ async function build(release: EarlierRelease, how: { packages: string; keep: str
       'node scripts/build.mjs',
     ]
     await execOk('sh', ['-c', steps.join(' && '), source])
-    renameSync(join(source, how.keep), how.target)
+    // A test in another process may have built it meanwhile.
+    if (!existsSync(how.target)) renameSync(join(source, how.keep), how.target)
   } finally {
     rmSync(source, { recursive: true, force: true })
   }
