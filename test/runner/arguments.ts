@@ -1,4 +1,6 @@
 import { parseArgs } from 'node:util'
+import { describeUntested } from '../support/haproxy.js'
+import { skipPrefix } from '../support/skip.js'
 import { defaultNames, knownNames, listJobs, runsAlone, type Job } from './suites.js'
 import { isLight } from './times.js'
 
@@ -38,7 +40,7 @@ export function readArguments(args: string[]): Arguments {
       console.log(usage)
       process.exit(0)
     }
-    const jobs = (positionals.length > 0 ? positionals : defaultNames).flatMap(findJobs)
+    const jobs = (positionals.length > 0 ? positionals : defaultNames.filter(runsByDefault)).flatMap(findJobs)
     checkRoot(jobs)
     return {
       jobs: [...new Map(jobs.map((job) => [job.name, job])).values()],
@@ -73,4 +75,11 @@ function readCount(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined
   if (!/^[1-9]\d{0,5}$/.test(text)) throw new Error(`${flag} needs a whole number from 1 to 999999, not '${text}'`)
   return Number(text)
+}
+
+function runsByDefault(name: string): boolean {
+  const reason = describeUntested(name)
+  // The line follows the summary, where it is seen.
+  if (reason !== undefined) process.once('exit', () => console.log(`${skipPrefix}${reason}`))
+  return reason === undefined
 }
