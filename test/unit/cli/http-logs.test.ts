@@ -94,6 +94,17 @@ describe('http logs', () => {
     assert.match(stdout, /the request .*--http-max-header-size\)\n.*the response .*--http-max-header-size\)\n$/)
   })
 
+  it('counts the attempts that a task has not answered', async () => {
+    await using daemon = await FakeDaemon.start({
+      'GET /info': { Swarm: { NodeID: 'n1' } },
+      'GET /nodes': [{ ID: 'n1', Description: { Hostname: 'h1' } }],
+      'GET /skep/v1/http/routes': [],
+      'GET /skep/v1/http/logs': { Entries: [{ ...entry(1), FailedTaskIDs: ['a', 'b', 'a'] }], Warnings: [], Next: 9, End: 9 },
+    })
+    const { stdout } = await runLine('http logs', { host: daemon.host, clock: new ManualClock() })
+    assert.match(stdout, / \(no answer from s1.a, 2 times\) \(no answer from s1.b\)\n$/)
+  })
+
   it('prints a line with the service and the gaps, and refuses what it cannot select', async () => {
     await using daemon = await FakeDaemon.start({
       'GET /info': { Swarm: { NodeID: 'n1' } },

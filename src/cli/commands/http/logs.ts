@@ -75,6 +75,13 @@ function explainRefusal({ Termination, Method, Status }: NodeLogEntry): string[]
   return Termination === 'PH' && Status === 502 ? [`(the response ${causes})`] : []
 }
 
+function describeFailures(service: string, taskIds: readonly string[]): string[] {
+  return [...new Set(taskIds)].map((id) => {
+    const count = taskIds.filter((other) => other === id).length
+    return `(no answer from ${service}.${shortId(id)}${count > 1 ? `, ${count} times` : ''})`
+  })
+}
+
 function formatLine(entry: NodeLogEntry & { ServiceName: string }): string {
   const service = entry.ServiceName || shortId(entry.ServiceID) || '-'
   const fields = [
@@ -89,7 +96,7 @@ function formatLine(entry: NodeLogEntry & { ServiceName: string }): string {
     `${entry.LatencyMs}ms`,
     entry.TaskID === '' ? service : `${service}.${shortId(entry.TaskID)}`,
     ...explainRefusal(entry),
-    ...(entry.FailedTaskIDs ?? []).map((id) => `(no answer from ${service}.${shortId(id)})`),
+    ...describeFailures(service, entry.FailedTaskIDs ?? []),
   ]
   return `${fields.join(' ')}\n`
 }
