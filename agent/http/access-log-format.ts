@@ -1,16 +1,18 @@
 import { rfc3339 } from '#base/clock.js'
 import type { HttpLogEntry } from '#model/http-log.js'
+import { openRetries } from './proxy-attempts.js'
 import { routeField } from './proxy-maps.js'
 
 /**
- * The end in milliseconds, `ROUTE,SERVICE`, the task of each attempt with `+` between, status, milliseconds in all and for the answer's body, termination
- * state, client, bytes received and sent, method, name and path (configuration.txt, section 8.2.6). A value that does
+ * The end in milliseconds, `ROUTE,SERVICE`, `TASKS,OPEN_RETRIES` (see proxy-attempts.ts), status, milliseconds in all
+ * and for the answer's body, termination state,
+ * client, bytes received and sent, method, name and path (configuration.txt, section 8.2.6). A value that does
  * not exist is `-`, `-1` or `<NOSRV>`. The client chooses the last three, so HAProxy may cut a long line there.
  */
 export const accessLogFormat = (client: string): string =>
-  `%[date(0,ms)] %[${routeField('logged')}] %[var(txn.tasks)] %ST %Ta %Td %ts %[${client}] %U %B %HM %[var(txn.host),bytes(0,255),json] %HPO`
+  `%[date(0,ms)] %[${routeField('logged')}] %[var(txn.tasks)],%[${openRetries}] %ST %Ta %Td %ts %[${client}] %U %B %HM %[var(txn.host),bytes(0,255),json] %HPO`
 
-const head = /(\d+) (\S+) ([^\s/]+)(?:\/(\S\S))? (-?\d+) (-?\d+) (-?\d+) (\S\S) /y
+const head = /(\d+) (\S+) ([^\s/,]+)(?:\/(\S\S))?(?:,-?(\S*))? (-?\d+) (-?\d+) (-?\d+) (\S\S) /y
 const rest = /^(\S+) (\d+) (\d+) (\S*) ?(.*?) ?(\S*)$/s
 /** The status that nginx logs for a client that left. */
 export const clientLeftStatus = 499
@@ -37,13 +39,13 @@ export function parseRequest(text: string, offset: number): LoggedRequest | unde
   head.lastIndex = offset
   const fields = head.exec(text) as string[] | null
   if (!fields) return undefined
-  const tasks = fields[3] ?? ''
+  const tasks = (fields[3] ?? '') + (fields[5] ?? '')
   const lastOffset = tasks.lastIndexOf('+') + 1
   const taskId = isTask(tasks.slice(lastOffset)) ? tasks.slice(lastOffset) : ''
-  const durationMs = Math.max(0, Number(fields[6]))
-  const bodyMs = Number(fields[7])
-  const termination = fields[4] ?? fields[8] ?? ''
-  const status = Number(fields[5]) < 100 ? missingStatus(termination) : Number(fields[5])
+  const durationMs = Math.max(0, Number(fields[7]))
+  const bodyMs = Number(fields[8])
+  const termination = fields[4] ?? fields[9] ?? ''
+  const status = Number(fields[6]) < 100 ? missingStatus(termination) : Number(fields[6])
   // HAProxy logs 400 or 503 for a client that left before the answer's headers.
   const hasClientLeft = termination[0] === 'C' && bodyMs < 0 && taskId !== ''
   return {

@@ -107,11 +107,12 @@ const protocolArguments: Record<Protocol, string> = {
   h1: '',
   h2: ' proto h2 sni uuid',
   'h1-tls': ` ssl verify none${hostAsServerName}`,
-  'h2-tls': ` proto h2 ssl verify none alpn h2${hostAsServerName}`,
+  'h2-tls': ` ssl verify none alpn h2${hostAsServerName}`,
 }
 
 /** HAProxy's compression takes no condition, so only the backends of the pools that want it have these lines. */
 const compressionLines = [
+  '  filter compression',
   '  compression algo gzip',
   ...[
     'text/html text/plain text/css text/javascript text/xml text/csv text/markdown image/svg+xml font/ttf font/otf',
@@ -128,11 +129,13 @@ export const taskArguments =
   'weight 0 check observe layer4 error-limit 1 on-error fastinter inter 24h fastinter 100 downinter 500 rise 1 fall 1'
 
 /**
- * Further arguments for HTTP/2, from HAProxy 3.0 on. Later versions ignore `sni` without TLS. They also take a request
- * for sent before its connection is made, so a refusal looks like a missing answer, which then has to cause a check too.
+ * Further arguments for HTTP/2, from HAProxy 3.0 on. Later versions ignore `sni` without TLS. To them a refusal
+ * looks like a missing answer (see proxy-probes.ts), which then has to cause a check too.
  */
 export const argumentsSince3 = (target: string): string =>
-  target.includes(' proto h2') ? ' pool-conn-name uuid observe layer7' : ''
+  target.includes(' h2') ? ' pool-conn-name uuid observe layer7' : ''
+
+export const speaksPlainHttp2 = (target: string): boolean => target.includes(' proto h2')
 
 export const relaySocket = 'unix@run/relay.sock'
 /** The first servers of each backend. With only one, HAProxy would pause before its retry. No task's ID has a dot. */
@@ -144,16 +147,8 @@ function serverLines(name: string, { target }: Server): string[] {
   return more === '' ? [line] : ['.if version_atleast(3.0)', line + more, '.else', line, '.endif']
 }
 
-/** See proxy-no-answer.ts. HAProxy 2.6 skips inherited rules of this kind once it has waited for data. */
-const noAnswerLines = `.if version_before(3.0)
-  tcp-response inspect-delay 24d
-  tcp-response content accept if !{ var(txn.sent) -m found } || { status -m found }
-  tcp-response content lua.no_answer
-.endif
-`
-
-/** The configuration of a slot. Both backends inherit their rules from the main file. */
-export function renderBackends(slot: number, servers: Servers, compresses: boolean): string {
+/** The configuration of a slot. Both backends inherit their rules from the main file, and the second also has `freshLines`. */
+export function renderBackends(slot: number, servers: Servers, compresses: boolean, freshLines: string[]): string {
   const lines = [
     ...(compresses ? compressionLines : []),
     '  use-server %[var(txn.tasks),field(-1,+)] if TRUE',
@@ -163,5 +158,5 @@ export function renderBackends(slot: number, servers: Servers, compresses: boole
     ...[...servers].flatMap(([name, server]) => serverLines(name, server)),
   ].join('\n')
   const [kept, fresh] = backendNames(slot)
-  return `backend ${kept} from kept\n${lines}\nbackend ${fresh} from fresh\n${lines}\n${noAnswerLines}`
+  return `backend ${kept} from kept\n${lines}\nbackend ${fresh} from fresh\n${lines}\n${freshLines.join('\n')}\n`
 }

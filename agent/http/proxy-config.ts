@@ -44,13 +44,23 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       `mworker-max-reloads ${reloadsSurvivedMax}`,
       'fd-hard-limit 131072',
       ...bufferSettings(input),
+      // The maps are trees, and the lists are short, so a lookup in this cache costs more than it saves.
+      'tune.pattern.cache-size 0',
+      // The default keeps only a dozen buffers for each thread, which then trades them with the others all the time.
+      '.if version_atleast(2.8)',
+      'tune.memory.hot-size 4194304',
+      '.endif',
       'ssl-default-bind-options ssl-min-ver TLSv1.2',
       'ssl-load-extra-files none',
       // The default of 64 kB limits an upload over HTTP/2 to 1.3 MB/s at a round trip of 50 ms.
       'tune.h2.initial-window-size 524288',
-      `lua-load ${attemptScriptFile}`,
-      `lua-load ${wakeScriptFile}`,
-      `lua-load ${loginScriptFile}`,
+      '.if version_atleast(3.2)',
+      'tune.lua.bool-sample-conversion normal',
+      '.endif',
+      // HAProxy 2.6 has no locks for a filter that threads share, and cannot mix both kinds of scripts in one request.
+      `lua-load-per-thread ${attemptScriptFile}`,
+      `lua-load-per-thread ${wakeScriptFile}`,
+      `lua-load-per-thread ${loginScriptFile}`,
     ]),
     section('defaults proxy', commonSettings(input.clientTimeoutMs)),
     frontend(input),

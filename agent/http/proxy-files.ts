@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { namesIn, readIfPresent } from '#sys/files.js'
-import { attemptScript, attemptScriptFile } from './proxy-attempts.js'
+import { attemptScript, attemptScriptFile, openRetriesFile } from './proxy-attempts.js'
 import { renderBackends, type Servers } from './proxy-backends.js'
 import {
   certificateDirectory,
@@ -11,6 +11,7 @@ import {
 } from './proxy-certificates.js'
 import { loginScript, loginScriptFile } from './proxy-logins.js'
 import { mapFiles, mapNames } from './proxy-maps.js'
+import { noAnswerLines } from './proxy-no-answer.js'
 import type { ProxyPlan } from './proxy-plan.js'
 import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
 
@@ -40,12 +41,13 @@ export class ProxyFiles {
     for (let slot = 0; slot < slotCount; slot++) {
       const ofSlot = servers.get(slot) ?? noServers
       this.update(`${backendDirectory}/${slot}.cfg`, ofSlot, () =>
-        renderBackends(slot, ofSlot, routing.compressingSlots.includes(slot)),
+        renderBackends(slot, ofSlot, routing.compressingSlots.includes(slot), noAnswerLines),
       )
     }
     if (slotCount !== this.slotCount) this.prune(backendDirectory, (name) => Number.parseInt(name, 10) < slotCount)
     this.slotCount = slotCount
     this.update(attemptScriptFile, attemptScript, () => attemptScript)
+    this.update(openRetriesFile, '', () => '')
     this.update(loginScriptFile, loginScript, () => loginScript)
     this.update(wakeScriptFile, wakeScript, () => wakeScript)
     for (const name of mapNames) {

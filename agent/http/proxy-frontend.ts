@@ -1,5 +1,5 @@
 import { accessLogFormat } from './access-log-format.js'
-import { answeringTask, attemptIdLine, isRepeatable } from './proxy-attempts.js'
+import { answeringTask, attemptIdLine, isRepeatable, otherBackendRules } from './proxy-attempts.js'
 import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
 import { clientAddressOf, clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
@@ -82,7 +82,7 @@ export function frontend(input: FrontendInput): string {
     `http-response add-header set-cookie "${stickyCookie}=%[${answeringTask}]; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" if { var(txn.cookie_path) -m found } !{ ${answeringTask},strcmp(txn.task) eq 0 }`,
     ...responseHeaderRules(input.headerNames).map((rule) => `http-after-response ${rule}`),
     `use_backend %[${routeField('readingBackend')}] if routed ${isRepeatable}`,
-    `use_backend %[${routeField('otherBackend')}] if routed`,
+    ...otherBackendRules(`use_backend %[${routeField('otherBackend')}] if routed`),
     'use_backend handover-https if tls',
     'default_backend handover-http',
   ])

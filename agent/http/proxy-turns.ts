@@ -1,4 +1,4 @@
-import type { Servers } from './proxy-backends.js'
+import { speaksPlainHttp2, type Servers } from './proxy-backends.js'
 
 type Entries = ReadonlyMap<string, string>
 
@@ -8,6 +8,7 @@ const knownEntries = new WeakMap<Servers, { slot: number; entries: [string, stri
  * The entries of the map `turns`, by which the backends balance. For slot 7, where task `a` has weight 2 and `b` has 1:
  *
  *     7=a a   7=b b           the tasks that a sticky client may ask for
+ *     7@a 10.254.0.2:80       for HTTP/2 without TLS: where to probe each task, followed by the key `7@`
  *     7:0 a   7:1 b   7:2 a   the task of each turn
  *     7 3                     the number of turns, which is last so that a worker gets it after them
  *
@@ -31,7 +32,11 @@ function entriesOf(slot: number, servers: Servers): [string, string][] {
   const known = knownEntries.get(servers)
   if (known?.slot === slot) return known.entries
   const turns = spreadTurns(servers)
-  const entries = [...servers.keys()].map((name): [string, string] => [`${slot}=${name}`, name])
+  const entries: [string, string][] = []
+  for (const [name, { target }] of servers)
+    if (speaksPlainHttp2(target)) entries.push([`${slot}@${name}`, target.replace(/ .*/, '')])
+  if (entries.length > 0) entries.push([`${slot}@`, '1'])
+  for (const name of servers.keys()) entries.push([`${slot}=${name}`, name])
   for (const [turn, name] of turns.entries()) entries.push([`${slot}:${turn}`, name])
   if (servers.size === 1) for (const name of servers.keys()) entries.push([`${slot}=`, name])
   if (turns.length > 0) entries.push([String(slot), String(turns.length)])

@@ -19,6 +19,11 @@ describe("the proxy's attempts at tasks", () => {
   afterEach(() => proxy.close())
 
   const readLog = async () => (await new AccessLog(proxy.directory).readPage({})).Entries
+  const connectByHttp2 = () => {
+    const session = connect(`https://127.0.0.1:${proxy.state.settings.httpsPort}`, { rejectUnauthorized: false })
+    proxy.scope.defer(() => session.destroy())
+    return session
+  }
   const figureOfDead = async (name: string): Promise<string | undefined> => {
     const rows = (await proxy.command('show stat k0 4 -1')).split('\n').map((line) => line.split(','))
     return rows.find((row) => row[1] === dead.id)?.[rows[0]?.indexOf(name) ?? -1]
@@ -99,10 +104,12 @@ describe("the proxy's attempts at tasks", () => {
       'one',
       createHttp2Server((_, response) => response.end()),
     )
+    const server = createHttp2Server()
+    const closing = await proxy.listen(dead.id, server)
     await proxy.apply()
-    await proxy.serve(`${route} http2`, [dead, one])
-    const post = () => proxy.status('a.test', { method: 'POST' })
-    await eventually('both turns succeed', async () => (await post()) === 200 && (await post()) === 200)
+    await proxy.serve(`${route} http2`, [closing, one])
+    server.close()
+    for (let sent = 0; sent < 3; sent++) assert.equal(await proxy.status('a.test', { method: 'POST' }), 200)
     assert.equal(proxy.loads, 1)
   })
 
@@ -110,8 +117,7 @@ describe("the proxy's attempts at tasks", () => {
     const status = { 'content-type': 'application/grpc', 'grpc-status': '12' }
     const server = createHttp2Server().on('stream', (stream) => stream.respond(status, { endStream: true }))
     await proxy.serve('a.test=PORT grpc', [dead, await proxy.listen('one', server)])
-    const session = connect(`https://127.0.0.1:${proxy.state.settings.httpsPort}`, { rejectUnauthorized: false })
-    proxy.scope.defer(() => session.destroy())
+    const session = connectByHttp2()
     const [headers, flags] = (await once(session.request({ ':authority': 'a.test' }), 'response')) as [
       Record<string, unknown>,
       number,
@@ -126,8 +132,7 @@ describe("the proxy's attempts at tasks", () => {
     let runs = 0
     const one = await proxy.startTask('one', () => runs++)
     await proxy.serve('a.test=PORT, short.test=PORT idle-timeout=1s', [one])
-    const session = connect(`https://127.0.0.1:${proxy.state.settings.httpsPort}`, { rejectUnauthorized: false })
-    proxy.scope.defer(() => session.destroy())
+    const session = connectByHttp2()
     const post = (name: string) => session.request({ ':authority': name, ':method': 'POST' }).end('abc')
     const leaving = post('a.test')
     await eventually('the task has the request', () => runs === 1)
@@ -137,14 +142,55 @@ describe("the proxy's attempts at tasks", () => {
     assert.deepEqual((await readLog()).map(({ Status }) => Status).sort(), [499, 504])
   })
 
-  it('logs an upload that the task breaks off as its failure', async () => {
-    await proxy.serve(route, [await proxy.startTask('one', ({ socket }) => socket.resetAndDestroy())])
-    proxy
-      .open('a.test', { method: 'POST' })
-      .on('error', () => undefined)
-      .write('the start of a body')
-    const { Status, TaskID } = await eventually('it is logged', async () => (await readLog())[0])
-    assert.deepEqual([Status, TaskID], [502, 'one'])
+  for (const option of ['', 'compress'])
+    it(`answers and logs a POST whose task ends early, on a route ${option ? 'with' : 'without'} compression`, async () => {
+      const one = await proxy.startTask('one', ({ url = '', socket }, response) => {
+        if (url.startsWith('/hints'))
+          for (const name of ['a', 'b']) response.writeEarlyHints({ link: `</${name}>; rel=preload` })
+        if (url.endsWith('/reset')) socket.resetAndDestroy()
+        else if (url.endsWith('/close')) socket.end()
+        else if (url.endsWith('/junk')) socket.write('no HTTP\r\n\r\n')
+        else response.flushHeaders()
+      })
+      await proxy.serve(`a.test=PORT ${option}`, [one])
+      const session = connectByHttp2()
+      const post = async (path: string): Promise<unknown> => {
+        const stream = session.request({
+          ':authority': 'a.test',
+          ':method': 'POST',
+          ':path': path,
+          'content-length': path.startsWith('/upload') ? 1e6 : 3,
+        })
+        stream.on('error', () => undefined)[path.startsWith('/upload') ? 'write' : 'end']('abc')
+        return ((await once(stream, 'response'))[0] as Record<string, unknown>)[':status']
+      }
+      for (const path of ['/reset', '/junk', '/upload/reset', '/upload/close', '/hints/reset', '/hints/close']) {
+        assert.equal(await post(path), 502, path)
+        const entry = await eventually(`${path} is logged`, async () =>
+          (await readLog()).find(({ Path }) => Path === path),
+        )
+        assert.deepEqual([entry.Status, entry.TaskID], [502, 'one'], path)
+      }
+      assert.equal(await post('/hints/events'), 200)
+    })
+
+  it('names the second task if the client leaves while that one is silent', async () => {
+    let runs = 0
+    await proxy.serve('a.test=PORT', [dead, await proxy.startTask('one', () => runs++)])
+    const leaving = connectByHttp2().request({ ':authority': 'a.test' })
+    await eventually('the task has the request', () => runs === 1)
+    leaving.close(constants.NGHTTP2_CANCEL)
+    const { Status, TaskID, FailedTaskIDs } = await eventually('it is logged', async () => (await readLog())[0])
+    assert.deepEqual([Status, TaskID, FailedTaskIDs], [499, 'one', ['dead']])
+  })
+
+  it('does not repeat a request at the task at which it has timed out', async () => {
+    let runs = 0
+    const one = await proxy.startTask('one', () => runs++)
+    await proxy.serve(`${route} idle-timeout=1s`, [one])
+    assert.equal(await proxy.status('a.test'), 504)
+    const { TaskID, FailedTaskIDs, Termination } = await eventually('it is logged', async () => (await readLog())[0])
+    assert.deepEqual([runs, TaskID, FailedTaskIDs, Termination], [1, 'one', undefined, 'sH'])
   })
 
   for (const method of ['GET', 'PUT', 'POST'])

@@ -90,12 +90,10 @@ function failuresOf(kind: Failure['kind']): Failure[] {
   )
 }
 
-/** The two cases in which a client gets less than from nginx. The manual names both. */
+/** The case in which a client gets less than from nginx. The manual names it. */
 function knownOutcome(cell: Cell, haproxyVersion: string): Outcome | undefined {
-  // The task may still be working on the request, and nginx would double that work.
-  if (cell.kind === 'hangs' && isInHeaders(cell)) return 'an error'
-  // This version ends the stream in the usual way, and has no setting against it.
-  if (haproxyVersion.startsWith('2.6') && cell.version === 2 && cell.moment === 'in a chunked body')
+  // Once the headers are sent, `h2_do_shutw` in these versions' mux_h2.c ends a stream in the usual way, whatever the cause.
+  if (haproxyVersion.startsWith('2.') && cell.version === 2 && cell.moment === 'in a chunked body')
     return 'a part as if it were whole'
   return undefined
 }
