@@ -12,6 +12,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { openRetriesFile } from '#agent/http/proxy-attempts.js'
 import { must } from '#base/assert.js'
 import { execOk } from '#sys/exec.js'
 import { startSwarm } from '../e2e/support.js'
@@ -42,9 +43,10 @@ interface Proxy {
 }
 
 const loads = [
-  { method: 'GET', scheme: 'http' },
-  { method: 'GET', scheme: 'https' },
-  { method: 'POST', scheme: 'https' },
+  { method: 'GET', scheme: 'http', replicas: 1 },
+  { method: 'GET', scheme: 'https', replicas: 1 },
+  { method: 'POST', scheme: 'https', replicas: 1 },
+  { method: 'GET', scheme: 'https', replicas: 3 },
 ] as const
 
 /**
@@ -123,17 +125,19 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
         pids: start(traefikPath, traefikArgs(lab, address), 'traefik.log'),
       })
     else context.say('http-cpu: Traefik is missing; scripts/setup.sh --bench installs it where micromamba exists')
-    for (const proxy of [own, ...others])
-      await waitForRoute(proxy.lab, proxy.lab.host(1), `https://${name}:${proxy.ports.https}/`)
+    for (const proxy of [own, ...others]) await waitForProxy(proxy)
     await eventually('HAProxy writes its log', () => statSync(join(lab.folder, 'haproxy.log')).size > 0)
 
     // The first requests also compile skepd's code for the log.
     for (const proxy of [own, ...others]) await measure(proxy, loads[0])
     const figures: Figure[] = []
     for (const load of loads) {
-      const subject = `HAProxy ${version}, ${load.method} by ${load.scheme.toUpperCase()}`
+      const subject = `HAProxy ${version}, ${load.method} by ${load.scheme.toUpperCase()}${load.replicas > 1 ? ` to ${load.replicas} replicas` : ''}`
+      // The other proxies have one container, so only the swarms are compared with several.
+      const peers = others.filter((other) => load.replicas === 1 || other.lab !== lab)
+      if (load.replicas > 1) for (const one of labs) await one.host(1).skep('service', 'scale', `app=${load.replicas}`)
       context.say(`http-cpu: ${subject}`)
-      const samples = new Map([own, ...others].map((proxy): [Proxy, number[]] => [proxy, []]))
+      const samples = new Map([own, ...peers].map((proxy): [Proxy, number[]] => [proxy, []]))
       const shares: number[] = []
       // The proxies take turns, so that other load on the machine hits all alike.
       for (let round = 0; round < repetitions(context, usualRounds); round++)
@@ -145,7 +149,8 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
       const share = rounded(100 * summarise(shares).median)
       figures.push({ bench: 'http-cpu', subject, figure: "skepd's share of the CPU", unit: '%', skep: share })
       const medianOf = (proxy: Proxy): number => rounded(summarise(samples.get(proxy) ?? []).median)
-      for (const other of others)
+      context.say(`http-cpu: ${[own, ...peers].map((proxy) => `${proxy.name} ${medianOf(proxy)}`).join(', ')} µs`)
+      for (const other of peers)
         figures.push({
           bench: 'http-cpu',
           subject: `${subject}, beside ${other.name}`,
@@ -160,6 +165,19 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
     for (const child of children) child.kill('SIGKILL')
     // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
     for (const lab of labs) await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
+  }
+}
+
+async function waitForProxy({ name: title, lab, ports }: Proxy): Promise<void> {
+  const host = lab.host(1)
+  const wait = (): Promise<unknown> => waitForRoute(lab, host, `https://${name}:${ports.https}/`)
+  try {
+    await wait()
+  } catch (cause) {
+    if (title !== '0.2.0') throw new Error(`${title} does not serve: ${String(cause)}`, { cause })
+    // That release can miss a reload of HAProxy 3.2, which a new daemon makes up for.
+    await host.restart()
+    await wait()
   }
 }
 
@@ -179,7 +197,8 @@ async function startContainer(host: LabHost): Promise<string> {
 }
 
 /** Returns the proxy's CPU time for 1,000 requests. */
-async function measure(proxy: Proxy, { method, scheme }: (typeof loads)[number]): Promise<number> {
+async function measure(proxy: Proxy, load: (typeof loads)[number], seconds = 1): Promise<number> {
+  const { method, scheme } = load
   const { lab } = proxy
   const script = join(lab.folder, 'wrk.lua')
   writeFileSync(script, method === 'POST' ? 'wrk.method = "POST"\nwrk.body = string.rep("x", 200)\n' : '')
@@ -187,11 +206,13 @@ async function measure(proxy: Proxy, { method, scheme }: (typeof loads)[number])
   const pids = proxy.pids()
   const beforeMs = cpuMs(pids)
   const text = await lab.outside.runOk('wrk', [
-    ...['--threads', '1', '--connections', '16', '--duration', '1s', '--timeout', '10s'],
+    ...['--threads', '1', '--connections', '16', '--duration', `${seconds}s`, '--timeout', '10s'],
     ...['--script', script, '--header', `Host: ${name}`, url],
   ])
   const usedMs = cpuMs(pids) - beforeMs
   const requests = Number(/(\d+) requests in/.exec(text)?.[1])
+  // On a busy machine, the TLS handshakes alone can take the whole second.
+  if (requests === 0 && seconds === 1) return measure(proxy, load, 5)
   if (!(requests > 0) || /Socket errors|Non-2xx/.test(text)) throw new Error(`${proxy.name}: ${text}`)
   return (usedMs / requests) * 1000
 }
@@ -216,6 +237,7 @@ backend app
   server one ${address}:80
 `
   writeFileSync(join(lab.folder, 'haproxy.cfg'), configuration)
+  writeFileSync(join(lab.folder, openRetriesFile), '')
   return ['-f', 'haproxy.cfg']
 }
 
