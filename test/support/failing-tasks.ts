@@ -26,6 +26,8 @@ export class FailingTasks {
   readonly runs: string[] = []
   /** Call it when the client has the headers. An earlier reset could overtake them. */
   onHeaders = (): void => undefined
+  private onRun = (): void => undefined
+  readonly firstRun = new Promise<void>((resolve) => (this.onRun = resolve))
   private readonly servers: Server[] = []
 
   constructor(private readonly failure: Failure) {}
@@ -52,6 +54,7 @@ export class FailingTasks {
   private fail(id: string, server: Server, { socket }: IncomingMessage): boolean {
     const { kind, moment, repeats } = this.failure
     this.runs.push(id)
+    this.onRun()
     if (kind === 'refuses' || (this.runs.length > 1 && !repeats)) return false
     const breakOff = (): void => {
       if (kind === 'resets') socket.resetAndDestroy()

@@ -4,7 +4,9 @@ import { LoopbackProxy } from '#test/support/loopback-proxy.js'
 /** The password of ann is "secret". The hash of slow has the highest cost that is allowed. */
 const staff = `ann:$2y$05$abcdefghijklmnopqrstuuOQiyCxlgf/oeuTqixKmWdcYUh4Hjl0a\nslow:$2y$12$${'e'.repeat(53)}\n`
 
-describe('wrong passwords at the proxy', () => {
+describe('wrong passwords at the proxy', function () {
+  // The hashes take seconds of CPU time.
+  this.timeout(120_000)
   let proxy: LoopbackProxy
 
   before(async () => {

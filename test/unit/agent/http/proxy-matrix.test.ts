@@ -80,7 +80,7 @@ interface Cell extends Client, Failure {
   ofNginx: FailingTasks
 }
 
-const hangSeconds = 3
+const hangSeconds = 5
 const timeoutOf = ({ kind }: Failure): string => `${kind === 'hangs' ? hangSeconds : 300}s`
 
 function failuresOf(kind: Failure['kind']): Failure[] {
@@ -190,6 +190,13 @@ describe('the proxy beside nginx', function () {
       })
       const version = await proxy.command('show version')
       const nginxPort = await startNginx(proxy, cells, timeout)
-      assert.deepEqual((await Promise.all(cells.map((cell) => listFaults(cell, nginxPort, version)))).flat(), [])
+      const faults: Promise<string[]>[] = []
+      for (const cell of cells) {
+        const found = listFaults(cell, nginxPort, version)
+        faults.push(found)
+        // With all handshakes at once, this process could be too busy to answer before the timeout.
+        if (kind === 'hangs') await Promise.race([found, Promise.all([cell.ofSkep.firstRun, cell.ofNginx.firstRun])])
+      }
+      assert.deepEqual((await Promise.all(faults)).flat(), [])
     })
 })
