@@ -99,7 +99,12 @@ describe('http logs', () => {
       'GET /info': { Swarm: { NodeID: 'n1' } },
       'GET /nodes': [{ ID: 'n1', Description: { Hostname: 'h1' } }],
       'GET /skep/v1/http/routes': [],
-      'GET /skep/v1/http/logs': { Entries: [{ ...entry(1), FailedTaskIDs: ['a', 'b', 'a'] }], Warnings: [], Next: 9, End: 9 },
+      'GET /skep/v1/http/logs': {
+        Entries: [{ ...entry(1), FailedTaskIDs: ['a', 'b', 'a'] }],
+        Warnings: [],
+        Next: 9,
+        End: 9,
+      },
     })
     const { stdout } = await runLine('http logs', { host: daemon.host, clock: new ManualClock() })
     assert.match(stdout, / \(no answer from s1.a, 2 times\) \(no answer from s1.b\)\n$/)
