@@ -362,6 +362,10 @@ describe('images', () => {
       },
       new AbortController().signal,
     )
+    assert.deepEqual(
+      events.filter((event) => event.id === id).map(({ action }) => action),
+      ['create', 'tag'],
+    )
     const made = await images.inspect('made')
     assert.deepEqual(
       [made.Id, made.Parent, made.Config, made.RootFS?.Layers?.length],

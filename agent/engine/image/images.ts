@@ -187,6 +187,8 @@ export class Images {
       },
       signal,
     )
+    this.store.emit('create', record.id, { name: record.id })
+    for (const name of names) this.store.emit('tag', record.id, { name: familiarName(name) })
     return record.id
   }
 
