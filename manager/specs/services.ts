@@ -45,12 +45,16 @@ export function rollBackService(tx: WriteTx, service: Service, origin: Origin): 
 
 /**
  * The warnings name the routes, backups and standby copies that go with the service. `written` has the specs of the same
- * deployment, which may go on protecting its volumes.
+ * deployment, which may take them over.
  */
 export function removeService(tx: WriteTx, service: Service, written: readonly ServiceSpec[] = []): Written {
   tx.remove('service', service.id)
   const { name, labels } = service.spec
-  const routes = httpRoutesOf(labels).map((route) => `removes the HTTP route ${routeAddress(route)}`)
+  const served = new Set(written.flatMap((spec) => httpRoutesOf(spec.labels).map(routeAddress)))
+  const routes = httpRoutesOf(labels)
+    .map(routeAddress)
+    .filter((address) => !served.has(address))
+    .map((address) => `removes the HTTP route ${address}`)
   const ended = volumeProtectionsOf(service.spec)
     .filter((protection) => !written.some((spec) => volumeProtectionsOf(spec).includes(protection)))
     .map((protection) => `ends ${protection}`)
