@@ -9,6 +9,7 @@ import { checkBackupLabels, checkBackupSecrets } from './backups.js'
 import { checkCanary } from './canaries.js'
 import type { Check, CheckContext, FormCheck } from './check.js'
 import { checkCopyLabels } from './copies.js'
+import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures } from './features.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
@@ -39,6 +40,9 @@ const formChecks: readonly FormCheck[] = [
 /** In a rollback these checks only warn, because a rollback is how users get out of a bad update. */
 const mendableChecks: readonly Check[] = [...routeSecretChecks, checkBackupSecrets, checkStartOrder]
 
+/** For an external volume of a stack file these checks only warn, because files with any labels there have to deploy. */
+const volumeLabelChecks: readonly Check[] = [settingFaults, checkBackupLabels, checkCopyLabels, checkBackupSecrets]
+
 /** Whether it fits the service that is to get it, and the rest of the swarm. */
 const fitChecks: readonly Check[] = [
   checkSameService,
@@ -63,6 +67,7 @@ export interface Candidate extends Omit<CheckContext, 'tx'> {
   spec: ServiceSpec
   /** For a `pre_start` job, the service from whose spec it is made. */
   owner?: Service | undefined
+  isFromFile?: boolean
 }
 
 export interface Admitted {
@@ -78,7 +83,7 @@ export interface Admitted {
  * Decides whether a service may have a spec. Throws the first fault that is new. One that the stored spec has too is only
  * a warning: an older release has accepted it, or the swarm has changed since, and the service must stay manageable.
  */
-export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): Admitted {
+export function admit(tx: ReadTx, { spec: given, owner, isFromFile, ...rest }: Candidate): Admitted {
   const context = { tx, ...rest }
   const old = rest.present?.spec
   const spec = withNetworkIds(tx, given)
@@ -86,9 +91,17 @@ export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): A
   // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
   const isFormAccepted = rest.isRollback || owner !== undefined
   const [kept, gained] = [new Set<string>(), new Set<string>()]
+  const isOfExternalVolume = (check: Check, { message }: StatusError): boolean =>
+    volumeLabelChecks.includes(check) &&
+    !messagesOf(check(withoutExternalVolumeLabels(spec), context)).includes(message)
   for (const check of checks) {
     let known: Set<string> | undefined
     for (const fault of check(spec, context)) {
+      if (isFromFile && isOfExternalVolume(check, fault)) {
+        if (kept.size < namedFaultsMax)
+          kept.add(`service ${spec.name} lacks protection that it asks for: ${fault.message}`)
+        continue
+      }
       known ??= new Set(stored && messagesOf(check(stored, context)))
       const isOld = known.has(fault.message) || (isFormAccepted && !fitChecks.includes(check))
       if (!isOld && !(rest.isRollback && mendableChecks.includes(check))) throw fault
@@ -114,7 +127,8 @@ export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): A
 
 /** Whether a spec can be read at all, for work that comes before its admission. */
 export function isWellFormed(spec: ServiceSpec): boolean {
-  return formChecks.every((check) => messagesOf(check(spec, undefined)).length === 0)
+  const essential = withoutExternalVolumeLabels(spec)
+  return formChecks.every((check) => messagesOf(check(essential, undefined)).length === 0)
 }
 
 /** Why the spec that a service has would not be admitted today. */

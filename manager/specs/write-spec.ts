@@ -67,6 +67,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     alongside,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
     isRollback,
+    isFromFile: file !== undefined,
     owner: 'owner' in change ? change.owner : undefined,
   })
   const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {

@@ -170,6 +170,20 @@ describe('a deployment that the managers apply', () => {
     assert.match(stderr, /removes the HTTP route db.example.com/)
   })
 
+  for (const labels of [
+    'skep.copies: "3"',
+    'skep.copies: "2", skep.promote: auto',
+    'skep.backup.shedule: "@daily"',
+    'skep.backup.schedule: "@daily", skep.backup.to: /b, skep.backup.secret: absent',
+  ])
+    it(`refuses {${labels}} on a volume of the stack, and warns on an external one`, async () => {
+      const withDb = file(1, '  db: {image: "x:1", volumes: ["data:/d"]}')
+      assert.equal((await deploy(`${withDb}volumes: {data: {labels: {${labels}}}}`)).code, 1)
+      const { code, stderr } = await deploy(`${withDb}volumes: {data: {external: true, labels: {${labels}}}}`)
+      assert.equal(code, 0, stderr)
+      assert.match(stderr, /service shop_db lacks protection that it asks for: /)
+    })
+
   it('prunes nothing by an empty file, but all by one that says so', async () => {
     await deploy(file(1))
     const { code, stderr } = await deploy('\n', '--prune')
