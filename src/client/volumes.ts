@@ -55,13 +55,14 @@ export class VolumesClient {
     return this.client.send('GET', `/skep/v1/volumes/${encodeURIComponent(name)}/export`)
   }
 
-  /** Merges a tar archive, compressed or not, into the volume, or changes nothing. Needs skep 0.2.0 or later. */
-  async import(name: string, archive: Readable): Promise<void> {
+  /** Merges a tar archive, compressed or not, into the volume, or changes nothing. Returns warnings. Needs skep 0.2.0 or later. */
+  async import(name: string, archive: Readable): Promise<string[]> {
     const answer = await this.client.send('POST', `/skep/v1/volumes/${encodeURIComponent(name)}/import`, {
       stream: archive,
       headers: { 'Content-Type': 'application/x-tar' },
     })
     answer.resume()
+    return [answer.headers['skep-warning'] ?? []].flat().map(decodeURIComponent)
   }
 
   /** Accepts that the volume has vanished, or has lost most of its content. Needs skep 0.3.0 or later. */

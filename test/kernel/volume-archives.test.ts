@@ -59,7 +59,7 @@ describe('export and import of a volume', function () {
     await archives.export(name, async (chunk) => void chunks.push(Buffer.from(chunk)))
     return Buffer.concat(chunks)
   }
-  const importInto = (name: string, archive: Buffer | Readable): Promise<void> =>
+  const importInto = (name: string, archive: Buffer | Readable): Promise<string | undefined> =>
     archives.import(name, Buffer.isBuffer(archive) ? Readable.from([archive]) : archive, new AbortController().signal)
   const leftovers = (): string[] => readdirSync(join(volumes.root, '.incoming'))
 
@@ -92,13 +92,15 @@ describe('export and import of a volume', function () {
     assert.equal(describeTree(volumes.folder('empty')), describeTree(volumes.folder('full')))
   })
 
-  it('keeps the ACLs that tar writes as text, and refuses one with an unknown name', async () => {
+  it('keeps the ACLs that tar writes as text, and warns of an entry with an unknown name', async () => {
     const rules = 'setfacl -m u:72:rw,u:nobody:r,g:daemon:x in/sub/file; setfacl -d -m g:73:rx in/sub'
     runShell(root, `mkdir -p in/sub; touch in/sub/file in/sub/plain; ${rules}; tar --acls -cf acls.tar -C in .`)
     const archive = readFileSync(join(root, 'acls.tar'))
     const unknown = Buffer.from(archive.toString('latin1').replace(':nobody:', ':n0b0dy:'), 'latin1')
-    await assert.rejects(importInto('empty', unknown), /ACL entry "user:n0b0dy:r--".* "tar --xattrs"/)
-    await importInto('empty', archive)
+    await volumes.ensure({ name: 'other' })
+    assert.match((await importInto('other', unknown)) ?? '', /left out, such as "user:n0b0dy:r--".* "tar --xattrs"/)
+    assert.deepEqual(runShell(volumes.folder('other'), 'getfacl -n sub/file').match(/user:\d+/g), ['user:72'])
+    assert.equal(await importInto('empty', archive), undefined)
     const listAcls = (folder: string): string => runShell(folder, 'getfacl -n sub sub/file sub/plain')
     assert.equal(listAcls(volumes.folder('empty')), listAcls(join(root, 'in')))
   })

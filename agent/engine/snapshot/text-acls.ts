@@ -1,4 +1,4 @@
-import { TarError, type TarEntry } from '#base/tar/header.js'
+import type { TarEntry } from '#base/tar/header.js'
 import { quoteEntryName } from '#base/tar/reader.js'
 import { readIfPresent } from '#sys/files.js'
 
@@ -19,9 +19,11 @@ interface Rule {
 
 /** Turns the ACLs that `tar --acls` writes as text into extended attributes. Names are those of this host, as for tar. */
 export class TextAcls {
+  /** Names the first ACL entry that was left out. */
+  warning: string | undefined
   private readonly idsByFile = new Map<string, Map<string, string>>()
 
-  /** Throws `TarError` for an ACL that cannot be kept. An attribute that the entry has already is exact, and stays. */
+  /** An attribute that the entry has already is exact, and stays. */
   apply(entry: TarEntry): TarEntry {
     if (!entry.acls) return entry
     const xattrs = new Map(entry.xattrs)
@@ -30,20 +32,19 @@ export class TextAcls {
       if (xattrs.has(name)) continue
       const lines = text.replace(/#.*/g, '').split(/[,\n]/)
       const rules = lines.flatMap((line) => (line.trim() === '' ? [] : this.parseRule(line.trim(), entry)))
-      if (rules.length > 0) xattrs.set(name, encodeRules(rules))
+      if (isComplete(rules)) xattrs.set(name, encodeRules(rules))
     }
     return { ...entry, xattrs }
   }
 
-  private parseRule(text: string, entry: TarEntry): Rule {
+  private parseRule(text: string, entry: TarEntry): Rule[] {
     const [, kind = '', name = '', letters = '', givenId] = rulePattern.exec(text) ?? []
     const tag = (name === '' ? tags : namedTags)[kind]
     const id = name === '' ? noId : Number(givenId ?? (/^\d+$/.test(name) ? name : this.findId(kind, name)))
-    if (tag === undefined || !(id <= noId))
-      throw new TarError(
-        `${quoteEntryName(entry.name)} has the ACL entry ${quoteEntryName(text.slice(0, 80))}, which is invalid or names nobody on this host: pack it with "tar --xattrs", which stores ids`,
-      )
-    return { tag, id, permissions: Number.parseInt(letters.replace(/\w/g, '1').replaceAll('-', '0'), 2) }
+    if (tag !== undefined && id <= noId)
+      return [{ tag, id, permissions: Number.parseInt(letters.replace(/\w/g, '1').replaceAll('-', '0'), 2) }]
+    this.warning ??= `ACL entries that are invalid or name nobody on this host were left out, such as ${quoteEntryName(text.slice(0, 80))} of ${quoteEntryName(entry.name.slice(0, 200))}: pack the files with "tar --xattrs", which stores ids`
+    return []
   }
 
   private findId(kind: string, name: string): string | undefined {
@@ -54,6 +55,12 @@ export class TextAcls {
     }
     return this.idsByFile.get(file)?.get(name)
   }
+}
+
+/** The kernel refuses an ACL without the three classes of the mode, or with names and no mask. */
+function isComplete(rules: readonly Rule[]): boolean {
+  const needed = ['user', 'group', 'other', ...(rules.some(({ id }) => id !== noId) ? ['mask'] : [])]
+  return needed.every((kind) => rules.some(({ tag }) => tag === tags[kind]))
 }
 
 /** The kernel wants the rules in the order of their tags. */

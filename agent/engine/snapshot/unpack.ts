@@ -21,6 +21,8 @@ export interface UnpackResult {
   bytes: number
   /** See `TreeWriter.unlistedFolders`. */
   unlisted: ByteString[]
+  /** What an exact copy could not keep. */
+  warning?: string
 }
 
 /**
@@ -58,7 +60,7 @@ export async function unpackTar(
     }
     await (options.isExact ? reader.drainStrictly() : reader.drain())
     await writer.finish(slice)
-    return { entries, bytes, unlisted: writer.unlistedFolders() }
+    return { entries, bytes, unlisted: writer.unlistedFolders(), ...(acls?.warning && { warning: acls.warning }) }
   } finally {
     await reader.close()
   }

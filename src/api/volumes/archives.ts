@@ -5,8 +5,8 @@ import type { Handler, Route } from '../route.js'
 export interface VolumeArchivesBackend {
   /** Passes the chunks of a tar archive to `write`. Throws `notFound`. */
   export(name: string, write: (chunk: Uint8Array) => Promise<void>): Promise<void>
-  /** Merges an archive into the volume, or changes nothing. Throws `notFound`, `invalid` and `conflict`. */
-  import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>
+  /** Merges an archive into the volume, or changes nothing. May return a warning. Throws `notFound`, `invalid` and `conflict`. */
+  import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<string | undefined>
 }
 
 /** Not in Docker's API. */
@@ -26,8 +26,8 @@ export function volumeArchiveRoutes({ volumeArchives }: Pick<ApiDeps, 'volumeArc
   }
 
   const importVolume: Handler = async (exchange) => {
-    await volumeArchives.import(exchange.param('name'), exchange.body, exchange.signal)
-    exchange.empty(204)
+    const warning = await volumeArchives.import(exchange.param('name'), exchange.body, exchange.signal)
+    exchange.empty(204, warning === undefined ? {} : { 'Skep-Warning': encodeURIComponent(warning) })
   }
 
   return [

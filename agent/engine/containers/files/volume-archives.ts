@@ -13,7 +13,7 @@ import type { UserFiles } from './user-files.js'
 import { decompressArchive } from '../../image/compression.js'
 import { exchangePaths, syncFileSystem } from '../../kernel/files.js'
 import { OutsideRootError } from '../../snapshot/tree-writer.js'
-import { unpackTar } from '../../snapshot/unpack.js'
+import { unpackTar, type UnpackResult } from '../../snapshot/unpack.js'
 import { isSubvolume } from '../../kernel/btrfs.js'
 import { isMounted } from '../../kernel/mount.js'
 import { cloneTree } from '../../volume/tree-clone.js'
@@ -65,9 +65,9 @@ export class VolumeArchives {
   /**
    * Merges an archive, compressed or not, into a volume: all of it or nothing. It is unpacked over hard links to the
    * volume's files, and the result takes the volume's place in one step. Throws `notFound`, `invalid`, and `conflict`
-   * while a container runs with the volume.
+   * while a container runs with the volume. Returns a warning if something was left out.
    */
-  async import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+  async import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<string | undefined> {
     const { volumes, jobs, environment, ids } = this.deps
     const id = `import-${ids.hexId().slice(0, 16)}`
     const [present, merged] = [volumes.folder(name), join(this.folderOf(id), '_data')]
@@ -81,13 +81,14 @@ export class VolumeArchives {
       await mkdir(this.folderOf(id), { recursive: true, mode: 0o700 })
       // A hard link cannot lead out of a subvolume.
       await (isSubvolume(present) ? cloneTree : linkTree)(present, merged, environment, signal)
-      await unpack(archive, merged, signal)
+      const { warning } = await unpack(archive, merged, signal)
       await syncFileSystem(merged)
       // The lock does not keep a container from binding the directory.
       await this.checkImportable(name)
       signal.throwIfAborted()
       exchangePaths(present, merged)
       await syncFolder(join(volumes.root, name))
+      return warning
     } finally {
       await this.cleanUp(id, name)
     }
@@ -126,10 +127,10 @@ export class VolumeArchives {
   }
 }
 
-async function unpack(archive: AsyncIterable<Uint8Array>, folder: string, signal: AbortSignal): Promise<void> {
+async function unpack(archive: AsyncIterable<Uint8Array>, folder: string, signal: AbortSignal): Promise<UnpackResult> {
   try {
     const options = { whiteouts: 'plain', limits: copyLimits, isExact: true, signal } as const
-    await unpackTar(await decompressArchive(archive), folder, options)
+    return await unpackTar(await decompressArchive(archive), folder, options)
   } catch (thrown) {
     if (!(thrown instanceof TarError)) throw thrown
     const problem =

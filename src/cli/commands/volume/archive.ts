@@ -3,6 +3,7 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { fileStream, refuseIrregular, writeArchiveFile } from '../../streams/archive-file.js'
 import { writeAll } from '../../streams/write-all.js'
+import { escapeInLines } from '../../terminal-text.js'
 
 export const exportVerb = verb({
   name: 'export',
@@ -30,6 +31,7 @@ export const importVerb = verb({
   flags: {},
   async run({ context, args: [name = '', source = ''] }) {
     if (source === '-' && context.stdin.isTTY) throw invalid('STDIN is a terminal: name the archive, or redirect it')
-    await context.api.volumes.import(name, source === '-' ? context.stdin : fileStream(source))
+    const warnings = await context.api.volumes.import(name, source === '-' ? context.stdin : fileStream(source))
+    for (const warning of warnings) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
   },
 })
