@@ -3,6 +3,7 @@ import { conflict, invalid } from '#base/errors.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
 import { unknownActor, type Actor } from '#model/actor.js'
 import type { NewContent } from '#model/control.js'
+import { describeKeptSecret } from '#model/data/volume-backup.js'
 import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import {
@@ -13,7 +14,8 @@ import {
   type Secret,
   type SecretSpec,
 } from '#model/secret.js'
-import { checkUnusedByBackups } from './backups.js'
+import { stackLabel } from '#model/stack.js'
+import { checkUnusedByBackups, findBackupOpenedBy } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import {
   changeVersion,
@@ -161,6 +163,10 @@ export function changeContent<K extends FileTable>(
 function removeFile(tx: WriteTx, table: FileTable, ref: string): void {
   const file = resolve(tx, table, ref)
   checkRemovable(tx, table, file)
+  // `docker stack rm` removes a stack's secrets by id and shows no warnings. One may be the only key to its backups.
+  const isWithStack = table === 'secret' && ref === file.id && stackLabel in file.spec.labels
+  const backup = isWithStack && findBackupOpenedBy(tx, file.spec.name)
+  if (backup) throw invalid(describeKeptSecret(file.spec.name, backup.volume))
   tx.remove(table, file.id)
 }
 

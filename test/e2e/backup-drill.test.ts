@@ -97,6 +97,7 @@ describe('the backup of a running service with a standby copy', function () {
   it('keeps its secret when the stack is removed', async () => {
     const { stderr } = await manager.trySkep('stack', 'rm', 'shop')
     assert.match(stderr, /secret restic is kept, because it opens the backups of volume data/)
+    await assert.rejects(manager.docker('stack', 'rm', 'shop'), /secret restic is kept/)
     await manager.skep('secret', 'rm', 'restic')
     await assert.rejects(manager.skep('volume', 'backups', 'data'), /secret restic not found: create it again/)
   })

@@ -112,9 +112,11 @@ class BackupJudge {
     { last, nodeId, schedule }: BackupRecord,
     backup: LastBackup,
   ): Promise<Fallback> {
-    const { repository, timeMs } = backup
+    const { repository, timeMs, secret } = backup
     const text = `backup in ${repository}`
     if (this.damaged.has(repository)) return { text: `${text}, which is damaged` }
+    if (secret !== '' && !this.tx.byName('secret', secret))
+      return { text: `${text}, whose secret ${secret} was removed` }
     const key = `${nodeId} ${homeId} ${repository}`
     if (repository.startsWith('/') && !this.doubts.has(key))
       this.doubts.set(key, this.findDoubt(nodeId, homeId, repository))

@@ -31,6 +31,7 @@ describe("the protection of a service's volume", () => {
       id: 'b',
       timeMs: manager.clock.nowMs() - 8.5 * 3_600_000,
     }
+    await control.createSecret({ name: 's', labels: {}, data: Buffer.from('RESTIC_PASSWORD=p') })
     await control.recordBackup({ nodeId: 'n1', volume: 'data', last })
     assert.match(await lossWith('share'), /^\d+ s$/)
     for (const id of ['n3', 'n2']) await standby.setState(id, 'down')
@@ -38,6 +39,8 @@ describe("the protection of a service's volume", () => {
       [await lossWith('share'), await lossWith('disk'), await lossWith('missing')],
       ['9 h', 'everything', 'everything'],
     )
+    await control.removeSecret('s')
+    assert.equal(await lossWith('share'), 'everything')
   })
 
   it('is reported as ended without its label, also after a rename, until it is turned off', async () => {
