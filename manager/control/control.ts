@@ -52,8 +52,8 @@ export function createControl(deps: ControlDeps): Control {
 
     listServices: async () => services.list(),
     getService: async (ref) => services.get(ref),
-    createService: async (spec, actor) => services.create(spec, actor),
-    updateService: async (id, version, spec, rollback, actor) => services.update(id, version, spec, rollback, actor),
+    createService: async (...request) => services.create(...request),
+    updateService: async (...request) => services.update(...request),
     promoteService: (ref) => services.promote(ref),
     runService: (ref) => services.run(ref),
     removeService: async (ref, actor) => services.remove(ref, actor),

@@ -54,13 +54,13 @@ export function withFeatureChecks(control: Control, store: Store): Control {
         checkManagersHave(store.view(), '0.2.0', 'a --subnet that only names a size')
       return control.createNetwork(spec)
     },
-    async createService(spec, actor) {
+    async createService(spec, ...rest) {
       check(spec)
-      return control.createService(spec, actor)
+      return control.createService(spec, ...rest)
     },
-    async updateService(id, version, spec, rollback, actor) {
+    async updateService(id, version, spec, rollback, ...rest) {
       if (!rollback) check(spec)
-      return control.updateService(id, version, spec, rollback, actor)
+      return control.updateService(id, version, spec, rollback, ...rest)
     },
   }
 }

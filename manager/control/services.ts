@@ -8,6 +8,7 @@ import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
+import { fileOfDeployed } from '../specs/replaced-services.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
 import type { Written } from '../specs/write-spec.js'
 import { updateAndRecord } from '../stacks/record.js'
@@ -30,12 +31,12 @@ export class ServiceControl {
     return resolve(this.deps.store.view(), 'service', ref)
   }
 
-  async create(spec: ServiceSpec, actor: Actor = unknownActor): Promise<WrittenService> {
+  async create(spec: ServiceSpec, actor: Actor = unknownActor, deployed: string[] = []): Promise<WrittenService> {
     const { ids } = this.deps
     const id = ids.objectId() as ServiceId
     const survey = await surveyVolumes(this.deps, [{ id, spec }])
     const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
-      const created = createService(tx, id, spec, origin)
+      const created = createService(tx, id, spec, { ...origin, file: fileOfDeployed(spec, deployed) })
       recordPresentVolumes(tx, survey.presentVolumes)
       return created
     })
@@ -48,6 +49,7 @@ export class ServiceControl {
     spec: ServiceSpec,
     rollback: boolean,
     actor: Actor = unknownActor,
+    deployed: string[] = [],
   ): Promise<WrittenService> {
     const { id, previousSpec = spec } = this.get(ref)
     const survey = await surveyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
@@ -58,7 +60,9 @@ export class ServiceControl {
         // A write that is under way has no version yet, so wait for its result.
         if (seen && stored.meta.version < 0 && tries < settlingTriesMax) return undefined
         const service = seen && version < stored.meta.version ? stored : madeFrom(stored, version)
-        return rollback ? rollBackService(tx, service, origin) : updateService(tx, service, spec, origin)
+        return rollback
+          ? rollBackService(tx, service, origin)
+          : updateService(tx, service, spec, { ...origin, file: fileOfDeployed(spec, deployed) })
       })
       if (written) return answerOf(written, survey)
     }

@@ -135,6 +135,7 @@ export class Scheduler implements LoopHandler {
       // Its volume policy or its number of replicas may have changed, also for services that share its volumes.
       const hasMounts = [spec, change.old?.spec].some((one) => one?.task.container?.mounts.length)
       if (hasMounts && (change.action === 'remove' || specVersion !== change.old?.specVersion)) this.retry(hasData)
+      else if (change.object.replaces?.names.length !== change.old?.replaces?.names.length) this.retry(hasData)
       // It may have become its turn.
       if (spec.before) this.retry(({ serviceId }) => serviceId === id)
       if (isAboutToWake(change.old ?? change.object) && (change.action === 'remove' || !isAboutToWake(change.object)))

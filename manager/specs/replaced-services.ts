@@ -20,11 +20,26 @@ export interface StackFile {
   services: ReadonlySet<string>
 }
 
+/** The part of its file that Docker's client has sent so far. */
+export function fileOfDeployed({ labels }: ServiceSpec, deployed: readonly string[]): StackFile | undefined {
+  const stack = labels[stackLabel]
+  return stack === undefined || deployed.length === 0 ? undefined : { stack, services: new Set(deployed) }
+}
+
+/** The file has this service after all, so its other services have not replaced it. */
+export function releaseSuccessors(tx: WriteTx, name: string, file: StackFile): void {
+  for (const { replaces, ...service } of tx.servicesReplacing(name)) {
+    if (!file.services.has(service.spec.name)) continue
+    const names = replaces?.names.filter((one) => one !== name) ?? []
+    tx.update('service', { ...service, ...(names.length > 0 && { replaces: { names } }) })
+  }
+}
+
 type Written = Pick<Service, 'id' | 'spec'>
 
 /**
  * Finds the services whose place a service takes when it begins to write to their data. Services of one stack file share
- * their data on purpose. Without the file, as from Docker's client, only the same program at the same path shows a
+ * their data on purpose. Without the file, or across stacks, only the same program at the same path shows a
  * rename. Outside stacks the user has named the volume by hand, and gets a warning.
  */
 export function findReplacedServices(
@@ -68,7 +83,7 @@ function isRenamedTwin(a: ServiceSpec, b: ServiceSpec): boolean {
   return isOfStack && deepEqual(a.task.container?.env.toSorted(), b.task.container?.env.toSorted())
 }
 
-/** Docker's client creates the services of one file within seconds, and usually before the first one runs. */
+/** Other clients create the services of one file within seconds, and usually before the first one runs. */
 function isJustCreated(tx: ReadTx, { id, meta }: Service, nowMs: number): boolean {
   return nowMs - meta.createdAtMs < (tx.tasksByService(id).some(hasStarted) ? 2_000 : 10_000)
 }

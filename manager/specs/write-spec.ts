@@ -10,7 +10,7 @@ import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
-import { findReplacedServices, type StackFile } from './replaced-services.js'
+import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
@@ -75,6 +75,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     nowMs,
     isRollback,
   })
+  if (file) releaseSuccessors(tx, admitted.spec.name, file)
   const replacing = names.length > 0 && { replaces: { names } }
   if ('service' in change) {
     const { replaces: _, ...service } = changed(tx, change, admitted, nowMs)

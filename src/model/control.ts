@@ -42,7 +42,8 @@ export interface Control {
 
   listServices(): Promise<Service[]>
   getService(ref: string): Promise<Service>
-  createService(spec: ServiceSpec, actor?: Actor): Promise<WrittenService>
+  /** `deployed` names the services that one `docker stack deploy` has sent so far, including this one. */
+  createService(spec: ServiceSpec, actor?: Actor, deployed?: string[]): Promise<WrittenService>
   /** `rollback` restores the previous spec instead of the given one. `registryAuthFrom` is reserved. */
   updateService(
     id: string,
@@ -50,6 +51,7 @@ export interface Control {
     spec: ServiceSpec,
     rollback: boolean,
     actor?: Actor,
+    deployed?: string[],
   ): Promise<WrittenService>
   /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. */
   runService(ref: string): Promise<Service>

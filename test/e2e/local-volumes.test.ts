@@ -113,6 +113,28 @@ describe('services with local volumes in a swarm', function () {
     assert.equal(await worker.docker('run', '--rm', '-v', `${kept}:/old`, 'busybox:latest', 'cat', '/old/rows'), 'row')
   })
 
+  it("holds back a service that Docker's client renames and changes, but not one that it adds", async () => {
+    const deploy = (...names: string[]): Promise<string> => {
+      const common = { image: 'busybox:latest', init: true, volumes: ['rows:/data'] }
+      const services = Object.fromEntries(
+        names.map((name) => [name, { ...common, command: ['sh', '-c', 'exec sleep 1d', name] }]),
+      )
+      const path = join(lab.folder, 'books.yml')
+      writeFileSync(path, JSON.stringify({ version: '3.8', services, volumes: { rows: {} } }))
+      return manager.docker('stack', 'deploy', '--resolve-image', 'never', '-c', path, 'books')
+    }
+    await deploy('db')
+    await deploy('db', 'worker')
+    await hostOf('books_worker')
+    await deploy('pg', 'worker')
+    await eventually('the renamed service waits', async () =>
+      (await manager.docker('service', 'ps', '--no-trunc', 'books_pg')).includes('waits for the service books_db'),
+    )
+    await manager.docker('service', 'rm', 'books_db')
+    await hostOf('books_pg')
+    await manager.docker('stack', 'rm', 'books')
+  })
+
   it("warns Docker's client of replicas that share a name", async () => {
     const { stderr } = await manager.tryDocker(...create('shared', '--replicas', '2'))
     assert.match(stderr, /the 2 replicas of shared share the name of the local volume shared/)

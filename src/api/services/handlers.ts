@@ -10,6 +10,7 @@ import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import { completeSpec, type CompletionDeps } from './completed-spec.js'
+import { noteDeployedService, noteServiceList } from './docker-deployments.js'
 import { decodeServiceSpec } from './empty-objects.js'
 import { encodeRun, encodeService, withDefaults } from './encode.js'
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
@@ -54,6 +55,7 @@ function serviceHandlers(deps: Deps) {
 
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
+    noteServiceList(exchange, filters)
     for (const mode of filters.get('mode')) {
       if (!Object.values(modeNames).some((one) => one === mode)) throw invalid(`invalid filter 'mode=${mode}'`)
     }
@@ -81,7 +83,7 @@ function serviceHandlers(deps: Deps) {
     const named = sent.name === '' ? { ...sent, name: randomName() } : sent
     const intent = { wasLookedUp: isLookedUp(exchange, sent), isRollback: false }
     const { spec, warnings } = await completeSpec(deps, named, undefined, intent)
-    const created = await control.createService(spec, exchange.actor)
+    const created = await control.createService(spec, exchange.actor, noteDeployedService(exchange, spec))
     warnings.push(...(created.warnings ?? []))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
     warnings.push(...(await volumeWarningsOf(control, created)))
@@ -113,7 +115,15 @@ function serviceHandlers(deps: Deps) {
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
     const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service, intent)
-    const updated = await control.updateService(service.id, version, wanted, intent.isRollback, exchange.actor)
+    const deployed = noteDeployedService(exchange, wanted)
+    const updated = await control.updateService(
+      service.id,
+      version,
+      wanted,
+      intent.isRollback,
+      exchange.actor,
+      deployed,
+    )
     warnings.push(...(updated.warnings ?? []))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))

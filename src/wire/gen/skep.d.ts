@@ -17756,6 +17756,9 @@ export namespace skep {
             /** CreateServiceRequest spec. */
             spec?: (skep.v1.ServiceSpec.$Properties|null);
 
+            /** CreateServiceRequest deployed. */
+            deployed: string[];
+
             /**
              * Creates a new CreateServiceRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -17790,6 +17793,9 @@ export namespace skep {
 
                 /** CreateServiceRequest spec */
                 spec?: (skep.v1.ServiceSpec.$Properties|null);
+
+                /** CreateServiceRequest deployed */
+                deployed?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17829,6 +17835,9 @@ export namespace skep {
 
             /** UpdateServiceRequest rollback. */
             rollback: boolean;
+
+            /** UpdateServiceRequest deployed. */
+            deployed: string[];
 
             /**
              * Creates a new UpdateServiceRequest instance using the specified properties.
@@ -17873,6 +17882,9 @@ export namespace skep {
 
                 /** UpdateServiceRequest rollback */
                 rollback?: (boolean|null);
+
+                /** UpdateServiceRequest deployed */
+                deployed?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

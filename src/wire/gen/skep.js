@@ -27332,6 +27332,7 @@ export const skep = $root.skep = (() => {
         v1.CreateServiceRequest = (function() {
 
             const CreateServiceRequest = function (properties) {
+                this.deployed = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -27339,6 +27340,7 @@ export const skep = $root.skep = (() => {
             };
 
             CreateServiceRequest.prototype.spec = null;
+            CreateServiceRequest.prototype.deployed = $util.emptyArray;
 
             CreateServiceRequest.create = function(properties) {
                 return new CreateServiceRequest(properties);
@@ -27353,6 +27355,9 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.spec != null)
                     $root.skep.v1.ServiceSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.deployed != null && message.deployed.length)
+                    for (let i = 0; i < message.deployed.length; ++i)
+                        writer.uint32(18).string(message.deployed[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27392,6 +27397,14 @@ export const skep = $root.skep = (() => {
                             message.spec = $root.skep.v1.ServiceSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.spec);
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.deployed && message.deployed.length))
+                                message.deployed = [];
+                            message.deployed.push(reader.stringVerify());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -27415,6 +27428,7 @@ export const skep = $root.skep = (() => {
         v1.UpdateServiceRequest = (function() {
 
             const UpdateServiceRequest = function (properties) {
+                this.deployed = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -27425,6 +27439,7 @@ export const skep = $root.skep = (() => {
             UpdateServiceRequest.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             UpdateServiceRequest.prototype.spec = null;
             UpdateServiceRequest.prototype.rollback = false;
+            UpdateServiceRequest.prototype.deployed = $util.emptyArray;
 
             UpdateServiceRequest.create = function(properties) {
                 return new UpdateServiceRequest(properties);
@@ -27445,6 +27460,9 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ServiceSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.rollback != null && message.rollback !== false)
                     writer.uint32(32).bool(message.rollback);
+                if (message.deployed != null && message.deployed.length)
+                    for (let i = 0; i < message.deployed.length; ++i)
+                        writer.uint32(42).string(message.deployed[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27509,6 +27527,14 @@ export const skep = $root.skep = (() => {
                                 message.rollback = value;
                             else
                                 delete message.rollback;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.deployed && message.deployed.length))
+                                message.deployed = [];
+                            message.deployed.push(reader.stringVerify());
                             continue;
                         }
                     }

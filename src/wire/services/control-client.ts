@@ -18,9 +18,9 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     listServices: () => all(client.listServices({})),
     getService: (ref) => client.getService({ ref }),
-    createService: (spec, actor) => client.createService({ spec }, { actor }),
-    updateService: (id, version, spec, rollback, actor) =>
-      client.updateService({ id, version, spec, rollback }, { actor }),
+    createService: (spec, actor, deployed = []) => client.createService({ spec, deployed }, { actor }),
+    updateService: (id, version, spec, rollback, actor, deployed = []) =>
+      client.updateService({ id, version, spec, rollback, deployed }, { actor }),
     runService: (ref) => client.runService({ ref }),
     createOneOff: (request, actor) => client.createOneOff(request, { actor }),
     renewOneOff: (id, start) => done(client.renewOneOff({ id, start })),

@@ -94,9 +94,13 @@ export const controlService = service('Control', {
 
   listServices: serverStream(emptyCodec, codec<ListPart<Service>>(skep.v1.ServicesPart), managers, readOnly),
   getService: get(serviceCodec),
-  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), writtenServiceCodec, managers),
+  createService: unary(
+    codec<{ spec: ServiceSpec; deployed: string[] }>(skep.v1.CreateServiceRequest),
+    writtenServiceCodec,
+    managers,
+  ),
   updateService: unary(
-    codec<UpdateRequest<ServiceSpec> & { rollback: boolean }>(skep.v1.UpdateServiceRequest),
+    codec<UpdateRequest<ServiceSpec> & { rollback: boolean; deployed: string[] }>(skep.v1.UpdateServiceRequest),
     writtenServiceCodec,
     managers,
   ),
@@ -235,9 +239,9 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listServices: () => parts(control.listServices()),
     getService: ({ ref }) => control.getService(ref),
-    createService: ({ spec }, { actor }) => control.createService(spec, actor),
-    updateService: ({ id, version, spec, rollback }, { actor }) =>
-      control.updateService(id, version, spec, rollback, actor),
+    createService: ({ spec, deployed }, { actor }) => control.createService(spec, actor, deployed),
+    updateService: ({ id, version, spec, rollback, deployed }, { actor }) =>
+      control.updateService(id, version, spec, rollback, actor, deployed),
     runService: ({ ref }) => control.runService(ref),
     createOneOff: (request, { actor }) => control.createOneOff(request, actor),
     renewOneOff: ({ id, start }) => done(control.renewOneOff(id, start)),

@@ -205,7 +205,30 @@ describe("a task's data", () => {
       assert.equal([...nodesOf('db'), ...nodesOf('postgres')].length, 1)
     })
 
-    it("has one writer with Docker's client too, until a label says that it is shared", async () => {
+    it("has one writer with another command, until Docker's client sends both services, in either order", async () => {
+      const db = specOf('db', [volume], inStack)
+      const renamed = specOf('postgres', [volume], { ...inStack, container: { args: ['-c', 'jit=off'] } })
+      await put(db)
+      for (const order of [
+        [db, renamed],
+        [renamed, db],
+      ]) {
+        await control.createService(renamed, undefined, ['postgres'])
+        await settle()
+        assert.match(waitOf('postgres'), /waits for the service db/)
+        const sent: string[] = []
+        for (const spec of order) {
+          const { id, meta } = await control.getService(spec.name)
+          sent.push(spec.name)
+          await control.updateService(id, meta.version, spec, false, undefined, sent)
+        }
+        await settle()
+        assert.deepEqual(nodesOf('postgres'), nodesOf('db'))
+        await remove('postgres')
+      }
+    })
+
+    it('has one writer with single requests too, until a label says that it is shared', async () => {
       await put(specOf('db', [volume], inStack))
       await put(specOf('postgres', [volume], { ...inStack, ...newImage }))
       assert.match(waitOf('postgres'), /waits for the service db/)
