@@ -28,7 +28,8 @@ export class VolumeGuard implements Disposable {
     for (const { name } of localVolumesOf(task)) {
       const obstacle = isFresh ? undefined : await this.examine(name)
       if (obstacle !== undefined) return obstacle
-      if (isFresh && (await contents.hasVanished(name))) await contents.confirm(name)
+      // A volume that is measured is more than a cache: another service keeps data in it, or it has copies.
+      if (isFresh && !contents.isMeasured(name) && (await contents.hasVanished(name))) await contents.confirm(name)
     }
     return undefined
   }

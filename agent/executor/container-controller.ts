@@ -2,21 +2,20 @@ import { unlessAborted } from '#base/abort.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
-import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { exitCodeUnknown, hostShutDown } from '#model/host-shutdown.js'
 import { buildFor } from '#model/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
-import type { ContainerData, Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
-import type { ContainerDataKeeper } from './container-data.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
 import { findImageVolumes } from './image-volumes.js'
+import { LocalData, type LocalDataDeps } from './local-data.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import type { ContainerSpec } from '#model/container-spec.js'
@@ -34,7 +33,7 @@ import {
 import { unhealthyText } from './unhealthy.js'
 
 /** Shared by all containers of tasks. */
-export interface ContainerDeps {
+export interface ContainerDeps extends LocalDataDeps {
   engine: TaskEngine
   execs: TaskExecs
   log: Logger
@@ -50,12 +49,6 @@ export interface ContainerDeps {
   volumes?: ClusterVolumes
   /** Why this node has no space for a new task. Undefined if it has. */
   spaceProblem?: () => Promise<string | undefined>
-  /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
-  volumeProblem?: (task: Task) => string | undefined
-  /** Why the task has to wait for a local volume. Undefined if it may start. */
-  volumeObstacle?: (task: Task) => Promise<string | undefined>
-  /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
-  data?: ContainerDataKeeper
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -87,13 +80,13 @@ export class ContainerController implements Controller {
   private pullProgress: string | undefined
   /** Why a routed port does not accept. Empty once that is over, to clear the task's status. */
   private portProblem: string | undefined
-  /** The mounts of a container do not change, so they are examined once. */
-  private examined: Promise<ContainerData | undefined> | undefined
+  private readonly data: LocalData
 
   constructor(
     private task: Task,
     private readonly deps: ContainerDeps,
   ) {
+    this.data = new LocalData(deps)
     this.name = containerName(task)
     this.id = task.status.container?.containerId
   }
@@ -119,9 +112,7 @@ export class ContainerController implements Controller {
     // The managers may have chosen this node before they heard of it.
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
-    await this.checkLocalVolumes()
-    const volumeProblem = this.deps.volumeProblem?.(this.task)
-    if (volumeProblem !== undefined) throw new TaskError(volumeProblem)
+    await this.data.checkBeforeCreate(this.task)
     const network = await attach(this.task, this.deps.networks)
     await this.ensureImage(spec, signal, (text) => {
       this.pullProgress = text
@@ -148,7 +139,7 @@ export class ContainerController implements Controller {
     const isNew = !hasRun(container)
     // The task names its container by now, but the start may have to wait for its turn.
     using pendingStart = isNew ? this.deps.engine.announceStart(id) : undefined
-    if (isNew) await this.checkLocalVolumes()
+    if (isNew) await this.data.checkBeforeStart(this.task)
     // The host may have restarted since the container was created. Then its files and mounts are gone.
     if (isNew && !this.hasFiles) {
       await mountVolumes(this.task, this.deps.volumes, signal)
@@ -182,7 +173,7 @@ export class ContainerController implements Controller {
     // The status of a task that an older release started lacks these fields.
     const reported = this.task.status.container
     if (reported && reported.imageVolume === undefined) changed()
-    else if (reported && !reported.data) void this.examine(container).then((data) => data && changed())
+    else if (reported && !reported.data) void this.data.examine(this.task, container).then((data) => data && changed())
     const ended = new AbortController()
     const either = AbortSignal.any([signal, ended.signal])
     using events = hasHealthCheck(container) ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
@@ -211,8 +202,9 @@ export class ContainerController implements Controller {
     if (stoppedWithHost || (!this.wasUp && exitCode === exitCodeUnknown)) return false
     try {
       await mountVolumes(this.task, volumes, signal)
+      await this.data.checkBeforeStart(this.task)
     } catch (thrown) {
-      // Since the daemon has started, no manager has said that the volume is still this node's.
+      // A volume has vanished, or no manager has said since the daemon's start that it is still this node's.
       if (thrown instanceof TemporaryError) return false
       throw thrown
     }
@@ -236,11 +228,7 @@ export class ContainerController implements Controller {
   }
 
   async remove(): Promise<void> {
-    const { slot, jobIteration, serviceAnnotations } = this.task
-    // A node does not know how many replicas a service has, so it takes each one for the only one.
-    const mayBeOnlyCopy = slot > 0 && jobIteration === undefined && volumePolicyOf(serviceAnnotations) !== 'fresh'
-    const container = mayBeOnlyCopy && this.deps.data ? await this.find() : undefined
-    if (container) await this.deps.data?.keepImageVolumes(container)
+    await this.data.keep(this.task, () => this.find())
     await ignoreErrors(
       ['notFound'],
       this.deps.engine.remove(this.id ?? this.name, { force: true, volumes: true, link: false }),
@@ -255,7 +243,7 @@ export class ContainerController implements Controller {
     const { Pid = 0, ExitCode = 0 } = container?.State ?? {}
     // After a failed start, there is only an exit code.
     if (!container || (!hasRun(container) && ExitCode === 0)) return {}
-    const data = this.task.status.container?.data ?? (await this.examine(container))
+    const data = this.task.status.container?.data ?? (await this.data.examine(this.task, container))
     return {
       container: {
         containerId: container.Id ?? '',
@@ -267,14 +255,6 @@ export class ContainerController implements Controller {
       ports: publishedPorts(this.task, container),
       ...(this.portProblem !== undefined && { err: this.portProblem }),
     }
-  }
-
-  private async examine(container: ContainerInspectResponse): Promise<ContainerData | undefined> {
-    this.examined ??= this.deps.data?.examine(this.task, this.deps.node(), container).catch((err: unknown) => {
-      this.deps.log.warn('cannot examine the bind mounts of a task', { task: this.task.id, err })
-      return undefined
-    })
-    return this.examined
   }
 
   /**
@@ -293,11 +273,6 @@ export class ContainerController implements Controller {
       if (endpoint?.IPAMConfig && lost.includes(endpoint.NetworkID ?? ''))
         await this.deps.engine.disconnectNetwork(container.Id ?? this.name, name)
     }
-  }
-
-  private async checkLocalVolumes(): Promise<void> {
-    const obstacle = await this.deps.volumeObstacle?.(this.task)
-    if (obstacle !== undefined) throw new TemporaryError(obstacle)
   }
 
   /** Writes the task's secrets and configs. Returns their paths on the host and in the container. */

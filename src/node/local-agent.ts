@@ -3,9 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { callController } from '#agent/data/csi/controller.js'
 import { DriverWatch } from '#agent/data/csi/driver-watch.js'
-import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { Dependencies } from '#agent/dependencies.js'
-import { ContainerDataKeeper } from '#agent/executor/container-data.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
 import { ChallengeServer, listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
@@ -60,8 +58,8 @@ import { HostWatch } from './host-watch.js'
 import { SwarmImages } from './images/swarm-images.js'
 import { MoveImages } from './move-images.js'
 import { SpaceWatch } from './space-watch.js'
+import { TaskDataParts } from './task-data-parts.js'
 import { TaskPuller } from './task-puller.js'
-import { VolumeTransfers } from './volume-transfers.js'
 
 interface LocalAgentDeps {
   parts: AgentHost
@@ -103,8 +101,7 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly host: HostWatch
   private readonly space: SpaceWatch
   private readonly storage: DriverWatch
-  private readonly transfers: VolumeTransfers
-  private readonly volumeGuard: VolumeGuard
+  private readonly data: TaskDataParts
   private readonly moveImages: MoveImages
   readonly copiedVolumes: CopiedVolumes
   private worker: Worker | undefined
@@ -200,19 +197,14 @@ export class LocalAgent implements AgentSide, Disposable {
       platform: { os: 'linux', architecture: machineName },
     })
     this.answers.set(questions.moveImage, (image) => this.moveImages.fetch(image))
-    this.transfers = new VolumeTransfers({
+    this.data = new TaskDataParts({
       ...deps,
       peers: this.peers,
-      isTask: (taskId) => this.worker?.has(taskId) ?? false,
+      answers: this.answers,
+      worker: () => this.worker,
+      swarm: () => this.swarm,
     })
-    this.answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
-    this.answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
-    this.volumeGuard = new VolumeGuard({
-      volumes: deps.parts.volumes,
-      reportMissing: async (missing) => this.swarm?.reportMissingVolume(missing) ?? { copies: '' },
-    })
-    this.answers.set(questions.volumeContents, (queries) => this.volumeGuard.report(queries))
-    this.copiedVolumes = this.transfers.copiedVolumes
+    this.copiedVolumes = this.data.transfers.copiedVolumes
     this.networks = {
       // Keep the order also across sessions.
       onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
@@ -240,7 +232,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.host.begin(swarm, this.deps.parts.events)
     this.space.begin(() => swarm.describeAgain())
     this.storage.begin(() => swarm.describeAgain())
-    this.transfers.begin(() => swarm.describeAgain())
+    this.data.transfers.begin(() => swarm.describeAgain())
     this.images.begin(() => swarm.imageTracker())
     this.worker = this.createWorker()
     this.worker.start()
@@ -274,7 +266,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.storage.end()
     this.moveImages.end()
     this.images.end()
-    await this.transfers.end()
+    await this.data.transfers.end()
     await this.proxy.end()
     await this.challenges.close()
     this.usage?.[Symbol.dispose]()
@@ -285,7 +277,7 @@ export class LocalAgent implements AgentSide, Disposable {
   [Symbol.dispose](): void {
     this.cluster[Symbol.dispose]()
     this.keptLogs[Symbol.dispose]()
-    this.volumeGuard[Symbol.dispose]()
+    this.data[Symbol.dispose]()
   }
 
   async clear(): Promise<void> {
@@ -297,7 +289,7 @@ export class LocalAgent implements AgentSide, Disposable {
     await worker.close()
     await this.keptLogs.clear()
     await this.deps.parts.clusterVolumes.clear()
-    await this.transfers.clear()
+    await this.data.transfers.clear()
     this.dataPath.end()
     this.host.end()
     this.space.end()
@@ -458,9 +450,7 @@ export class LocalAgent implements AgentSide, Disposable {
         routedPorts: new RoutedPorts({ tables: parts.networkTables, clock }),
         volumes: parts.clusterVolumes,
         spaceProblem: () => this.space.check(),
-        volumeObstacle: (task) => this.volumeGuard.findObstacle(task),
-        volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
-        data: new ContainerDataKeeper({ volumes: parts.volumes, files: parts.engine.context.files, clock, log }),
+        ...this.data.forExecutor,
         files: this.files,
         fileSource: dependencies,
         limit: new Semaphore(stepsAtOnce),

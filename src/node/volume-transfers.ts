@@ -9,7 +9,7 @@ import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { CopiedVolumes } from './copied-volumes.js'
 import { findRunningUsers } from './volume-users.js'
 
-interface VolumeTransfersDeps {
+export interface VolumeTransfersDeps {
   parts: AgentHost
   moments: VolumeMoments
   config: AgentSettings

@@ -21,7 +21,7 @@ import { surveyTree } from './tree-size.js'
 import type { FolderState, VolumeFiles } from './volume-files.js'
 import { localDriver, type VolumeRecord } from './volume-record.js'
 
-interface VolumeContentsDeps {
+export interface VolumeContentsDeps {
   /** Undefined unless the volume is a plain directory. */
   recordOf(name: string): VolumeRecord | undefined
   /** Stores what `decide` returns, if anything, while nothing else changes the volume. */
@@ -179,7 +179,8 @@ export class VolumeContents {
     const folder = record && (await files.inspectFolder(folderOf(name)))
     if (recordOf(name)?.createdMs !== record?.createdMs) return this.inspectFolder(name)
     const { content } = record ?? {}
-    const isReplaced = folder?.isEmpty && content?.isEmpty === false && content.folderId !== folder.id
+    const isStandIn = folder !== undefined && folder.id === record?.standInId
+    const isReplaced = isStandIn || (folder?.isEmpty && content?.isEmpty === false && content.folderId !== folder.id)
     if (record && (!folder || isReplaced)) this.vanished.add(name)
     else this.vanished.delete(name)
     return isReplaced ? undefined : folder

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { keptAsideLabel, keptUntilLabel } from '#model/data/kept-volume.js'
 import type { ContentHistory } from '#model/data/volume-loss.js'
 import { parseMountOptions } from './mount-options.js'
+import { MountFlag } from '../kernel/mount.js'
 
 export const localDriver = 'local'
 
@@ -14,6 +15,8 @@ export interface VolumeRecord {
   createdMs: number
   /** Set once it has been measured: for a service, a backup or a standby copy. */
   content?: ContentHistory & { folderId: string }
+  /** The id of the directory that containers have got in place of the one that has vanished. */
+  standInId?: string
   /** Of a volume that was set aside: its former name, and when it is removed. */
   keptAside?: { name: string; untilMs?: number }
 }
@@ -35,6 +38,12 @@ export function keptAsideLabels({ keptAside }: VolumeRecord): Record<string, str
 /** Whether the volume is unmounted after its last user. */
 export function needsMount(record: VolumeRecord): boolean {
   return record.driver !== localDriver || parseMountOptions(record.options) !== undefined
+}
+
+/** The host's path behind a volume with the option `o=bind`. */
+export function boundPathOf(record: VolumeRecord | undefined): string | undefined {
+  const mount = record?.driver === localDriver ? parseMountOptions(record.options) : undefined
+  return mount && (mount.flags & MountFlag.bind) !== 0 ? mount.device : undefined
 }
 
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/

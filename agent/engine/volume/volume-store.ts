@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs'
-import { rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rfc3339, type Clock } from '#base/clock.js'
 import {
@@ -21,18 +20,26 @@ import { parseCopyLabels } from '#model/data/copy-labels.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
+import { AbsentVolumes } from './absent-volumes.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { parseMountOptions } from './mount-options.js'
-import { lookupHost, mountVolume } from './mount-volume.js'
 import { addPluginDetails, addPluginVolumes, findPlugin, ignoreIfGone } from './plugin-volumes.js'
-import { VolumeContents } from './volume-contents.js'
+import { VolumeContents, type VolumeContentsDeps } from './volume-contents.js'
 import { volumeFilesHere, type VolumeFiles } from './volume-files.js'
 import type { VolumeFolder } from './volume-folder.js'
 import { VolumeHolders } from './volume-holders.js'
+import { VolumeMounts, type HeldVolume } from './volume-mounts.js'
 import { VolumePlugins } from './volume-plugins.js'
-import { checkVolumeName, keptAsideLabels, localDriver, needsMount, type VolumeRecord } from './volume-record.js'
+import {
+  boundPathOf,
+  checkVolumeName,
+  keptAsideLabels,
+  localDriver,
+  needsMount,
+  type VolumeRecord,
+} from './volume-record.js'
 import { VolumeRenames } from './volume-renames.js'
-import { isMounted, MountFlag } from '../kernel/mount.js'
+import { MountFlag } from '../kernel/mount.js'
 import { Plugins } from '../plugin-protocol/plugins.js'
 
 /** Docker's label for volumes that were created without a name. */
@@ -75,6 +82,8 @@ interface VolumeInfo {
  */
 export class VolumeStore {
   readonly contents: VolumeContents
+  readonly absent: AbsentVolumes
+  private readonly mounts: VolumeMounts
   private readonly bucket: Bucket<VolumeRecord>
   private readonly records = new Map<string, VolumeRecord>()
   private readonly holders: VolumeHolders
@@ -97,7 +106,7 @@ export class VolumeStore {
     for (const { key, value } of this.bucket.list()) this.records.set(key, value)
     this.holders = new VolumeHolders(store)
     this.locks = store.bucket('volume-locks')
-    this.contents = new VolumeContents({
+    const access: VolumeContentsDeps = {
       recordOf: (name) => (this.isPlainFolder(name) ? this.record(name) : undefined),
       change: (name, decide) =>
         this.changes.run(name, async () => {
@@ -108,7 +117,10 @@ export class VolumeStore {
       removals: store.bucket('volume-removals'),
       files,
       clock,
-    })
+    }
+    this.contents = new VolumeContents(access)
+    this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: this.records })
+    this.mounts = new VolumeMounts(this.holders, plugins, files, access.folderOf)
     this.renames = new VolumeRenames(root, store, {
       has: (name) => this.records.has(name),
       add: (name, record) => this.addRecord(name, record),
@@ -311,14 +323,6 @@ export class VolumeStore {
     return this.records.has(name)
   }
 
-  /** For a volume that is about to be created: a warning if one of its name was set aside here, as by a move. */
-  warnOfEmptyStart(name: string): string[] {
-    if (this.has(name) || ![...this.records.values()].some(({ keptAside }) => keptAside?.name === name)) return []
-    return [
-      `the volume ${name} starts empty, because this host has given it up: "skep volume copies ${name}" on a manager shows where its data is`,
-    ]
-  }
-
   /** Whether it is a directory in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean {
     const record = this.records.get(name)
@@ -327,9 +331,7 @@ export class VolumeStore {
 
   /** The host's path behind a volume with the option `o=bind`. */
   boundPathOf(name: string): string | undefined {
-    const record = this.records.get(name)
-    const mount = record?.driver === localDriver ? parseMountOptions(record.options) : undefined
-    return mount && (mount.flags & MountFlag.bind) !== 0 ? mount.device : undefined
+    return boundPathOf(this.records.get(name))
   }
 
   /** Whether only containers put files into it: a plain directory or a new tmpfs. Others may show files of the host. */
@@ -348,9 +350,15 @@ export class VolumeStore {
 
   /**
    * Runs `act` with the volume's directory while it is mounted for a container that has not acquired it. Sends no
-   * events.
+   * events. Throws `conflict` if the volume has vanished, because a copy of its stand-in could replace a good one.
    */
-  async use<T>(name: string, containerId: string, act: (folder: VolumeFolder) => Promise<T>): Promise<T> {
+  async use<T>(
+    name: string,
+    containerId: string,
+    act: (folder: VolumeFolder) => Promise<T>,
+    { acceptsStandIn = false } = {},
+  ): Promise<T> {
+    if (!acceptsStandIn) await this.contents.checkPresent(name)
     const { folder } = await this.hold(name, containerId)
     try {
       return await act(folder)
@@ -467,8 +475,7 @@ export class VolumeStore {
     const record = { driver: localDriver, options: {}, labels: {}, createdMs: former.createdMs, keptAside }
     return this.changes.run(name, async () => {
       const path = join(this.root, name)
-      if (await this.contents.hasVanished(name))
-        for (const folder of [this.folder(name), path]) await rmdir(folder).catch(() => undefined)
+      await this.absent.removeRemains(name)
       if (existsSync(path) || existsSync(join(this.root, newName)))
         await this.changes.run(newName, () => this.renames.run(newName, { from: name, record }))
       // Nothing is left of it, so it must not look like a copy.
@@ -491,11 +498,9 @@ export class VolumeStore {
     if (lock) throw conflict(`volume ${name} ${lock.reason}`)
   }
 
-  private async hold(
-    name: string,
-    containerId: string,
-  ): Promise<{ folder: VolumeFolder; isNew: boolean; driver: string }> {
+  private async hold(name: string, containerId: string): Promise<HeldVolume> {
     await this.lookUp(name)
+    if (!this.lockOf(name)) await this.absent.ensureStandIn(name)
     return this.changes.run(name, async () => {
       this.checkUnlocked(name)
       const record = this.record(name)
@@ -504,39 +509,13 @@ export class VolumeStore {
         await this.bucket.put(name, { ...record, keptAside: { name: record.keptAside.name } })
         delete record.keptAside.untilMs
       }
-      const isNew = this.holders.add(name, containerId)
-      // Save the user before the mount, so that a crash leaves no forgotten mount.
-      if (isNew && needsMount(record)) await this.holders.save(name)
-      try {
-        return { folder: await this.ensureMounted(name, record, containerId), isNew, driver: record.driver }
-      } catch (thrown) {
-        if (isNew) {
-          this.holders.remove(name, containerId)
-          if (needsMount(record)) await this.holders.save(name)
-        }
-        throw thrown
-      }
+      return this.mounts.hold(name, record, containerId)
     })
   }
 
   /** Returns the driver, or undefined if the container did not hold the volume. */
   private releaseHold(name: string, containerId: string): Promise<string | undefined> {
-    return this.changes.run(name, async () => {
-      const holders = this.holders.of(name)
-      if (!holders.includes(containerId)) return undefined
-      const record = this.records.get(name)
-      if (record && record.driver !== localDriver) {
-        // A volume that was removed by force is already unmounted.
-        await (
-          await findPlugin(this.plugins, record.driver, `unmount ${name}`).catch((thrown: unknown) =>
-            ignoreIfGone(thrown, true),
-          )
-        )?.unmount(name, containerId)
-      } else if (record && holders.length === 1 && needsMount(record)) await this.unmount(name)
-      this.holders.remove(name, containerId)
-      if (record && needsMount(record)) await this.holders.save(name)
-      return record?.driver ?? localDriver
-    })
+    return this.changes.run(name, () => this.mounts.release(name, this.records.get(name), containerId))
   }
 
   /** Containers that use it, running or not. */
@@ -556,7 +535,7 @@ export class VolumeStore {
         )
       )?.remove(name)
     else {
-      await this.unmount(name)
+      await this.mounts.unmount(name)
       await this.files.removeTree(join(this.root, name))
     }
     await this.removeRecord(name)
@@ -595,28 +574,6 @@ export class VolumeStore {
       Scope: 'local',
       Options: record.options,
     }
-  }
-
-  private async ensureMounted(name: string, record: VolumeRecord, containerId: string): Promise<VolumeFolder> {
-    if (record.driver !== localDriver)
-      return (await findPlugin(this.plugins, record.driver, `mount ${name}`)).mount(name, containerId)
-    const folder = this.folder(name)
-    const location = { root: folder, path: '' }
-    const wanted = parseMountOptions(record.options)
-    if (!wanted) await this.contents.checkPresent(name)
-    else if (!isMounted(folder)) {
-      await this.files.makeFolder(folder)
-      await mountVolume(wanted, folder, { files: this.files, lookup: lookupHost })
-    }
-    return location
-  }
-
-  /** The kernel's unwritten data for an unreachable server may delay this. The directory is already free then. */
-  private async unmount(name: string): Promise<void> {
-    const folder = this.folder(name)
-    await this.files.unmountAll(folder).catch((thrown: unknown) => {
-      if (kindOf(thrown) !== 'deadline' || isMounted(folder)) throw thrown
-    })
   }
 
   /** -1, which clients show as unknown, for a disk that does not answer. The others are still counted. */

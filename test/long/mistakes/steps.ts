@@ -127,7 +127,7 @@ export const steps = {
     const { disk, copiedMs } = await bootWithoutVolume(shop)
     shop.ledger.goBackTo(shop.volume, [])
     writeOffUncopied(shop, readRows(join(disk, '_data')), copiedMs)
-    assert.match(await shop.run(`volume confirm -f ${shop.volume}`), /is now an empty volume/)
+    assert.match(await shop.run(`volume confirm -f ${shop.volume}`), /is now a new volume/)
     await shop.waitForWriter()
     await shop.waitForStandbyCopy()
   },

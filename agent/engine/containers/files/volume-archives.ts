@@ -72,7 +72,7 @@ export class VolumeArchives {
     const id = `import-${ids.hexId().slice(0, 16)}`
     const [present, merged] = [volumes.folder(name), join(this.folderOf(id), '_data')]
     await volumes.inspect(name)
-    await volumes.contents.checkPresent(name)
+    if (!volumes.lockOf(name)) await volumes.absent.ensureStandIn(name)
     await this.checkImportable(name)
     await jobs.put(id, name)
     try {

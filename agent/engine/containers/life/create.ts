@@ -132,7 +132,7 @@ export async function createContainer(
   // Reserve the name at once, and save all records together. After a crash, files without a record are removed.
   const adding = context.store.add(record, temporary)
   adding.catch(() => undefined)
-  const ofVolumes = planned.flatMap(({ volume }) => (volume?.name ? context.volumes.warnOfEmptyStart(volume.name) : []))
+  const ofVolumes: string[] = []
   const undo: (() => Promise<unknown>)[] = [async () => context.store.delete(await adding)]
   try {
     undo.push(() => rm(context.paths.container(id), { recursive: true, force: true }))
@@ -141,6 +141,7 @@ export async function createContainer(
     await context.rootfs.prepare(id, image.chainId, { ephemeral: hostConfig.AutoRemove ?? false, temporary })
     const container = await adding
     for (const [index, mount] of planned.entries()) {
+      if (mount.volume?.name) ofVolumes.push(...(await context.volumes.absent.warnOfEmptyStart(mount.volume.name)))
       const made =
         mount.type === 'image'
           ? await makeImageMount(context, mount, `${id}-image-${index}`, limit)

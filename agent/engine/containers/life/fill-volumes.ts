@@ -39,7 +39,9 @@ async function fillFromRoot(
     for (const mount of waiting) {
       const { name = '' } = mount
       if (folderInImage(rootfs, mount))
-        await context.volumes.use(name, id, (folder) => fillVolume(context, mount, folder, rootfs))
+        await context.volumes.use(name, id, (folder) => fillVolume(context, mount, folder, rootfs), {
+          acceptsStandIn: true,
+        })
       mount.copyUp = false
     }
   } finally {

@@ -77,8 +77,8 @@ export interface VolumeProvider {
   }): Promise<VolumeInfo>
   /** Mounts it for a container and returns the directory. May be repeated. Throws `notFound`. */
   acquire(name: string, containerId: string, mountPoint?: VolumeMountPoint): Promise<VolumeFolder>
-  /** For a volume that is about to be created: a warning if one of its name was set aside here. */
-  warnOfEmptyStart(name: string): string[]
+  /** Warns a new container of a volume that has vanished, or was set aside here. */
+  readonly absent: { warnOfEmptyStart(name: string): Promise<string[]> }
   /** Whether it is a directory in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean
   /** Whether only containers put files into it, so that it cannot show files of the host. */
@@ -89,7 +89,12 @@ export interface VolumeProvider {
    * Runs `act` with its directory while it is mounted for a container that has not acquired it. Sends no events. Throws
    * `notFound`.
    */
-  use<T>(name: string, containerId: string, act: (folder: VolumeFolder) => Promise<T>): Promise<T>
+  use<T>(
+    name: string,
+    containerId: string,
+    act: (folder: VolumeFolder) => Promise<T>,
+    options: { acceptsStandIn: true },
+  ): Promise<T>
   /** Keeps a plugin's volume mounted until the result is disposed, also if its container ends. Does nothing for others. */
   keepMounted(name: string): Promise<AsyncDisposable>
   /**

@@ -19,7 +19,7 @@ export const confirm = verb({
   name: 'confirm',
   summary: 'Accept that a volume has vanished, or has lost most of its content',
   details: [
-    'A volume that has vanished is created again, empty, and its tasks start. Its backups stay.',
+    'A volume that has vanished is created again, with only what containers have written since. Its tasks start, and its backups stay.',
     'After a loss of content, the problem ends, and the last backup from before expires like any other.',
     'A standby copy from before stays until you remove it. On a manager, the volume may be on any node.',
   ].join('\n'),
@@ -43,7 +43,11 @@ export const confirm = verb({
     if (!flags.force && !(await askYesNo(context, question)))
       throw new ExitError(1, `the loss of ${volume} was not confirmed. Answer "y", or give --force`)
     const { Vanished: isNew } = await api.volumes.confirmLoss(volume)
-    say(isNew ? `${volume} is now an empty volume.` : `${volume} goes on with its present content.`)
+    say(
+      isNew
+        ? `${volume} is now a new volume, without the data that has vanished.`
+        : `${volume} goes on with its present content.`,
+    )
   },
 })
 

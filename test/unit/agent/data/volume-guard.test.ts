@@ -66,12 +66,19 @@ describe("the guard of a task's volumes", () => {
   afterEach(() => rmSync(root, { recursive: true }))
 
   for (const path of ['volumes', `volumes/${name}`, `volumes/${name}/_data`])
-    it(`holds tasks and containers back while the disk at ${path} is not mounted`, async () => {
+    it(`holds tasks and copies back, but no other container, while the disk at ${path} is not mounted`, async () => {
       takeAway(path)
       mkdirSync(join(root, path, 'lost+found'), { recursive: true })
       boot()
       assert.match(await findObstacle(), /last seen with 2MB, has vanished .* Or take the backup\. .*volume confirm/)
-      await assert.rejects(volumes.acquire(name, 'c1'), /has vanished/)
+      assert.match((await volumes.absent.warnOfEmptyStart(name)).join(), /has vanished/)
+      writeFileSync(join((await volumes.acquire(name, 'c1')).root, 'new-database'), Buffer.alloc(2e6))
+      boot()
+      assert.match(await findObstacle(), /has vanished/)
+      await assert.rejects(
+        volumes.use(name, 'backup', async () => undefined),
+        /has vanished/,
+      )
       assert.deepEqual(await listProblems(), ['volume-vanished'])
       rmSync(join(root, path), { recursive: true })
       renameSync(join(root, 'disk'), join(root, path))
@@ -102,7 +109,15 @@ describe("the guard of a task's volumes", () => {
     assert.deepEqual([await findObstacle(), volumes.has(name)], ['', false])
   })
 
+  it('takes the policy fresh of one service for no consent to the loss of the data of another', async () => {
+    takeAway()
+    assert.equal(await findObstacle({ 'skep.volume-policy': 'fresh' }), '')
+    assert.match(await findObstacle(), /has vanished/)
+  })
+
   it('lets a cache start empty', async () => {
+    await volumes.remove(name, false)
+    await volumes.ensure({ name })
     takeAway()
     assert.deepEqual([await findObstacle({ 'skep.volume-policy': 'fresh' }), await listProblems()], ['', []])
     await volumes.acquire(name, 'c1')
@@ -118,9 +133,9 @@ describe("the guard of a task's volumes", () => {
   })
 
   it('warns a container that would get an empty volume in place of one that has moved away', async () => {
-    assert.deepEqual([volumes.warnOfEmptyStart(name), volumes.warnOfEmptyStart('new')], [[], []])
+    for (const one of [name, 'new']) assert.deepEqual(await volumes.absent.warnOfEmptyStart(one), [])
     await volumes.setAside(name, 'old')
-    assert.match(volumes.warnOfEmptyStart(name).join(), /starts empty/)
+    assert.match((await volumes.absent.warnOfEmptyStart(name)).join(), /starts empty/)
   })
 
   it('notices the loss of a volume with backups that has only just arrived', async () => {

@@ -1,0 +1,64 @@
+import type { Logger } from '#base/log.js'
+import { isLocalVolumeMount } from '#model/data/local-volumes.js'
+import type { ContainerInspectResponse } from '#model/engine-api/container.js'
+import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
+import type { ContainerData, Task } from '#model/task.js'
+import { mayHaveOnlyCopy, type ContainerDataKeeper } from './container-data.js'
+import { TaskError, TemporaryError } from './controller.js'
+
+export interface LocalDataDeps {
+  /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
+  volumeProblem?: (task: Task) => string | undefined
+  /** Why the task has to wait for a local volume. Undefined if it may start. */
+  volumeObstacle?: (task: Task) => Promise<string | undefined>
+  /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
+  data?: ContainerDataKeeper
+}
+
+/** The steps in the life of one task that concern its data on this node. */
+export class LocalData {
+  /** The mounts of a container do not change, so they are examined once. */
+  private examined: Promise<ContainerData | undefined> | undefined
+
+  constructor(private readonly deps: LocalDataDeps & { log: Logger; node: () => TemplateNode }) {}
+
+  /** Also throws `TaskError` if the data is on another node. */
+  async checkBeforeCreate(task: Task): Promise<void> {
+    await this.checkBeforeStart(task)
+    const problem = this.deps.volumeProblem?.(task)
+    if (problem !== undefined) throw new TaskError(problem)
+  }
+
+  /** Throws `TemporaryError` while the task has to wait for a volume. */
+  async checkBeforeStart(task: Task): Promise<void> {
+    const obstacle = await this.deps.volumeObstacle?.(withNodeVolumeNames(task, this.deps.node()))
+    if (obstacle !== undefined) throw new TemporaryError(obstacle)
+  }
+
+  async examine(task: Task, container: ContainerInspectResponse): Promise<ContainerData | undefined> {
+    const { data, node, log } = this.deps
+    this.examined ??= data?.examine(task, node(), container).catch((err: unknown) => {
+      log.warn('cannot examine the bind mounts of a task', { task: task.id, err })
+      return undefined
+    })
+    return this.examined
+  }
+
+  /** Call it before removing the container. */
+  async keep(task: Task, find: () => Promise<ContainerInspectResponse | undefined>): Promise<void> {
+    const container = this.deps.data && mayHaveOnlyCopy(task) ? await find() : undefined
+    if (container) await this.deps.data?.keepImageVolumes(container)
+  }
+}
+
+/** A volume such as `data-{{.Node.Hostname}}` ties no task to a node, but on its node it outlives the tasks. */
+function withNodeVolumeNames(task: Task, node: TemplateNode): Task {
+  const { container } = task.spec
+  if (!container) return task
+  const mounts = container.mounts.map((mount) =>
+    isLocalVolumeMount(mount) && mount.source.includes('.Node.')
+      ? { ...mount, source: fillIn(mount.source, taskTemplateValues(task, node)) }
+      : mount,
+  )
+  return { ...task, spec: { ...task.spec, container: { ...container, mounts } } }
+}

@@ -1,0 +1,45 @@
+import { VolumeGuard } from '#agent/data/volume-guard.js'
+import { ContainerDataKeeper } from '#agent/executor/container-data.js'
+import type { LocalDataDeps } from '#agent/executor/local-data.js'
+import type { Worker } from '#agent/worker.js'
+import type { Answers } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { SwarmAccess } from './agent-side.js'
+import { VolumeTransfers, type VolumeTransfersDeps } from './volume-transfers.js'
+
+interface TaskDataDeps extends Omit<VolumeTransfersDeps, 'isTask'> {
+  answers: Answers
+  /** Both are undefined outside a swarm. */
+  worker(): Worker | undefined
+  swarm(): SwarmAccess | undefined
+}
+
+/** Connects the parts that guard and copy the data of this node's tasks to the executor and the managers. */
+export class TaskDataParts implements Disposable {
+  readonly transfers: VolumeTransfers
+  readonly forExecutor: LocalDataDeps
+  private readonly guard: VolumeGuard
+
+  constructor(deps: TaskDataDeps) {
+    const { answers, clock, log } = deps
+    const { volumes, engine } = deps.parts
+    this.transfers = new VolumeTransfers({ ...deps, isTask: (taskId) => deps.worker()?.has(taskId) ?? false })
+    this.guard = new VolumeGuard({
+      volumes,
+      reportMissing: async (missing) => deps.swarm()?.reportMissingVolume(missing) ?? { copies: '' },
+    })
+    const keeper = new ContainerDataKeeper({ volumes, files: engine.context.files, clock, log })
+    answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
+    answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
+    answers.set(questions.volumeContents, (queries) => this.guard.report(queries))
+    this.forExecutor = {
+      volumeObstacle: (task) => this.guard.findObstacle(task),
+      volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
+      data: keeper,
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.guard[Symbol.dispose]()
+  }
+}
