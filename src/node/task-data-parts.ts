@@ -1,5 +1,5 @@
 import { VolumeGuard } from '#agent/data/volume-guard.js'
-import { ContainerDataKeeper } from '#agent/executor/container-data.js'
+import { ContainerDataKeeper, mayHaveOnlyCopy } from '#agent/executor/container-data.js'
 import type { LocalDataDeps } from '#agent/executor/local-data.js'
 import type { Worker } from '#agent/worker.js'
 import type { Answers } from '#model/questions/question.js'
@@ -29,6 +29,14 @@ export class TaskDataParts implements Disposable {
       reportMissing: async (missing) => deps.swarm()?.reportMissingVolume(missing) ?? { copies: '' },
     })
     const keeper = new ContainerDataKeeper({ volumes, files: engine.context.files, clock, log })
+    // The container of a replaced task stays for the history, where `system prune --volumes` finds it.
+    engine.context.saveVolumes = async ({ id }) => {
+      const task = deps
+        .worker()
+        ?.tasks()
+        .find(({ status }) => status.container?.containerId === id)
+      if (task && mayHaveOnlyCopy(task)) await keeper.keepImageVolumes(await engine.inspect(id, { size: false }))
+    }
     answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
     answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     answers.set(questions.volumeContents, (queries) => this.guard.report(queries))

@@ -113,6 +113,24 @@ describe('services with local volumes in a swarm', function () {
     assert.equal(await worker.docker('run', '--rm', '-v', `${kept}:/old`, 'busybox:latest', 'cat', '/old/rows'), 'row')
   })
 
+  it("keeps the image's volume of a replaced task through a prune", async () => {
+    const worker = lab.host(2)
+    await manager.docker('create', '--name', 'origin', 'busybox:latest', 'true')
+    await manager.docker('commit', '-c', 'VOLUME /rows', 'origin', 'journal:1')
+    const flags = ['-d', '--no-resolve-image', '--init', '--name', 'journal', '--constraint', 'node.hostname==h2']
+    await manager.skep('service', 'create', ...flags, 'journal:1', 'sleep', '1d')
+    await hostOf('journal')
+    await manager.skep('service', 'exec', 'journal', 'touch', '/rows/one')
+    await manager.docker('service', 'update', '-d', '--force', 'journal')
+    await eventually('the task is replaced', async () => {
+      const states = (await tasks(manager, 'journal')).map(({ Status }) => Status.State)
+      return states.includes('shutdown') && states.includes('running')
+    })
+    await worker.docker('system', 'prune', '-f', '--volumes')
+    assert.match(await worker.docker('volume', 'ls', '-q'), /journal-rows\.old-/)
+    await manager.docker('service', 'rm', 'journal')
+  })
+
   it("holds back a service that Docker's client renames and changes, but not one that it adds", async () => {
     const deploy = (...names: string[]): Promise<string> => {
       const common = { image: 'busybox:latest', init: true, volumes: ['rows:/data'] }

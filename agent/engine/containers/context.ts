@@ -135,6 +135,8 @@ export interface EngineContext {
   exitWatch: ExitWatch
   background: Background
   logs: ContainerLogs
+  /** Lets the agent save the anonymous volumes of a container that is being removed. */
+  saveVolumes?: (record: ContainerRecord) => Promise<void>
   logPlugins: LogPlugins
   observer: EngineObserver
   stats: StatsSampler

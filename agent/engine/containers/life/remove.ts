@@ -29,6 +29,7 @@ export async function removeContainer(
   try {
     const hadExit = !container.isTakenDown
     const { written } = await tearDown(context, container)
+    if (container.record.mounts.some(({ anonymous }) => anonymous)) await context.saveVolumes?.(container.record)
     if (options.volumes) await removeVolumes(context, container)
     // After the mark, a daemon that starts would delete the log.
     context.logs.handOver(container)
