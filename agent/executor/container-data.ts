@@ -6,7 +6,6 @@ import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asideName, keptUntilLabel } from '#model/data/kept-volume.js'
 import { imageVolumesMax } from '#model/data/task-data.js'
-import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 import type { ContainerData, Task } from '#model/task.js'
@@ -23,11 +22,6 @@ interface KeeperDeps {
   files: Pick<UserFiles, 'isOnOwnDisk' | 'diskUsage'>
   clock: Clock
   log: Logger
-}
-
-/** A node does not know how many replicas a service has, so it takes each one for the only one. */
-export function mayHaveOnlyCopy({ slot, jobIteration, serviceAnnotations }: Task): boolean {
-  return slot > 0 && jobIteration === undefined && volumePolicyOf(serviceAnnotations) !== 'fresh'
 }
 
 /** Finds the data that a task's spec does not show, and keeps the image's volumes when the container goes. */

@@ -1,9 +1,10 @@
 import type { Logger } from '#base/log.js'
 import { isLocalVolumeMount } from '#model/data/local-volumes.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 import type { ContainerData, Task } from '#model/task.js'
-import { mayHaveOnlyCopy, type ContainerDataKeeper } from './container-data.js'
+import type { ContainerDataKeeper } from './container-data.js'
 import { TaskError, TemporaryError } from './controller.js'
 
 export interface LocalDataDeps {
@@ -49,6 +50,11 @@ export class LocalData {
     const container = this.deps.data && mayHaveOnlyCopy(task) ? await find() : undefined
     if (container) await this.deps.data?.keepImageVolumes(container)
   }
+}
+
+/** A node does not know how many replicas a service has, so it takes each one for the only one. */
+export function mayHaveOnlyCopy({ slot, jobIteration, serviceAnnotations }: Task): boolean {
+  return slot > 0 && jobIteration === undefined && volumePolicyOf(serviceAnnotations) !== 'fresh'
 }
 
 /** A volume such as `data-{{.Node.Hostname}}` ties no task to a node, but on its node it outlives the tasks. */

@@ -1,6 +1,6 @@
 import { VolumeGuard } from '#agent/data/volume-guard.js'
-import { ContainerDataKeeper, mayHaveOnlyCopy } from '#agent/executor/container-data.js'
-import type { LocalDataDeps } from '#agent/executor/local-data.js'
+import { ContainerDataKeeper } from '#agent/executor/container-data.js'
+import { mayHaveOnlyCopy, type LocalDataDeps } from '#agent/executor/local-data.js'
 import type { Worker } from '#agent/worker.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
