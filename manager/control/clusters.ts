@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { checkApiConfig } from '#model/api-port.js'
 import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
@@ -9,6 +10,7 @@ import { parseCertificate, splitPem } from '#pki/root-ca.js'
 import { useRelease } from '../store/releases.js'
 import { rebalanceSince } from '#model/rebalance.js'
 import { stacksFeature, stacksSince } from '#model/stack-record.js'
+import { nextApiCa, useApiPort } from './api-port.js'
 import type { ControlDeps } from './deps.js'
 import { httpSettingsFeature } from './features.js'
 import { checkProxyPorts, useNewerHttpSettings } from './http-routes.js'
@@ -41,6 +43,7 @@ export class ClusterControl {
     validateCluster(before.spec, spec)
     // Creating keys takes time, so the transaction begins afterwards.
     const rootCa = await nextRootCa(before, spec, this.deps.clock.nowMs())
+    const apiCa = await nextApiCa(this.deps.store.view(), before, spec, this.deps.clock.nowMs())
     return this.deps.store.update((tx) => {
       const cluster = clusterOf(tx)
       if (cluster.meta.version !== before.meta.version) throw new StatusError('outOfSequence', 'update out of sequence')
@@ -57,6 +60,7 @@ export class ClusterControl {
             manager: rotate.managerToken ? mint() : joinTokens.manager,
           },
         },
+        ...(apiCa && { apiCa }),
         unlockKeys: this.unlockKeys(cluster, spec, rotate.managerUnlockKey),
       }
       tx.update('cluster', madeFrom(changed, version))
@@ -65,6 +69,7 @@ export class ClusterControl {
       if (spec.rebalance === 'auto') useRelease(tx, rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) useRelease(tx, stacksSince, stacksFeature)
       if (spec.cleanup !== cluster.spec.cleanup) useRelease(tx, cleanupSince, cleanupSetting)
+      useApiPort(tx, cluster.spec, spec)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')
     })
@@ -103,6 +108,7 @@ function validateCluster(current: ClusterSpec, spec: ClusterSpec): void {
     )
   }
   if (spec.http) checkHttpConfig(spec.http)
+  checkApiConfig(spec)
   for (const pem of splitPem(spec.http?.acmeRootPem ?? '')) parseCertificate(pem)
   for (const { protocol, url, caCertPem } of spec.ca.externalCas) {
     if (protocol !== 'cfssl') throw invalid(`external CA ${url}: unknown protocol "${protocol}": use cfssl`)

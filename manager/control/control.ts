@@ -22,6 +22,7 @@ import { planDrain } from '../data/moves/plan.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
+import { UserControl } from '../users/user-control.js'
 
 /**
  * The control API on the leader. It checks requests against the store and writes them there. Loops that watch the store
@@ -38,6 +39,7 @@ export function createControl(deps: ControlDeps): Control {
   const volumes = new VolumeControl(deps)
   const moves = new VolumeMoveControl(deps)
   const alerts = new AlertControl(deps)
+  const users = new UserControl(deps)
   const { store, clock } = deps
   const read = <T>(steps: Steps<T>): Promise<T> => runSteps(steps, clock, () => store.nextTurn())
   const isHeld = (digest: string): boolean => deps.images.holdersOf(digest).length > 0
@@ -75,6 +77,13 @@ export function createControl(deps: ControlDeps): Control {
     getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),
     getRevision: (stack, number) =>
       read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
+
+    listUsers: async () => store.view().list('user'),
+    createUser: (user, actor) => users.create(user, actor),
+    inviteUser: (request, actor) => users.invite(request, actor),
+    updateUser: (change, actor) => users.update(change, actor),
+    removeUser: (name, actor) => users.remove(name, actor),
+    redeemInvitation: (redemption) => users.redeem(redemption),
 
     getAlerts: async () => alerts.overview(),
     addAlertChannel: (spec) => alerts.add(spec),

@@ -8,6 +8,7 @@ import { rebalanceSince } from '#model/rebalance.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stacksFeature, stacksSince } from '#model/stack-record.js'
 import { isSizeRequest } from '#model/subnet.js'
+import { apiPortFeature, usersFeature, usersSince } from '#model/user.js'
 import { rebalanceCommand, rebalanceSetting } from '../activities/balance/requests.js'
 import { cronjobFeature } from '../activities/schedules/cronjob-setting.js'
 import { featuresOf } from '../specs/features.js'
@@ -30,12 +31,17 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       if (spec.http) checkManagersHave(store.view(), httpRoutesSince, httpSettingsFeature)
       const httpSetting = newerSettingOf(spec.http)
       if (httpSetting) checkManagersHave(store.view(), httpOptionsSince, httpSetting)
+      if (spec.api) checkManagersHave(store.view(), usersSince, apiPortFeature)
       if (spec.swarmCronjob) checkManagersHave(store.view(), schedulesSince, cronjobFeature)
       if (spec.rebalance === 'auto') checkManagersHave(store.view(), rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) checkManagersHave(store.view(), stacksSince, stacksFeature)
       if (spec.cleanup && spec.cleanup !== store.view().list('cluster')[0]?.spec.cleanup)
         checkManagersHave(store.view(), cleanupSince, cleanupSetting)
       return control.updateCluster(version, spec, rotate)
+    },
+    async createUser(user, actor) {
+      checkManagersHave(store.view(), usersSince, usersFeature)
+      return control.createUser(user, actor)
     },
     async rebalance() {
       checkManagersHave(store.view(), rebalanceSince, rebalanceCommand)

@@ -1,6 +1,7 @@
 import { invalid, StatusError } from '#base/errors.js'
 import { givenUpPorts, PublishMode, type PortConfig, type Service, type TaskSpec } from '#model/service.js'
 import type { ReadTx } from '../store/store.js'
+import { apiPortIn } from '../users/rules/api-addresses.js'
 import { finalSpecOf, forEach, listing, once, type Check, type CheckContext } from './check.js'
 
 /** An update keeps the name and the mode. */
@@ -70,6 +71,9 @@ export const checkPorts: Check = listing(function* ({ endpoint }, context) {
   const { tx, id } = context
   const wanted = (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0)
   if (wanted.length === 0) return
+  const apiPort = apiPortIn(tx)
+  if (wanted.some(({ publishedPort, protocol }) => publishedPort === apiPort && protocol === 'tcp'))
+    yield `port '${apiPort}' is the API port, on which the managers serve users: publish another port`
   const numbers = new Set(wanted.map(({ publishedPort }) => publishedPort))
   const isWanted = ({ publishedPort }: PortConfig): boolean => numbers.has(publishedPort)
   for (const service of tx.list('service')) {

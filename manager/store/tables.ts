@@ -18,6 +18,7 @@ import type { Service, TaskSpec } from '#model/service.js'
 import type { Stack, StackEntry } from '#model/stack-record.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
+import type { User } from '#model/user.js'
 import type { Volume } from '#model/volume.js'
 import type { skep } from '#wire/gen/skep.js'
 import { storedTask } from './stored-task.js'
@@ -200,6 +201,7 @@ const tables = {
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),
   alertSilence: table<AlertSilence>(),
   alert: table<Alert>(),
+  user: table<User>(),
   event: table<StoredEvent>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 

@@ -24,6 +24,7 @@ export const restoreSteps: readonly RestoreStep[] = [
   orphanTasks,
   noteRotation,
   noteAlerts,
+  withdrawInvitations,
 ]
 
 /** The old nodes stay, so that they can return with their ids and volumes. */
@@ -94,6 +95,16 @@ function noteAlerts(tx: WriteTx): string[] {
   return [
     `This swarm sends alerts and heartbeats to the channels of the old one: ${names.join(', ')}. ` +
       'If it is only a copy for a test, remove them with "skep alert rm".',
+  ]
+}
+
+/** An invitation may have been used since the backup, and must not work a second time. */
+function withdrawInvitations(tx: WriteTx): string[] {
+  const users = tx.list('user')
+  if (users.length === 0) return []
+  for (const user of users) tx.update('user', { ...user, invitations: [] })
+  return [
+    'Users and keys that were removed after the backup work again: check "skep user ls". Invitations are withdrawn.',
   ]
 }
 

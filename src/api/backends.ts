@@ -12,6 +12,7 @@ import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SwarmBackupsBackend } from './swarm/backups.js'
 import type { SystemBackend } from './system/backend.js'
+import type { UsersBackend } from './users/backend.js'
 import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
 import type { BackupsBackend } from './volumes/backups-backend.js'
@@ -38,6 +39,7 @@ export interface Backends {
   system: SystemBackend
   events: EventsBackend
   remote: RemoteBackend
+  users: UsersBackend
 }
 
 /** Other needs of the handlers, such as time and randomness. */

@@ -3,10 +3,11 @@ import { PassThrough, type Duplex, type Readable } from 'node:stream'
 import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
 import { invalid, StatusError } from '#base/errors.js'
 import { discardedBytesMax, readJson } from './body.js'
-import { userOf, usersOfManagers } from './connection-user.js'
+import { actorOn, rightsOn, userOf, usersOfManagers } from './connection-user.js'
 import type { Actor } from '#model/actor.js'
 import type { ApiUser } from '#model/api-user.js'
 import type { Check } from '#model/json-check.js'
+import type { Rights } from '#model/user.js'
 import { Query } from './query.js'
 import type { Review } from './review.js'
 import { splitVersion, type ApiVersion } from './versions.js'
@@ -76,8 +77,12 @@ export class Exchange {
   }
 
   get actor(): Actor {
-    const { user } = this.user
-    return user === undefined ? { kind: 'socket' } : { kind: 'tls', name: user }
+    return actorOn(this.request.socket)
+  }
+
+  /** See `rightsOn`. */
+  get rights(): Rights {
+    return rightsOn(this.request.socket)
   }
 
   /** The same object for all requests of a connection. */

@@ -4,6 +4,7 @@ import { invalid } from '#base/errors.js'
 import type { ApiUser } from '#model/api-user.js'
 import { credentialsHeader } from '#model/data/volume-backup.js'
 import { passphraseHeader } from '#model/swarm-backup.js'
+import { redeemPath } from '#model/user-json.js'
 import { isJsonType, jsonBytesMax, readBody } from './body.js'
 import { userOf } from './connection-user.js'
 import type { Transport } from './exchange.js'
@@ -116,10 +117,11 @@ function publicHeaders(headers: OutgoingHttpHeaders): Record<string, string> {
   )
 }
 
-/** A body with a password. */
+/** A body with a password or an invitation's secret. */
 function isLogin(uri: string): boolean {
   try {
-    return splitVersion(uri.split('?')[0] ?? '').path.startsWith('/auth')
+    const { path } = splitVersion(uri.split('?')[0] ?? '')
+    return path.startsWith('/auth') || path === redeemPath
   } catch {
     // A version that is refused anyway.
     return true

@@ -26,6 +26,7 @@ import { systemRoutes } from './system/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
 import { LoggedTasks } from './tasks/logged-tasks.js'
 import { traceRoutes } from './trace/handlers.js'
+import { userRoutes } from './users/handlers.js'
 import { volumeArchiveRoutes } from './volumes/archives.js'
 import { volumeBackupRoutes } from './volumes/backups.js'
 import { volumeRoutes } from './volumes/handlers.js'
@@ -50,6 +51,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...swarmRoutes(deps),
     ...rebalanceRoutes(deps),
     ...alertRoutes(deps),
+    ...userRoutes(deps),
     ...swarmBackupRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps, loggedTasks),

@@ -5,7 +5,7 @@ import {
   type Server,
   type ServerOptions,
 } from 'node:http'
-import { createServer as createHttpsServer } from 'node:https'
+import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https'
 import { Socket, type AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
@@ -14,7 +14,7 @@ import { StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.
 import type { Logger } from '#base/log.js'
 import type { ApiUser } from '#model/api-user.js'
 import { headErrorHeader } from '#model/engine-api/extensions.js'
-import { usersOfManagers } from './connection-user.js'
+import { isUserConnection, usersOfManagers } from './connection-user.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
 import { chooseProtocol, isHttp2Start, releaseHttp2 } from './http2-connection.js'
@@ -25,6 +25,8 @@ import { Router, type Match } from './router.js'
 import { cleanUri } from './unambiguous-request.js'
 import { bodyBeforeUpgrade } from './upgrade-body.js'
 import { requestClass, upgradeAfterHeaders } from './upgrade-request.js'
+import type { UsersBackend } from './users/backend.js'
+import { Strangers } from './users/strangers.js'
 import { apiVersionMax, splitVersion, writtenFor, type ApiVersion } from './versions.js'
 
 /** PEM texts. With `clientCa`, clients need a certificate from it (`--tlsverify`). */
@@ -32,6 +34,13 @@ export interface TlsFiles {
   cert: string
   key: string
   clientCa?: string
+}
+
+/** The open API port. */
+export interface UserListener {
+  replaceCertificate: (tls: TlsFiles) => void
+  /** Also closes its connections. */
+  close: () => void
 }
 
 interface ApiServerOptions {
@@ -50,6 +59,7 @@ interface ApiServerOptions {
 
 /** How long a client may keep its side of a finished hijacked connection open. */
 const lingerMs = 10_000
+const keepAliveAfterMs = 60_000
 /** Docker's answer to plain HTTP on a TLS port. */
 const plainHttpAnswer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n'
 
@@ -66,9 +76,11 @@ export class ApiServer {
   private readonly headers: Record<string, string>
   /** The routes with `atOnce`. */
   private readonly quickRoutes: readonly Route[]
+  private readonly strangers: Strangers
 
   constructor(private readonly options: ApiServerOptions) {
     this.router = new Router(options.routes)
+    this.strangers = new Strangers(options.clock)
     this.quickRoutes = options.routes.filter(({ atOnce }) => atOnce)
     this.headers = {
       'Api-Version': apiVersionMax,
@@ -88,6 +100,29 @@ export class ApiServer {
     return typeof bound === 'object' && bound !== null ? bound.port : 0
   }
 
+  /** Serves the API port, on which a client has the rights of the user whose key it shows. */
+  async listenForUsers(at: { host: string; port: number }, tls: TlsFiles, users: UsersBackend): Promise<UserListener> {
+    const server = this.create(tls, true) as HttpsServer
+    const sockets = new Set<Socket>()
+    server.on('connection', (socket: Socket) => {
+      if (this.closing) return void socket.destroy()
+      sockets.add(socket.once('close', () => sockets.delete(socket)))
+      // Users' machines vanish without closing their connections.
+      this.strangers.add(socket.setKeepAlive(true, keepAliveAfterMs))
+    })
+    // A connection without a user would be an admin's, so this comes before HTTP sees it.
+    server.prependListener('secureConnection', (socket: TLSSocket) => this.strangers.identify(socket, users))
+    await listenOn(server, { kind: 'tcp', ...at })
+    this.options.logger.info(`API listens for users on ${describe({ kind: 'tcp', ...at })}`)
+    return {
+      replaceCertificate: ({ cert, key }) => server.setSecureContext({ cert, key, ca: [], minVersion: 'TLSv1.2' }),
+      close: () => {
+        server.close()
+        for (const socket of sockets) socket.destroy()
+      },
+    }
+  }
+
   /** Serves a connection that a manager has opened for a user. Its requests concern only this host. */
   serveManager(connection: Duplex, user: ApiUser): void {
     if (this.closing) return void connection.destroy()
@@ -105,7 +140,7 @@ export class ApiServer {
     await Promise.all(closed)
   }
 
-  private create(tls: TlsFiles | undefined): Server {
+  private create(tls: TlsFiles | undefined, asksForKey = false): Server {
     const options: ServerOptions = {
       // Clients of unix sockets send unusual Host headers or none.
       requireHostHeader: false,
@@ -124,7 +159,7 @@ export class ApiServer {
           ALPNCallback: ({ protocols }) => chooseProtocol(protocols),
           // Without a list, even an empty one, Node.js loads its own, which no client is verified with.
           ...(tls.clientCa === undefined
-            ? { ca: [] }
+            ? { ca: [], requestCert: asksForKey, rejectUnauthorized: false }
             : { ca: tls.clientCa, requestCert: true, rejectUnauthorized: true }),
         })
       : createHttpServer(options)
@@ -136,12 +171,15 @@ export class ApiServer {
       this.accept(socket)
     })
     server.on('request', (request, response) => {
-      if (!this.answerAtOnce(request, response)) void this.serve(request, response, { body: request })
+      const admitted = this.admit(request, response)
+      if (admitted || !this.answerAtOnce(request, response))
+        void this.serve(request, response, { body: request }, admitted)
     })
     server.on('checkContinue', (request, response) => {
       const isLater = this.routeOf(request)?.asksForBody ?? false
       if (!isLater) response.writeContinue()
-      void this.serve(request, response, isLater ? bodyWhenUsed(request, response) : { body: request })
+      const transport = isLater ? bodyWhenUsed(request, response) : { body: request }
+      void this.serve(request, response, transport, this.admit(request, response))
     })
     server.on('upgrade', (request, socket, head) => void this.serveConnection(request, socket, head))
     server.on('clientError', (thrown, socket) => {
@@ -156,6 +194,13 @@ export class ApiServer {
       else socket.destroy()
     })
     return server
+  }
+
+  /** Undefined if the request is let in at once. `serve` waits for the others, and answers a refusal. */
+  private admit(request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
+    const admitted = isUserConnection(request.socket) ? this.strangers.admit(request, response) : undefined
+    admitted?.catch(() => undefined)
+    return admitted
   }
 
   private accept(socket: Duplex): void {
@@ -202,7 +247,9 @@ export class ApiServer {
 
   private async serveGrpc(serve: (connection: Duplex) => Promise<void>, socket: Duplex): Promise<void> {
     const { reviewer } = this.options
+    socket.on('error', () => undefined)
     try {
+      if (isUserConnection(socket)) await this.strangers.admitConnection(socket)
       if (reviewer?.isActive) await reviewer.request(grpcRequest(socket))
       await serve(socket)
     } catch (err) {
@@ -221,8 +268,12 @@ export class ApiServer {
     const { upgrade, expect } = request.headers
     if (expect?.toLowerCase() === '100-continue') socket.write('HTTP/1.1 100 Continue\r\n\r\n')
     try {
-      const body = await bodyBeforeUpgrade(request.headers, socket, head)
-      await this.serve(request, response, { body, connection: { socket, ...(upgrade !== undefined && { upgrade }) } })
+      // The body of a refused request is not read.
+      const admitted = this.admit(request, response)
+      const isRefused = admitted && (await Promise.allSettled([admitted]))[0].status === 'rejected'
+      const body = await bodyBeforeUpgrade(isRefused ? {} : request.headers, socket, head)
+      const connection = { socket, ...(upgrade !== undefined && { upgrade }) }
+      await this.serve(request, response, { body, connection }, admitted)
     } catch (thrown) {
       this.options.logger.debug('a request broke off', { err: thrown })
       if (socket.writable) await this.answerError(thrown, undefined, response, request.url ?? '/')
@@ -249,7 +300,12 @@ export class ApiServer {
     return true
   }
 
-  private async serve(request: IncomingMessage, response: ServerResponse, given: Transport): Promise<void> {
+  private async serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    given: Transport,
+    admitted: Promise<void> | undefined,
+  ): Promise<void> {
     const startedMs = this.options.clock.monotonicMs()
     const abort = new AbortController()
     this.aborts.add(abort)
@@ -267,6 +323,7 @@ export class ApiServer {
     let exchange: Exchange | undefined
     let review: Review | undefined
     try {
+      if (admitted) await admitted
       const asked = splitVersion(path, this.options.apiVersionMin)
       const match = this.router.find(method, asked.path)
       let transport = given

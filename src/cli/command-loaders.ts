@@ -18,6 +18,7 @@ const nouns: Readonly<Record<string, () => Promise<Noun>>> = {
   stack: async () => (await import('./commands/stack/noun.js')).stack,
   swarm: async () => (await import('./commands/swarm/noun.js')).swarm,
   system: async () => (await import('./commands/system/noun.js')).system,
+  user: async () => (await import('./commands/user/noun.js')).user,
   volume: async () => (await import('./commands/volume/noun.js')).volume,
 }
 
@@ -31,6 +32,7 @@ const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
   ps: async () => topLevelVerb('container', (await import('./commands/container/ls.js')).ls),
   run: async () => topLevelVerb('container', (await import('./commands/container/run.js')).run),
   version: async () => (await import('./commands/system/version.js')).version,
+  whoami: async () => (await import('./commands/user/whoami.js')).whoami,
 }
 
 /** The nouns of other verbs that can be called without them. */

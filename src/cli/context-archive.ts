@@ -6,6 +6,7 @@ import { entryPath, TarReader } from '#base/tar/reader.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
 import { parseHost } from '#client/host.js'
 import { tlsParts, type TlsMaterial } from '#client/config/contexts/tls-material.js'
+import * as json from '#model/json-check.js'
 
 /** An exported context, without paths on this host, and with its certificates as PEM. */
 export interface PortableContext {
@@ -14,6 +15,7 @@ export interface PortableContext {
   host: string
   skipVerify: boolean
   tls: TlsMaterial
+  managers?: readonly string[] | undefined
 }
 
 /** The most that is read of an archive, as in docker. */
@@ -21,10 +23,10 @@ const archiveBytesMax = 10 * 1024 * 1024
 const tlsFolder = 'tls/docker/'
 
 /** A context in docker's format: a tar of `meta.json` and `tls/docker/{ca,cert,key}.pem`. */
-export function packContext({ name, description, host, skipVerify, tls }: PortableContext): Readable {
+export function packContext({ name, description, host, skipVerify, tls, managers }: PortableContext): Readable {
   const meta = {
     Name: name,
-    Metadata: description === '' ? {} : { Description: description },
+    Metadata: { ...(description !== '' && { Description: description }), ...(managers && { SkepManagers: managers }) },
     Endpoints: { docker: { Host: host, SkipTLSVerify: skipVerify } },
   }
   const mtimeSeconds = Date.now() / 1000
@@ -91,7 +93,9 @@ function metadataOf(text: string | undefined, hasTls: boolean): Omit<PortableCon
     throw invalid('invalid context: meta.json does not say where the daemon is, as Endpoints.docker.Host')
   }
   parseHost(host, hasTls)
-  return { name, description, host, skipVerify: skip }
+  const listed = at(at(meta, 'Metadata'), 'SkepManagers')
+  const managers = listed === undefined ? undefined : json.listOf(json.text)(listed, 'Metadata.SkepManagers')
+  return { name, description, host, skipVerify: skip, ...(managers && { managers }) }
 }
 
 function at(value: unknown, key: string): unknown {

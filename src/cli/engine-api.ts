@@ -4,11 +4,12 @@ import { createSharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
 
 /** The API that a command talks to. `node` is the value of `--node`. */
-export function createEngineApi({ host, tls }: Endpoint, node: string | undefined): EngineApi {
+export function createEngineApi({ host, tls, dial }: Endpoint, node: string | undefined): EngineApi {
   const apiVersion = process.env['DOCKER_API_VERSION']
   return new EngineApi(
     new Client({
       host,
+      dial,
       dialSsh: createSharedSshDialer(),
       reusesSessions: true,
       ...(tls && { tls }),

@@ -20,12 +20,14 @@ import { dashboard } from './commands/system/dashboard.js'
 import { inspect } from './commands/system/inspect.js'
 import { system } from './commands/system/noun.js'
 import { version } from './commands/system/version.js'
+import { user } from './commands/user/noun.js'
+import { whoami } from './commands/user/whoami.js'
 import { volume } from './commands/volume/noun.js'
 import { completion } from './completion/entries.js'
 import type { Section } from './program.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
-const cluster: Noun[] = [alert, config, http, node, secret, service, stack, swarm]
+const cluster: Noun[] = [alert, config, http, node, secret, service, stack, swarm, user]
 const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
   dashboard,
@@ -35,6 +37,7 @@ const shorthands: Verb[] = [
   portForward,
   search,
   version,
+  whoami,
 ]
 /** The first commands that people need, in that order. */
 const commonNames = [

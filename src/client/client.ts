@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
+import type { Duplex } from 'node:stream'
 import { invalid, StatusError } from '#base/errors.js'
 import { HttpClient, type CallOptions, type ClientTls, type HijackedConnection, type SshDialer } from './http.js'
 import { parseHost } from './host.js'
@@ -16,6 +17,8 @@ export interface ClientOptions {
   /** Keeps SSH connections open between requests, which only suits a process that ends with `process.exit`. */
   reusesSessions?: boolean
   tls?: ClientTls
+  /** Makes every connection instead of `host`: a user's context chooses among the managers. */
+  dial?: (() => Promise<Duplex>) | undefined
   /** Sets the version (`DOCKER_API_VERSION`). Otherwise the daemon is asked once. */
   apiVersion?: string
   /** The name or id of a node to use instead, through the manager at `host`. */
@@ -33,7 +36,7 @@ export class Client {
   constructor(private readonly options: ClientOptions) {
     const { tls, dialSsh, node } = options
     const host = parseHost(options.host, tls !== undefined)
-    const direct = new HttpClient(host, tls, dialSsh)
+    const direct = new HttpClient(host, tls, dialSsh, options.dial)
     this.http = node === undefined ? direct : new HttpClient(host, tls, dialSsh, () => connectNode(direct, node))
     if (options.reusesSessions) this.http.reuseSessions()
     this.version = options.apiVersion

@@ -15,6 +15,7 @@ import { StacksClient } from './stacks.js'
 import { SwarmBackupsClient } from './swarm-backups.js'
 import { NodesClient, SwarmClient, TasksClient } from './swarm.js'
 import { SystemClient } from './system.js'
+import { UsersClient } from './users.js'
 import { VolumesClient } from './volumes.js'
 
 /** The Engine API of one daemon, with typed calls for each noun. Connects on the first call. */
@@ -39,6 +40,7 @@ export class EngineApi {
   readonly configs: ConfigsClient
   readonly plans: PlansClient
   readonly system: SystemClient
+  readonly users: UsersClient
 
   constructor(private readonly client: Client) {
     this.alerts = new AlertsClient(client)
@@ -61,6 +63,7 @@ export class EngineApi {
     this.configs = new ConfigsClient(client)
     this.plans = new PlansClient(client)
     this.system = new SystemClient(client)
+    this.users = new UsersClient(client)
   }
 
   /** The Engine API of a node, by its name or id, through this daemon, which has to be a manager. */

@@ -63,13 +63,13 @@ export class HttpClient {
     private readonly host: Host,
     private readonly tls: ClientTls | undefined,
     private readonly dialSsh?: SshDialer,
-    /** Makes every connection, if the daemon is reached through another. */
-    private readonly dialNode?: () => Promise<Duplex>,
+    /** Makes every connection, if the daemon is reached through another, or chosen among several. */
+    private readonly dial?: () => Promise<Duplex>,
   ) {}
 
   /** Over SSH, reads of JSON share their connections from now on. The process no longer ends by itself. */
   reuseSessions(): void {
-    if (this.host.kind === 'ssh' && !this.dialNode) this.sessions ??= new ReusedSessions(() => this.connection())
+    if (this.host.kind === 'ssh' && !this.dial) this.sessions ??= new ReusedSessions(() => this.connection())
   }
 
   /** Sends a request and returns the answer once its headers arrive. Throws for 4xx and 5xx. */
@@ -128,14 +128,15 @@ export class HttpClient {
   }
 
   /** An unused connection. Rejects like a call. */
-  async connection(): Promise<Duplex> {
+  async connection(signal?: AbortSignal): Promise<Duplex> {
     const { host, tls } = this
-    if (this.dialNode) return this.dialNode()
+    if (this.dial) return this.dial()
     if (host.kind === 'ssh') return this.ssh(host)
     const secured = tls && host.kind === 'tcp'
     const target = {
       ...(host.kind === 'unix' ? { path: host.path } : { host: host.hostname, port: host.port }),
       allowHalfOpen: true,
+      ...(signal && { signal }),
     }
     const socket: Socket = secured
       ? process.getBuiltinModule('node:tls').connect({
@@ -164,7 +165,7 @@ export class HttpClient {
     // A daemon that refuses early would close the connection while we write, and its answer would be lost.
     if (options.stream) headers['Connection'] = 'keep-alive'
     if (options.stream && options.whenAsked) headers['Expect'] = '100-continue'
-    const target = `${this.host.kind === 'tcp' && !this.dialNode ? this.host.basePath : ''}${path}${queryText(options.query)}`
+    const target = `${this.host.kind === 'tcp' && !this.dial ? this.host.basePath : ''}${path}${queryText(options.query)}`
     const common: RequestOptions = {
       method,
       path: target,
@@ -174,7 +175,7 @@ export class HttpClient {
     }
     const { host } = this
     if (agent) return httpRequest({ ...common, host: 'localhost', agent })
-    if (this.dialNode || host.kind === 'ssh') {
+    if (this.dial || host.kind === 'ssh') {
       const { agent: _none, ...call } = common
       const createConnection: RequestOptions['createConnection'] = (_options, done) => {
         this.connection().then(

@@ -4,6 +4,7 @@ import type { ServiceSpec, SwarmSpec } from '#model/engine-api/swarm.js'
 import type { SystemVersion } from '#model/engine-api/system.js'
 import { firstRelease, isAtLeast } from '#model/release.js'
 import { featuresIn, labelSetsOfJson, type Feature } from '#model/settings/settings.js'
+import { apiPortFeature, usersSince } from '#model/user.js'
 import type { Client } from './client.js'
 
 /** Throws `unsupported` if the daemon would store one of the service's labels without acting on it. */
@@ -20,6 +21,7 @@ export function checkDaemonKnowsSwarm(client: Client, { Skep: settings }: SwarmS
   }
   const features = Object.entries(isUsed).flatMap(([name, used]) => (used ? [{ name, since: '0.2.0' }] : []))
   if (settings?.Cleanup === 'auto') features.unshift({ name: `${cleanupSetting} auto`, since: cleanupSince })
+  if (settings?.API) features.unshift({ name: apiPortFeature, since: usersSince })
   return checkDaemonKnows(client, features)
 }
 

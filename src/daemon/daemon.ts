@@ -58,6 +58,7 @@ import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
+import { DaemonUsers } from './users/daemon-users.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { EventReader } from '#manager/history/event-reader.js'
@@ -148,13 +149,22 @@ export async function startDaemon(
     const agent = scope.use(new LocalAgent({ parts, moments, config, clock, rng, log }))
     const clusterEvents = new EventReader(clock)
     const id = await engineId(config['data-root'], () => ids.hexId())
-    const swarm = new SwarmNode({
+    const users = new DaemonUsers({
+      swarm: () => swarm,
+      outside: parts.outside,
+      clock,
+      log: log.child({ part: 'api' }),
+    })
+    const swarm: SwarmNode = new SwarmNode({
       dataRoot: config['data-root'],
       engineId: id,
       agent,
       tunnelServices: () => tunnelServices(config, opened.server),
       defaultAdvertiseAddress: config['swarm-default-advertise-addr'] ?? '',
-      onManager: (manager, signal) => clusterEvents.follow(manager, signal),
+      onManager: (manager, signal) => {
+        clusterEvents.follow(manager, signal)
+        users.follow(manager, signal)
+      },
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
@@ -255,6 +265,7 @@ export async function startDaemon(
       schedules,
       swarmSchedule,
       proxy: agent.proxy,
+      users,
       clock,
     })
     const selfCheck = scope.use(
@@ -296,6 +307,7 @@ export async function startDaemon(
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock),
       swarmBackups,
+      users,
       serviceImages: new ImagePinner({
         manager: () => localManager(swarm),
         findHere: (name) => findNamedImage(parts.images.store, name),
@@ -329,6 +341,7 @@ export async function startDaemon(
     opened.server = server
     const tls = await tlsFiles(config)
     for (const address of addresses) await server.listen(address, tls)
+    users.serveWith(server)
     if (config['metrics-addr'] !== undefined) {
       const served = scope.use(await serveMetrics(parseMetricsAddress(config['metrics-addr']), () => metrics.read()))
       log.info('metrics are served', { port: served.port })

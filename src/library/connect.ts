@@ -34,9 +34,9 @@ const dialSsh = createSharedSshDialer({ retriesRefusal: true })
  * certificates that cannot be read.
  */
 export function connect(options: ConnectOptions = {}): Skep {
-  const { host, tls } = endpoint(options)
+  const { host, tls, dial } = endpoint(options)
   const apiVersion = process.env['DOCKER_API_VERSION']
-  const client = new Client({ host, dialSsh, ...(tls && { tls }), ...(apiVersion && { apiVersion }) })
+  const client = new Client({ host, dial, dialSsh, ...(tls && { tls }), ...(apiVersion && { apiVersion }) })
   const api = new EngineApi(client)
   return {
     containers: containers(api),

@@ -4,15 +4,18 @@ export type Actor =
   | { kind: 'socket' }
   /** A client with a TLS certificate, by its common name. */
   | { kind: 'tls'; name: string }
+  /** A user of the swarm, with a key or over ssh. */
+  | { kind: 'user'; name: string }
   /** One of the leader's loops. */
   | { kind: 'loop'; name: string }
-  /** The request came through a manager of an older release. */
+  /** The request came through a manager of an older release, or with a key that the swarm does not know. */
   | { kind: 'unknown' }
 
 export const unknownActor: Actor = { kind: 'unknown' }
 
 /** For sentences such as `update by TLS client ci`. */
 export function describeActor(actor: Actor): string {
+  if (actor.kind === 'user') return `user ${actor.name}`
   if (actor.kind === 'tls') return `TLS client ${actor.name}`
   if (actor.kind === 'loop') return `the leader (${actor.name})`
   return actor.kind === 'socket' ? "a client of the daemon's socket" : 'an unknown client'

@@ -3,7 +3,7 @@ import { httpConfig } from './http-settings.js'
 import type { ClusterId, NodeId } from './ids.js'
 import { annotations, driver, type Meta } from './object.js'
 import type { RebalanceRequest } from './rebalance.js'
-import { count, flag, int64, listOf, oneOf, options, positive, text, wordOf, type Kind } from './schema/kinds.js'
+import { count, flag, int64, listOf, oneOf, options, positive, text, texts, wordOf, type Kind } from './schema/kinds.js'
 import { field, message, optional, type ModelOf } from './schema/message.js'
 import { stackHistoryLimitMax } from './stack-record.js'
 
@@ -108,6 +108,16 @@ export const clusterSpec = message('ClusterSpec', {
    * `auto`. Absent if nobody has chosen yet, which acts as `off`.
    */
   cleanup: optional(13, 'Skep.Cleanup', oneOf('auto', 'off')),
+  api: optional(
+    14,
+    'Skep.API',
+    message('ApiConfig', {
+      /** The TLS port on which managers serve users. 0 while it is closed. */
+      port: field(1, 'Port', count, { always: true }),
+      /** Names and IP addresses by which users reach managers, besides the advertised ones. */
+      addresses: field(2, 'Addresses', texts),
+    }),
+  ),
 })
 export interface ClusterSpec extends ModelOf<typeof clusterSpec.fields> {}
 
@@ -135,6 +145,8 @@ export interface Cluster {
    */
   scheduleHold?: { isHeld: boolean; changedAtMs: number }
   rebalanceRequest?: RebalanceRequest
+  /** Signs the certificates of the API port. Absent until that is first opened. */
+  apiCa?: { certPem: string; keyPem: string }
 }
 
 export interface RootCa {

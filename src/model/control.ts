@@ -15,6 +15,7 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { RevisionDetails, StackDetails } from './stack-history.js'
 import type { Task } from './task.js'
+import type { InvitationRequest, NewUser, Redemption, User, UserChange } from './user.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
 /** Selects tasks that match all given fields. */
@@ -90,6 +91,15 @@ export interface Control {
   testAlertChannel(name: string): Promise<void>
   /** See `AlertSilence` for the targets. A duration of 0 ends the silence. */
   silenceAlerts(target: string, durationMs: number): Promise<void>
+
+  listUsers(): Promise<User[]>
+  /** Returns an invitation, which is empty while the API port is closed. See `rightsLeaseMs` for when changes resolve. */
+  createUser(user: NewUser, actor: Actor | undefined): Promise<string>
+  inviteUser(request: InvitationRequest, actor: Actor | undefined): Promise<string>
+  updateUser(change: UserChange, actor: Actor | undefined): Promise<void>
+  removeUser(name: string, actor: Actor | undefined): Promise<void>
+  /** Returns the key's certificate in PEM. Throws `unauthorized` for an unknown, used or expired invitation. */
+  redeemInvitation(redemption: Redemption): Promise<string>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>

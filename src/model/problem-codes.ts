@@ -318,6 +318,12 @@ export const problemCodes = {
     meaning: 'A volume is kept aside, because another node went on with a copy.',
     remedy: 'take from it what you need, then remove it with "skep volume rm"',
   },
+  'api-port-failed': {
+    section: 'host',
+    check: 'API port',
+    meaning: 'A manager cannot open the port on which it serves users.',
+    remedy: 'stop the program that has the port, or choose another with "skep swarm update --api-port PORT"',
+  },
   'membership-broken': {
     section: 'host',
     check: 'swarm',

@@ -26,11 +26,11 @@ export function rootValidity(nowMs: number): { notBefore: Date; notAfter: Date }
 }
 
 /** A new root for a cluster: ECDSA on P-256, self-signed, valid for 20 years. */
-export async function createRootCa(nowMs: number): Promise<SigningCa> {
+export async function createRootCa(nowMs: number, commonName = 'swarm-ca'): Promise<SigningCa> {
   const library = await x509()
   const keys = await generateKeyPair()
   const certificate = await library.X509CertificateGenerator.createSelfSigned({
-    name: 'CN=swarm-ca',
+    name: `CN=${commonName}`,
     keys,
     ...rootValidity(nowMs),
     signingAlgorithm,

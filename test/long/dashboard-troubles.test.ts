@@ -1,11 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
-import { execOk } from '#sys/exec.js'
 import { startLab } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
@@ -14,6 +13,7 @@ import { backupToolOrSkip } from '../support/backup-tools.js'
 import { openDashboard } from '../support/dashboard.js'
 import { issueCertificate } from '../support/issue-certificate.js'
 import { Relay } from '../support/relay.js'
+import { serveSsh } from '../support/ssh-server.js'
 
 const hourMs = 3_600_000
 
@@ -105,28 +105,11 @@ describe('the dashboard on bad days', function () {
   })
 
   it('logs in once over SSH', async function () {
-    const sshd = backupToolOrSkip(this, 'sshd')
-    const directory = join(lab.folder, 'ssh')
-    const at = (name: string): string => join(directory, name)
-    mkdirSync(directory)
-    for (const name of ['client', 'server'])
-      await execOk('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', at(name)])
-    const files = {
-      passwd: 'nobody:x:65534:65534::/:/bin/sh',
-      sshd_config: `HostKey ${at('server')}\nAuthorizedKeysFile ${at('client.pub')}\nStrictModes no
-ForceCommand ${process.execPath} ${join(programsFolder, 'skep')} -H unix://${other.socketPath} system dial-stdio`,
-      // As root, sshd needs a user and a directory of its own. The capability lets it reach this checkout and the socket.
-      serve: `#!/bin/sh\necho login >>${at('logins')}\nmount --bind ${at('passwd')} /etc/passwd
-exec setpriv --reuid 65534 --inh-caps +dac_override --ambient-caps +dac_override ${sshd} -i -f ${at('sshd_config')}`,
-      config: `IdentityFile ${at('client')}\nUserKnownHostsFile ${at('known')}\nStrictHostKeyChecking accept-new
-ProxyCommand unshare --mount ${at('serve')}`,
-      ssh: `#!/bin/sh\nPATH='${process.env['PATH']}' exec ssh -F ${at('config')} "$@"`,
-    }
-    for (const [name, text] of Object.entries(files)) writeFileSync(at(name), `${text}\n`, { mode: 0o755 })
-    const env = { PATH: `${directory}:${process.env['PATH']}` }
+    const command = `${process.execPath} ${join(programsFolder, 'skep')} -H unix://${other.socketPath} system dial-stdio`
+    const { env, readLogins } = await serveSsh(join(lab.folder, 'ssh'), backupToolOrSkip(this, 'sshd'), command)
     await using session = await openDashboard('ssh://nobody@far.test', { env })
     await waitForText(session.page, /^Live$/)
     await waitForText(session.page, '0 services')
-    assert.equal(readFileSync(at('logins'), 'utf8'), 'login\n')
+    assert.equal(readLogins(), 'login\n')
   })
 })

@@ -561,6 +561,7 @@ export function fakeDeps(): FakeDeps {
     },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
+    users: { openSession: noState, listAddresses: () => [] },
     swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
       hasOwn: () => false,

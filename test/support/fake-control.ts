@@ -287,6 +287,12 @@ export class FakeControl implements Control {
   async removeAlertChannel(): Promise<void> {}
   async testAlertChannel(): Promise<void> {}
   async silenceAlerts(): Promise<void> {}
+  listUsers: Control['listUsers'] = async () => []
+  createUser: Control['createUser'] = async () => ''
+  inviteUser: Control['inviteUser'] = async () => ''
+  updateUser: Control['updateUser'] = async () => undefined
+  removeUser: Control['removeUser'] = async () => undefined
+  redeemInvitation: Control['redeemInvitation'] = async () => ''
   async rebalance(): Promise<void> {}
   async planRebalance(): Promise<RebalancePlan> {
     return { moves: [], skipped: [], isPartial: false }

@@ -13,7 +13,9 @@ const containerParts = [
 
 const withWire = [...foundations, 'src/wire', 'src/pki']
 /** What other parts must know of a feature, such as the node of a volume. They use only the store and each other. */
-const rules = ['activities', 'data', 'http', 'orchestrator', 'stacks'].map((feature) => `manager/${feature}/rules`)
+const rules = ['activities', 'data', 'http', 'orchestrator', 'stacks', 'users'].map(
+  (feature) => `manager/${feature}/rules`,
+)
 const onStore = ['src/model', 'src/base', 'manager/store', ...rules]
 const onOrchestrator = [...onStore, 'manager/scheduler', 'manager/orchestrator']
 
@@ -108,6 +110,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/trust': [...withWire, 'manager/store'],
   'manager/specs': [...onStore, 'src/pki'],
   'manager/history': onStore,
+  'manager/users': [...onStore, 'src/pki'],
   'manager/allocator': onStore,
   'manager/scheduler': onStore,
   'manager/orchestrator': [...onStore, 'manager/specs', 'manager/scheduler'],
@@ -132,6 +135,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/data',
     'manager/monitoring/alerts',
     'manager/history',
+    'manager/users',
   ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
   'manager/swarm-backup': [...withWire, 'manager/store', 'manager/trust', 'manager/history', 'manager/data/restore'],

@@ -1,3 +1,4 @@
+import { CallLimit } from '#base/call-limit.js'
 import { delay, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
@@ -13,7 +14,6 @@ import type {
   IssueNodeCertificateRequest,
   NodeCertificateStatusResponse,
 } from '#wire/services/ca-service.js'
-import { CallLimit } from './call-limit.js'
 import { trustedRoots } from './trust.js'
 import { checkMayManage } from '../../store/releases.js'
 import type { Store } from '../../store/store.js'
@@ -42,7 +42,7 @@ export class Authority {
   private waiting = 0
 
   constructor(private readonly deps: AuthorityDeps) {
-    this.limit = new CallLimit(deps.clock)
+    this.limit = new CallLimit(deps.clock, 'requests for certificates')
   }
 
   /** The handlers for `LeaderRouter.served(caService, …)`. */

@@ -2,6 +2,7 @@ import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { ClusterId, NodeId } from '#model/ids.js'
 import { CertificateState, NodeRole, NodeState, type Availability, type Node } from '#model/node.js'
 import type { IdSource } from '#base/id.js'
+import { checkApiConfig } from '#model/api-port.js'
 import { historySince } from '#model/history.js'
 import { checkHttpConfig } from '#model/http-settings.js'
 import { checkZone } from '#model/job-schedule.js'
@@ -9,6 +10,7 @@ import { createCsr } from '#pki/csr.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { issueNodeCertificate, roleUnits } from '#pki/node-certificate.js'
 import { createRootCa, parseCertificate, rootDigest, splitPem, type SigningCa } from '#pki/root-ca.js'
+import { createApiCa } from '#pki/user-certificate.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 
 export interface FoundOptions {
@@ -43,6 +45,7 @@ export interface FoundedCluster {
 export async function foundCluster(options: FoundOptions): Promise<FoundedCluster> {
   const { spec, nowMs, ids } = options
   if (spec.swarmCronjob?.zone) checkZone(spec.swarmCronjob.zone)
+  checkApiConfig(spec)
   if (spec.http) checkHttpConfig(spec.http)
   for (const pem of splitPem(spec.http?.acmeRootPem ?? '')) parseCertificate(pem)
   const given: SigningCa = { certPem: spec.ca.signingCaCertPem, keyPem: spec.ca.signingCaKeyPem }
@@ -73,6 +76,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
         joinTokens: { worker: createJoinToken(digest), manager: createJoinToken(digest) },
         lastForcedRotation: spec.ca.forceRotate,
       },
+      ...(spec.api?.port ? { apiCa: await createApiCa(nowMs) } : {}),
       unlockKeys: options.unlockKey ? [{ subsystem: roleUnits.manager, key: options.unlockKey }] : [],
       blacklistedCertificates: {},
       defaultAddressPool: options.defaultAddressPool,

@@ -38,6 +38,7 @@ interface DoctorDeps {
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   proxy: Pick<NodeProxy, 'problem'>
+  users: { readonly portFailure: string | undefined }
   clock: Clock
 }
 
@@ -131,6 +132,8 @@ export class Doctor {
     const proxyProblem = except ? undefined : this.deps.proxy.problem
     if (proxyProblem !== undefined)
       findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem, Code: 'proxy-failed' })
+    const { portFailure } = this.deps.users
+    if (portFailure !== undefined) findings.push(withCode('api-port-failed', problem('API port', portFailure)))
     const { membership } = swarm
     if (swarm.locked) findings.push(membershipProblem('this manager is locked after its restart', 'skep swarm unlock'))
     else if (swarm.error !== '')

@@ -3203,6 +3203,9 @@ export namespace skep {
             /** Cluster rebalanceRequest. */
             rebalanceRequest?: (skep.v1.RebalanceRequest.$Properties|null);
 
+            /** Cluster apiCa. */
+            apiCa?: (skep.v1.ApiCa.$Properties|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -3274,12 +3277,341 @@ export namespace skep {
                 /** Cluster rebalanceRequest */
                 rebalanceRequest?: (skep.v1.RebalanceRequest.$Properties|null);
 
+                /** Cluster apiCa */
+                apiCa?: (skep.v1.ApiCa.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Cluster. */
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        /**
+         * Properties of an ApiCa.
+         * @deprecated Use skep.v1.ApiCa.$Properties instead.
+         */
+        interface IApiCa extends skep.v1.ApiCa.$Properties {
+        }
+
+        /** Represents an ApiCa. */
+        class ApiCa {
+
+            /**
+             * Constructs a new ApiCa.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ApiCa.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ApiCa certPem. */
+            certPem: string;
+
+            /** ApiCa keyPem. */
+            keyPem: string;
+
+            /**
+             * Creates a new ApiCa instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ApiCa instance
+             */
+            static create(properties: skep.v1.ApiCa.$Shape): skep.v1.ApiCa & skep.v1.ApiCa.$Shape;
+            static create(properties?: skep.v1.ApiCa.$Properties): skep.v1.ApiCa;
+
+            /**
+             * Encodes the specified ApiCa message. Does not implicitly {@link skep.v1.ApiCa.verify|verify} messages.
+             * @param message ApiCa message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ApiCa.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ApiCa message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ApiCa & skep.v1.ApiCa.$Shape} ApiCa
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ApiCa & skep.v1.ApiCa.$Shape;
+        }
+
+        namespace ApiCa {
+
+            /** Properties of an ApiCa. */
+            interface $Properties {
+
+                /** ApiCa certPem */
+                certPem?: (string|null);
+
+                /** ApiCa keyPem */
+                keyPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ApiCa. */
+            type $Shape = skep.v1.ApiCa.$Properties;
+        }
+
+        /**
+         * Properties of a User.
+         * @deprecated Use skep.v1.User.$Properties instead.
+         */
+        interface IUser extends skep.v1.User.$Properties {
+        }
+
+        /** Represents a User. */
+        class User {
+
+            /**
+             * Constructs a new User.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.User.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** User id. */
+            id: string;
+
+            /** User meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** User role. */
+            role: string;
+
+            /** User stacks. */
+            stacks: string[];
+
+            /** User keys. */
+            keys: skep.v1.UserKey.$Properties[];
+
+            /** User invitations. */
+            invitations: skep.v1.StoredInvitation.$Properties[];
+
+            /**
+             * Creates a new User instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns User instance
+             */
+            static create(properties: skep.v1.User.$Shape): skep.v1.User & skep.v1.User.$Shape;
+            static create(properties?: skep.v1.User.$Properties): skep.v1.User;
+
+            /**
+             * Encodes the specified User message. Does not implicitly {@link skep.v1.User.verify|verify} messages.
+             * @param message User message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.User.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a User message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.User & skep.v1.User.$Shape} User
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.User & skep.v1.User.$Shape;
+        }
+
+        namespace User {
+
+            /** Properties of a User. */
+            interface $Properties {
+
+                /** User id */
+                id?: (string|null);
+
+                /** User meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** User role */
+                role?: (string|null);
+
+                /** User stacks */
+                stacks?: (string[]|null);
+
+                /** User keys */
+                keys?: (skep.v1.UserKey.$Properties[]|null);
+
+                /** User invitations */
+                invitations?: (skep.v1.StoredInvitation.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a User. */
+            type $Shape = skep.v1.User.$Properties;
+        }
+
+        /**
+         * Properties of a UserKey.
+         * @deprecated Use skep.v1.UserKey.$Properties instead.
+         */
+        interface IUserKey extends skep.v1.UserKey.$Properties {
+        }
+
+        /** Represents a UserKey. */
+        class UserKey {
+
+            /**
+             * Constructs a new UserKey.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UserKey.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UserKey id. */
+            id: string;
+
+            /** UserKey createdAtMs. */
+            createdAtMs: number;
+
+            /** UserKey expiresAtMs. */
+            expiresAtMs?: (number|null);
+
+            /**
+             * Creates a new UserKey instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UserKey instance
+             */
+            static create(properties: skep.v1.UserKey.$Shape): skep.v1.UserKey & skep.v1.UserKey.$Shape;
+            static create(properties?: skep.v1.UserKey.$Properties): skep.v1.UserKey;
+
+            /**
+             * Encodes the specified UserKey message. Does not implicitly {@link skep.v1.UserKey.verify|verify} messages.
+             * @param message UserKey message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UserKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UserKey message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UserKey & skep.v1.UserKey.$Shape} UserKey
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UserKey & skep.v1.UserKey.$Shape;
+        }
+
+        namespace UserKey {
+
+            /** Properties of a UserKey. */
+            interface $Properties {
+
+                /** UserKey id */
+                id?: (string|null);
+
+                /** UserKey createdAtMs */
+                createdAtMs?: (number|null);
+
+                /** UserKey expiresAtMs */
+                expiresAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UserKey. */
+            type $Shape = skep.v1.UserKey.$Properties;
+        }
+
+        /**
+         * Properties of a StoredInvitation.
+         * @deprecated Use skep.v1.StoredInvitation.$Properties instead.
+         */
+        interface IStoredInvitation extends skep.v1.StoredInvitation.$Properties {
+        }
+
+        /** Represents a StoredInvitation. */
+        class StoredInvitation {
+
+            /**
+             * Constructs a new StoredInvitation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StoredInvitation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StoredInvitation id. */
+            id: string;
+
+            /** StoredInvitation expiresAtMs. */
+            expiresAtMs: number;
+
+            /** StoredInvitation keyLifetimeMs. */
+            keyLifetimeMs: number;
+
+            /** StoredInvitation usedAtMs. */
+            usedAtMs?: (number|null);
+
+            /**
+             * Creates a new StoredInvitation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoredInvitation instance
+             */
+            static create(properties: skep.v1.StoredInvitation.$Shape): skep.v1.StoredInvitation & skep.v1.StoredInvitation.$Shape;
+            static create(properties?: skep.v1.StoredInvitation.$Properties): skep.v1.StoredInvitation;
+
+            /**
+             * Encodes the specified StoredInvitation message. Does not implicitly {@link skep.v1.StoredInvitation.verify|verify} messages.
+             * @param message StoredInvitation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StoredInvitation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoredInvitation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StoredInvitation & skep.v1.StoredInvitation.$Shape} StoredInvitation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoredInvitation & skep.v1.StoredInvitation.$Shape;
+        }
+
+        namespace StoredInvitation {
+
+            /** Properties of a StoredInvitation. */
+            interface $Properties {
+
+                /** StoredInvitation id */
+                id?: (string|null);
+
+                /** StoredInvitation expiresAtMs */
+                expiresAtMs?: (number|null);
+
+                /** StoredInvitation keyLifetimeMs */
+                keyLifetimeMs?: (number|null);
+
+                /** StoredInvitation usedAtMs */
+                usedAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StoredInvitation. */
+            type $Shape = skep.v1.StoredInvitation.$Properties;
         }
 
         /**
@@ -7007,8 +7339,11 @@ export namespace skep {
             /** StoreAction directoryLocation. */
             directoryLocation?: (skep.v1.DirectoryLocation.$Properties|null);
 
+            /** StoreAction user. */
+            user?: (skep.v1.User.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -7126,8 +7461,11 @@ export namespace skep {
                 /** StoreAction directoryLocation */
                 directoryLocation?: (skep.v1.DirectoryLocation.$Properties|null);
 
+                /** StoreAction user */
+                user?: (skep.v1.User.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7163,9 +7501,10 @@ export namespace skep {
               alert?: skep.v1.Alert.$Shape|null;
               event?: skep.v1.StoredEvent.$Shape|null;
               directoryLocation?: skep.v1.DirectoryLocation.$Shape|null;
+              user?: skep.v1.User.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape })
             );
         }
 
@@ -15004,6 +15343,77 @@ export namespace skep {
         }
 
         /**
+         * Properties of an ApiConfig.
+         * @deprecated Use skep.v1.ApiConfig.$Properties instead.
+         */
+        interface IApiConfig extends skep.v1.ApiConfig.$Properties {
+        }
+
+        /** Represents an ApiConfig. */
+        class ApiConfig {
+
+            /**
+             * Constructs a new ApiConfig.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ApiConfig.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ApiConfig port. */
+            port: number;
+
+            /** ApiConfig addresses. */
+            addresses: string[];
+
+            /**
+             * Creates a new ApiConfig instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ApiConfig instance
+             */
+            static create(properties: skep.v1.ApiConfig.$Shape): skep.v1.ApiConfig & skep.v1.ApiConfig.$Shape;
+            static create(properties?: skep.v1.ApiConfig.$Properties): skep.v1.ApiConfig;
+
+            /**
+             * Encodes the specified ApiConfig message. Does not implicitly {@link skep.v1.ApiConfig.verify|verify} messages.
+             * @param message ApiConfig message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ApiConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ApiConfig message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ApiConfig & skep.v1.ApiConfig.$Shape} ApiConfig
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ApiConfig & skep.v1.ApiConfig.$Shape;
+        }
+
+        namespace ApiConfig {
+
+            /** Properties of an ApiConfig. */
+            interface $Properties {
+
+                /** ApiConfig port */
+                port?: (number|null);
+
+                /** ApiConfig addresses */
+                addresses?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ApiConfig. */
+            type $Shape = skep.v1.ApiConfig.$Properties;
+        }
+
+        /**
          * Properties of a ClusterSpec.
          * @deprecated Use skep.v1.ClusterSpec.$Properties instead.
          */
@@ -15060,6 +15470,9 @@ export namespace skep {
 
             /** ClusterSpec cleanup. */
             cleanup?: (string|null);
+
+            /** ClusterSpec api. */
+            api?: (skep.v1.ApiConfig.$Properties|null);
 
             /**
              * Creates a new ClusterSpec instance using the specified properties.
@@ -15131,6 +15544,9 @@ export namespace skep {
 
                 /** ClusterSpec cleanup */
                 cleanup?: (string|null);
+
+                /** ClusterSpec api */
+                api?: (skep.v1.ApiConfig.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -27465,6 +27881,533 @@ export namespace skep {
 
             /** Shape of a UsageHistoryChunk. */
             type $Shape = skep.v1.UsageHistoryChunk.$Properties;
+        }
+
+        /**
+         * Properties of a UsersPart.
+         * @deprecated Use skep.v1.UsersPart.$Properties instead.
+         */
+        interface IUsersPart extends skep.v1.UsersPart.$Properties {
+        }
+
+        /** Represents a UsersPart. */
+        class UsersPart {
+
+            /**
+             * Constructs a new UsersPart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsersPart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsersPart items. */
+            items: skep.v1.User.$Properties[];
+
+            /**
+             * Creates a new UsersPart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsersPart instance
+             */
+            static create(properties: skep.v1.UsersPart.$Shape): skep.v1.UsersPart & skep.v1.UsersPart.$Shape;
+            static create(properties?: skep.v1.UsersPart.$Properties): skep.v1.UsersPart;
+
+            /**
+             * Encodes the specified UsersPart message. Does not implicitly {@link skep.v1.UsersPart.verify|verify} messages.
+             * @param message UsersPart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsersPart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsersPart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsersPart & skep.v1.UsersPart.$Shape} UsersPart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsersPart & skep.v1.UsersPart.$Shape;
+        }
+
+        namespace UsersPart {
+
+            /** Properties of a UsersPart. */
+            interface $Properties {
+
+                /** UsersPart items */
+                items?: (skep.v1.User.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsersPart. */
+            type $Shape = skep.v1.UsersPart.$Properties;
+        }
+
+        /**
+         * Properties of a NewUser.
+         * @deprecated Use skep.v1.NewUser.$Properties instead.
+         */
+        interface INewUser extends skep.v1.NewUser.$Properties {
+        }
+
+        /** Represents a NewUser. */
+        class NewUser {
+
+            /**
+             * Constructs a new NewUser.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NewUser.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NewUser name. */
+            name: string;
+
+            /** NewUser lifetimeMs. */
+            lifetimeMs: number;
+
+            /** NewUser keyLifetimeMs. */
+            keyLifetimeMs: number;
+
+            /** NewUser role. */
+            role: string;
+
+            /** NewUser stacks. */
+            stacks: string[];
+
+            /**
+             * Creates a new NewUser instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NewUser instance
+             */
+            static create(properties: skep.v1.NewUser.$Shape): skep.v1.NewUser & skep.v1.NewUser.$Shape;
+            static create(properties?: skep.v1.NewUser.$Properties): skep.v1.NewUser;
+
+            /**
+             * Encodes the specified NewUser message. Does not implicitly {@link skep.v1.NewUser.verify|verify} messages.
+             * @param message NewUser message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NewUser.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewUser message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NewUser & skep.v1.NewUser.$Shape} NewUser
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NewUser & skep.v1.NewUser.$Shape;
+        }
+
+        namespace NewUser {
+
+            /** Properties of a NewUser. */
+            interface $Properties {
+
+                /** NewUser name */
+                name?: (string|null);
+
+                /** NewUser lifetimeMs */
+                lifetimeMs?: (number|null);
+
+                /** NewUser keyLifetimeMs */
+                keyLifetimeMs?: (number|null);
+
+                /** NewUser role */
+                role?: (string|null);
+
+                /** NewUser stacks */
+                stacks?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NewUser. */
+            type $Shape = skep.v1.NewUser.$Properties;
+        }
+
+        /**
+         * Properties of an InvitationRequest.
+         * @deprecated Use skep.v1.InvitationRequest.$Properties instead.
+         */
+        interface IInvitationRequest extends skep.v1.InvitationRequest.$Properties {
+        }
+
+        /** Represents an InvitationRequest. */
+        class InvitationRequest {
+
+            /**
+             * Constructs a new InvitationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.InvitationRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** InvitationRequest name. */
+            name: string;
+
+            /** InvitationRequest lifetimeMs. */
+            lifetimeMs: number;
+
+            /** InvitationRequest keyLifetimeMs. */
+            keyLifetimeMs: number;
+
+            /**
+             * Creates a new InvitationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns InvitationRequest instance
+             */
+            static create(properties: skep.v1.InvitationRequest.$Shape): skep.v1.InvitationRequest & skep.v1.InvitationRequest.$Shape;
+            static create(properties?: skep.v1.InvitationRequest.$Properties): skep.v1.InvitationRequest;
+
+            /**
+             * Encodes the specified InvitationRequest message. Does not implicitly {@link skep.v1.InvitationRequest.verify|verify} messages.
+             * @param message InvitationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.InvitationRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an InvitationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.InvitationRequest & skep.v1.InvitationRequest.$Shape} InvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.InvitationRequest & skep.v1.InvitationRequest.$Shape;
+        }
+
+        namespace InvitationRequest {
+
+            /** Properties of an InvitationRequest. */
+            interface $Properties {
+
+                /** InvitationRequest name */
+                name?: (string|null);
+
+                /** InvitationRequest lifetimeMs */
+                lifetimeMs?: (number|null);
+
+                /** InvitationRequest keyLifetimeMs */
+                keyLifetimeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an InvitationRequest. */
+            type $Shape = skep.v1.InvitationRequest.$Properties;
+        }
+
+        /**
+         * Properties of an InvitationResponse.
+         * @deprecated Use skep.v1.InvitationResponse.$Properties instead.
+         */
+        interface IInvitationResponse extends skep.v1.InvitationResponse.$Properties {
+        }
+
+        /** Represents an InvitationResponse. */
+        class InvitationResponse {
+
+            /**
+             * Constructs a new InvitationResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.InvitationResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** InvitationResponse invitation. */
+            invitation: string;
+
+            /**
+             * Creates a new InvitationResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns InvitationResponse instance
+             */
+            static create(properties: skep.v1.InvitationResponse.$Shape): skep.v1.InvitationResponse & skep.v1.InvitationResponse.$Shape;
+            static create(properties?: skep.v1.InvitationResponse.$Properties): skep.v1.InvitationResponse;
+
+            /**
+             * Encodes the specified InvitationResponse message. Does not implicitly {@link skep.v1.InvitationResponse.verify|verify} messages.
+             * @param message InvitationResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.InvitationResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an InvitationResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.InvitationResponse & skep.v1.InvitationResponse.$Shape} InvitationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.InvitationResponse & skep.v1.InvitationResponse.$Shape;
+        }
+
+        namespace InvitationResponse {
+
+            /** Properties of an InvitationResponse. */
+            interface $Properties {
+
+                /** InvitationResponse invitation */
+                invitation?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an InvitationResponse. */
+            type $Shape = skep.v1.InvitationResponse.$Properties;
+        }
+
+        /**
+         * Properties of a UserChange.
+         * @deprecated Use skep.v1.UserChange.$Properties instead.
+         */
+        interface IUserChange extends skep.v1.UserChange.$Properties {
+        }
+
+        /** Represents a UserChange. */
+        class UserChange {
+
+            /**
+             * Constructs a new UserChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UserChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UserChange name. */
+            name: string;
+
+            /** UserChange role. */
+            role?: (string|null);
+
+            /** UserChange addStacks. */
+            addStacks: string[];
+
+            /** UserChange removeStacks. */
+            removeStacks: string[];
+
+            /** UserChange removeKeys. */
+            removeKeys: string[];
+
+            /**
+             * Creates a new UserChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UserChange instance
+             */
+            static create(properties: skep.v1.UserChange.$Shape): skep.v1.UserChange & skep.v1.UserChange.$Shape;
+            static create(properties?: skep.v1.UserChange.$Properties): skep.v1.UserChange;
+
+            /**
+             * Encodes the specified UserChange message. Does not implicitly {@link skep.v1.UserChange.verify|verify} messages.
+             * @param message UserChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UserChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UserChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UserChange & skep.v1.UserChange.$Shape} UserChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UserChange & skep.v1.UserChange.$Shape;
+        }
+
+        namespace UserChange {
+
+            /** Properties of a UserChange. */
+            interface $Properties {
+
+                /** UserChange name */
+                name?: (string|null);
+
+                /** UserChange role */
+                role?: (string|null);
+
+                /** UserChange addStacks */
+                addStacks?: (string[]|null);
+
+                /** UserChange removeStacks */
+                removeStacks?: (string[]|null);
+
+                /** UserChange removeKeys */
+                removeKeys?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UserChange. */
+            type $Shape = skep.v1.UserChange.$Properties;
+        }
+
+        /**
+         * Properties of a Redemption.
+         * @deprecated Use skep.v1.Redemption.$Properties instead.
+         */
+        interface IRedemption extends skep.v1.Redemption.$Properties {
+        }
+
+        /** Represents a Redemption. */
+        class Redemption {
+
+            /**
+             * Constructs a new Redemption.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Redemption.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Redemption name. */
+            name: string;
+
+            /** Redemption secret. */
+            secret: string;
+
+            /** Redemption publicKeyPem. */
+            publicKeyPem: string;
+
+            /**
+             * Creates a new Redemption instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Redemption instance
+             */
+            static create(properties: skep.v1.Redemption.$Shape): skep.v1.Redemption & skep.v1.Redemption.$Shape;
+            static create(properties?: skep.v1.Redemption.$Properties): skep.v1.Redemption;
+
+            /**
+             * Encodes the specified Redemption message. Does not implicitly {@link skep.v1.Redemption.verify|verify} messages.
+             * @param message Redemption message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Redemption.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Redemption message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Redemption & skep.v1.Redemption.$Shape} Redemption
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Redemption & skep.v1.Redemption.$Shape;
+        }
+
+        namespace Redemption {
+
+            /** Properties of a Redemption. */
+            interface $Properties {
+
+                /** Redemption name */
+                name?: (string|null);
+
+                /** Redemption secret */
+                secret?: (string|null);
+
+                /** Redemption publicKeyPem */
+                publicKeyPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Redemption. */
+            type $Shape = skep.v1.Redemption.$Properties;
+        }
+
+        /**
+         * Properties of a RedemptionResponse.
+         * @deprecated Use skep.v1.RedemptionResponse.$Properties instead.
+         */
+        interface IRedemptionResponse extends skep.v1.RedemptionResponse.$Properties {
+        }
+
+        /** Represents a RedemptionResponse. */
+        class RedemptionResponse {
+
+            /**
+             * Constructs a new RedemptionResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RedemptionResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RedemptionResponse certPem. */
+            certPem: string;
+
+            /**
+             * Creates a new RedemptionResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RedemptionResponse instance
+             */
+            static create(properties: skep.v1.RedemptionResponse.$Shape): skep.v1.RedemptionResponse & skep.v1.RedemptionResponse.$Shape;
+            static create(properties?: skep.v1.RedemptionResponse.$Properties): skep.v1.RedemptionResponse;
+
+            /**
+             * Encodes the specified RedemptionResponse message. Does not implicitly {@link skep.v1.RedemptionResponse.verify|verify} messages.
+             * @param message RedemptionResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RedemptionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RedemptionResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RedemptionResponse & skep.v1.RedemptionResponse.$Shape} RedemptionResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RedemptionResponse & skep.v1.RedemptionResponse.$Shape;
+        }
+
+        namespace RedemptionResponse {
+
+            /** Properties of a RedemptionResponse. */
+            interface $Properties {
+
+                /** RedemptionResponse certPem */
+                certPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RedemptionResponse. */
+            type $Shape = skep.v1.RedemptionResponse.$Properties;
         }
     }
 }

@@ -16,6 +16,6 @@ export function writeActor(metadata: Metadata, actor: Actor): void {
 export function readActor(metadata: Metadata): Actor | undefined {
   const kind = metadata.get(kindKey)[0]
   if (kind === 'socket') return { kind }
-  if (kind !== 'tls') return undefined
+  if (kind !== 'tls' && kind !== 'user') return undefined
   return { kind, name: (metadata.get(nameKey)[0]?.toString() ?? '').slice(0, nameLengthMax) }
 }

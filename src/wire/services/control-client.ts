@@ -46,6 +46,13 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),
 
+    listUsers: () => all(client.listUsers({})),
+    createUser: async (user, actor) => (await client.createUser(user, { actor })).invitation,
+    inviteUser: async (request, actor) => (await client.inviteUser(request, { actor })).invitation,
+    updateUser: (change, actor) => done(client.updateUser(change, { actor })),
+    removeUser: (ref, actor) => done(client.removeUser({ ref }, { actor })),
+    redeemInvitation: async (redemption) => (await client.redeemInvitation(redemption)).certPem,
+
     getAlerts: () => client.getAlerts({}),
     addAlertChannel: (spec) => done(client.addAlertChannel(spec)),
     removeAlertChannel: (ref) => done(client.removeAlertChannel({ ref })),

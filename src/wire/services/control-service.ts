@@ -28,6 +28,7 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { RevisionDetails, StackDetails } from '#model/stack-history.js'
 import type { Task } from '#model/task.js'
+import type { InvitationRequest, NewUser, Redemption, User, UserChange } from '#model/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -66,6 +67,7 @@ const readOnly = { readOnly: true }
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const actOnRef = unary(refCodec, emptyCodec, managers)
+const invitationCodec = codec<{ invitation: string }>(skep.v1.InvitationResponse)
 
 const warningsCodec = codec<{ warnings: string[] }>(skep.v1.ServiceWarnings)
 /** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
@@ -167,6 +169,17 @@ export const controlService = service('Control', {
   ),
   promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
+
+  listUsers: serverStream(emptyCodec, codec<ListPart<User>>(skep.v1.UsersPart), managers, readOnly),
+  createUser: unary(codec<NewUser>(skep.v1.NewUser), invitationCodec, managers),
+  inviteUser: unary(codec<InvitationRequest>(skep.v1.InvitationRequest), invitationCodec, managers),
+  updateUser: unary(codec<UserChange>(skep.v1.UserChange), emptyCodec, managers),
+  removeUser: actOnRef,
+  redeemInvitation: unary(
+    codec<Redemption>(skep.v1.Redemption),
+    codec<{ certPem: string }>(skep.v1.RedemptionResponse),
+    managers,
+  ),
 
   getAlerts: unary(emptyCodec, codec<AlertOverview>(skep.v1.AlertOverview), managers, readOnly),
   addAlertChannel: unary(codec<AlertChannelSpec>(skep.v1.AlertChannelSpec), emptyCodec, managers),
@@ -271,6 +284,13 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     planPromotion: (request) => control.planPromotion(request),
     promoteVolume: (request) => control.promoteVolume(request),
     planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
+
+    listUsers: () => parts(control.listUsers()),
+    createUser: async (user, { actor }) => ({ invitation: await control.createUser(user, actor) }),
+    inviteUser: async (request, { actor }) => ({ invitation: await control.inviteUser(request, actor) }),
+    updateUser: (change, { actor }) => done(control.updateUser(change, actor)),
+    removeUser: ({ ref }, { actor }) => done(control.removeUser(ref, actor)),
+    redeemInvitation: async (redemption) => ({ certPem: await control.redeemInvitation(redemption) }),
 
     getAlerts: () => control.getAlerts(),
     addAlertChannel: (spec) => done(control.addAlertChannel(spec)),

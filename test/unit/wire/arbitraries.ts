@@ -473,6 +473,7 @@ export const anyCluster = record<Cluster>({
       encryption: record<Cluster['spec']['encryption']>({ autoLockManagers: flag }),
       rebalance: fc.constantFrom('auto', 'off'),
       stackHistoryLimit: count,
+      api: record<NonNullable<Cluster['spec']['api']>>({ port: small, addresses: list(text) }),
       cleanup: fc.constantFrom('auto', 'off'),
       swarmCronjob: record<NonNullable<Cluster['spec']['swarmCronjob']>>({ readsLabels: flag, zone: text }),
       http: record<HttpConfig>({
@@ -495,6 +496,7 @@ export const anyCluster = record<Cluster>({
     'rebalance',
     'stackHistoryLimit',
     'cleanup',
+    'api',
   ),
   rootCa: record<Cluster['rootCa']>(
     {
@@ -518,6 +520,7 @@ export const anyCluster = record<Cluster>({
   dataPathPort: small,
   fipsEnabled: flag,
   managerReleaseMin: text,
+  apiCa: record<NonNullable<Cluster['apiCa']>>({ certPem: text, keyPem: text }),
   scheduleHold: record<NonNullable<Cluster['scheduleHold']>>({ isHeld: flag, changedAtMs: timeMs }),
   rebalanceRequest: record<NonNullable<Cluster['rebalanceRequest']>>({
     number: count,

@@ -5,7 +5,8 @@ import { contextNameOf } from '#client/config/contexts/endpoint.js'
 import { checkName, defaultContextName } from '#client/config/contexts/store.js'
 import { forEachArgument } from '../../each.js'
 import { inspectFormatHelp, listFormatHelp, printInspect, printListing, type Listing } from '../../formatter.js'
-import { contextOf, defaultRow, endpointFlag, storeOf } from './stored.js'
+import { join } from './join.js'
+import { contextOf, defaultRow, endpointFlag, replaceEndpoint, storeOf } from './stored.js'
 import { exportContext, importContext } from './transfer.js'
 
 interface Row {
@@ -71,11 +72,12 @@ const create = verb({
     if (flags.docker !== undefined && flags.from !== undefined)
       throw invalid('cannot use --docker flag when --from is set')
     const from = contextOf(context, flags.from ?? defaultContextName)
-    const { host, tls } = flags.docker === undefined ? from : endpointFlag(flags.docker, context)
+    const { host, tls, managers } = flags.docker === undefined ? from : endpointFlag(flags.docker, context)
     store.save({
       name,
       description: flags.description ?? (flags.from === undefined ? '' : from.description),
       host,
+      managers,
       ...(tls && { tls }),
     })
     context.stdout.write(`${name}\n`)
@@ -93,12 +95,8 @@ const update = verb({
   run({ context, args: [name = ''], flags }) {
     const store = storeOf(context)
     const before = store.get(name)
-    const { tls, ...rest } = {
-      ...before,
-      ...(flags.docker === undefined ? {} : { tls: undefined, ...endpointFlag(flags.docker, context) }),
-      name,
-    }
-    store.save({ ...rest, description: flags.description ?? before.description, ...(tls && { tls }) })
+    const next = flags.docker === undefined ? before : replaceEndpoint(before, endpointFlag(flags.docker, context))
+    store.save({ ...next, name, description: flags.description ?? before.description })
     context.stdout.write(`${name}\n`)
     context.stderr.write(`Successfully updated context "${name}"\n`)
     return Promise.resolve()
@@ -114,9 +112,12 @@ const inspect = verb({
   run({ context, args, flags }) {
     const names = args.length > 0 ? args : [contextNameOf(context.globals, context.environment)]
     const found = names.map((name) => contextOf(context, name))
-    const objects = found.map(({ name, description, host, tls }) => ({
+    const objects = found.map(({ name, description, host, tls, managers }) => ({
       Name: name,
-      Metadata: description === '' ? {} : { Description: description },
+      Metadata: {
+        ...(description !== '' && { Description: description }),
+        ...(managers && { SkepManagers: managers }),
+      },
       Endpoints: { docker: { Host: host, SkipTLSVerify: tls?.skipVerify ?? false } },
       TLSMaterial: tls ? { docker: [tls.ca, tls.cert, tls.key].filter((path) => path !== undefined) } : {},
     }))
@@ -137,7 +138,7 @@ const use = verb({
     store.use(name)
     context.stdout.write(`${name}\n`)
     context.stderr.write(`Current context is now "${name}"\n`)
-    const variable = ['SKEP_HOST', 'DOCKER_HOST'].find((one) => context.environment[one])
+    const variable = ['SKEP_KEY', 'SKEP_HOST', 'DOCKER_HOST'].find((one) => context.environment[one])
     if (variable && name !== defaultContextName) {
       context.stderr.write(
         `Warning: ${variable} environment variable overrides the active context. To use "${name}", either set the global --context flag, or unset ${variable} environment variable.\n`,
@@ -183,6 +184,7 @@ export const context = noun('context', 'Manage contexts', [
   exportContext,
   importContext,
   inspect,
+  join,
   ls,
   rm,
   show,

@@ -25,8 +25,16 @@ export function contextOf(context: Context, name: string): StoredContext {
   return name === defaultContextName ? defaultRow(context) : storeOf(context).get(name)
 }
 
+type StoredEndpoint = Pick<StoredContext, 'host' | 'tls' | 'managers'>
+
+/** A user's context that only gets another TCP address keeps its key, of which there is no other copy. */
+export function replaceEndpoint(before: StoredEndpoint, given: StoredEndpoint): StoredEndpoint {
+  const keepsKey = before.managers && !given.tls && parseHost(given.host, true).kind === 'tcp'
+  return keepsKey ? { ...before, host: given.host, managers: [] } : given
+}
+
 /** Parses an endpoint: `host=...,ca=...`, or `from=name`. Throws `invalid`. */
-export function endpointFlag(text: string, context: Context): Pick<StoredContext, 'host' | 'tls'> {
+export function endpointFlag(text: string, context: Context): StoredEndpoint {
   let host: string | undefined
   const tls: NonNullable<StoredContext['tls']> = {}
   for (const { key, value = '' } of csvFields(text)) {

@@ -1,9 +1,12 @@
 import { createReadStream, existsSync } from 'node:fs'
 import { invalid } from '#base/errors.js'
+import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
-import { packContext, unpackContext } from '../../context-archive.js'
-import { readTls } from '#client/config/contexts/endpoint.js'
-import { checkName } from '#client/config/contexts/store.js'
+import type { Context } from '../../context.js'
+import { packContext, unpackContext, type PortableContext } from '../../context-archive.js'
+import { environmentKey, managersOf, readTls } from '#client/config/contexts/endpoint.js'
+import { formatKey, keyVariable, type PortableKey } from '#client/config/contexts/portable-key.js'
+import { checkName, defaultContextName } from '#client/config/contexts/store.js'
 import { writeArchiveFile } from '../../streams/archive-file.js'
 import { writeAll } from '../../streams/write-all.js'
 import { contextOf, storeOf } from './stored.js'
@@ -14,17 +17,16 @@ export const exportContext = verb({
   usage: 'CONTEXT [FILE|-]',
   minArgs: 1,
   maxArgs: 2,
-  flags: {},
-  async run({ context, args: [name = '', file = `${name}.dockercontext`] }) {
-    const stored = contextOf(context, name)
-    const { description, host } = stored
-    const archive = packContext({
-      name,
-      description,
-      host,
-      skipVerify: stored.tls?.skipVerify ?? false,
-      tls: readTls(stored),
-    })
+  flags: { key: flag.bool(`Print a user's context as one line, for the variable ${keyVariable}`) },
+  async run({ context, args, flags }) {
+    const [name = '', file = `${name}.dockercontext`] = args
+    const portable = readPortable(context, name)
+    if (flags.key) {
+      if (args.length > 1 && file !== '-') throw invalid('--key prints to standard output: leave the file out')
+      context.stdout.write(`${formatKey(keyOf(portable))}\n`)
+      return
+    }
+    const archive = packContext(portable)
     if (file === '-') {
       if (context.stdout.isTTY) throw invalid('cowardly refusing to export to a terminal, specify a file path')
       await writeAll(context.stdout, archive)
@@ -37,6 +39,21 @@ export const exportContext = verb({
   },
 })
 
+function readPortable(context: Context, name: string): PortableContext {
+  const stored = contextOf(context, name)
+  const key = name === defaultContextName ? environmentKey(context.globals, context.environment) : undefined
+  if (!key) return { ...stored, skipVerify: stored.tls?.skipVerify ?? false, tls: readTls(stored) }
+  const { managers, ...tls } = key
+  return { name, description: '', host: `tcp://${managers[0]}`, skipVerify: false, tls, managers }
+}
+
+function keyOf(portable: PortableContext): PortableKey {
+  const { ca, cert, key } = portable.tls
+  if (!portable.managers || !ca || !cert || !key)
+    throw invalid(`context "${portable.name}" has no key of a user: create one with "skep context join"`)
+  return { ca, cert, key, managers: managersOf(portable) }
+}
+
 export const importContext = verb({
   name: 'import',
   summary: 'Import a context from a tar file',
@@ -47,7 +64,7 @@ export const importContext = verb({
     const store = storeOf(context)
     checkName(name)
     if (store.has(name)) throw invalid(`context "${name}" already exists`)
-    const { description, host, skipVerify, tls } = await unpackContext(
+    const { description, host, skipVerify, tls, managers } = await unpackContext(
       file === '-' ? context.stdin : createReadStream(file),
     )
     const hasTls = skipVerify || Object.keys(tls).length > 0
@@ -55,6 +72,7 @@ export const importContext = verb({
       name,
       description,
       host,
+      managers,
       ...(hasTls && { tls: { ...store.keepTls(name, tls), ...(skipVerify && { skipVerify }) } }),
     })
     context.stdout.write(`${name}\n`)

@@ -9,6 +9,8 @@ import { applyHttpFlags, httpFlags } from './http-flags.js'
 export const swarmSpecFlags = {
   ...httpFlags,
   ...cronjobFlags,
+  'api-address': flag.list('Names or addresses by which users reach managers, besides the advertised ones'),
+  'api-port': flag.int('TLS port on which managers serve users; 0 closes it (default 0)', { valueName: 'port' }),
   autolock: flag.bool('Enable manager autolocking (requiring an unlock key to start a stopped manager)'),
   'cert-expiry': flag.duration('Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h)'),
   cleanup: flag.string('Remove unused images of services, and rotate task logs ("auto", "off") (default "auto")'),
@@ -29,6 +31,11 @@ export function applySwarmFlags(
 ): void {
   applyHttpFlags(spec, flags, given)
   applyCronjobFlags(spec, flags, given)
+  if (flags['api-port'] !== undefined) spec.Skep = { ...spec.Skep, API: { ...spec.Skep?.API, Port: flags['api-port'] } }
+  if (given.has('api-address')) {
+    const Addresses = (flags['api-address'] ?? []).flatMap((list) => list.split(',')).filter((one) => one !== '')
+    spec.Skep = { ...spec.Skep, API: { ...spec.Skep?.API, Addresses } }
+  }
   if (flags.rebalance !== undefined) spec.Skep = { ...spec.Skep, Rebalance: autoOrOff('rebalance', flags.rebalance) }
   if (flags.cleanup !== undefined) spec.Skep = { ...spec.Skep, Cleanup: autoOrOff('cleanup', flags.cleanup) }
   if (flags['stack-history-limit'] !== undefined)

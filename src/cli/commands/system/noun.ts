@@ -43,9 +43,12 @@ const dialStdio = verb({
   name: 'dial-stdio',
   summary: 'Proxy the stdio stream to the daemon connection. Should not be invoked manually.',
   hidden: true,
-  flags: {},
-  async run({ context }) {
-    const connection = await context.api.system.connection()
+  flags: { as: flag.string('Give the client only the rights of this user') },
+  async run({ context, flags }) {
+    const { api, environment } = context
+    // The variable begins with the address of the client. See ssh(1).
+    const from = environment['SSH_CONNECTION']?.split(' ')[0]
+    const connection = await (flags.as === undefined ? api.system.connection() : api.users.connectAs(flags.as, from))
     const ended = once(connection, 'end')
     context.stdin.pipe(connection)
     connection.pipe(context.stdout, { end: false })

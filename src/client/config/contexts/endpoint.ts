@@ -1,10 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import type { Duplex } from 'node:stream'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
-import { defaultHost, userSocketName } from '#client/host.js'
+import { defaultHost, parseHost, userSocketName } from '#client/host.js'
 import type { ClientTls } from '#client/http.js'
+import { ManagerDialer } from '#client/manager-dialer.js'
+import { systemClock } from '#sys/system-clock.js'
+import { keyVariable, parseKey, type PortableKey } from './portable-key.js'
 import { tlsParts, type TlsMaterial } from './tls-material.js'
 import { ContextStore, defaultContextName, type StoredContext } from './store.js'
 
@@ -36,6 +40,8 @@ export type GlobalFlagValues = FlagValues<typeof globalFlags>
 export interface Endpoint {
   host: string
   tls: ClientTls | undefined
+  /** Set for a user's key: connects to one of the managers. */
+  dial?: () => Promise<Duplex>
 }
 
 /** The directory of contexts and certificates. */
@@ -49,7 +55,8 @@ function contextName(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv, st
     if (flags.host.length > 0) throw invalid('conflicting options: cannot specify both --host and --context')
     return flags.context
   }
-  if (flags.host.length > 0 || environmentHost(environment) !== undefined) return defaultContextName
+  if (flags.host.length > 0 || environmentHost(environment) !== undefined || environment[keyVariable])
+    return defaultContextName
   return environment['SKEP_CONTEXT'] || store.current()
 }
 
@@ -72,18 +79,58 @@ export function localHost(environment: NodeJS.ProcessEnv, usual = defaultHost): 
 export function endpointOf(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): Endpoint {
   const store = new ContextStore(configFolder(flags, environment))
   const name = contextName(flags, environment, store)
-  if (name !== defaultContextName) return storedEndpoint(store.get(name))
+  if (name !== defaultContextName) return storedEndpoint(store.get(name), store)
   if (flags.host.length > 1) throw invalid('specify only one -H')
+  const key = environmentKey(flags, environment)
+  if (key) return userEndpoint(key.managers, key)
   return {
     host: flags.host[0] ?? environmentHost(environment) ?? localHost(environment),
     tls: flagTls(flags, environment),
   }
 }
 
-function storedEndpoint(context: StoredContext): Endpoint {
+/**
+ * The key in `SKEP_KEY`. `-H` or `SKEP_HOST` may name its manager, or choose a socket or ssh instead. `DOCKER_HOST` does
+ * not count, because CI systems set it for their own daemon.
+ */
+export function environmentKey(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): PortableKey | undefined {
+  const [text, host] = [environment[keyVariable], flags.host[0] ?? environment['SKEP_HOST']]
+  if (!text || (host && parseHost(host, true).kind !== 'tcp')) return undefined
+  return { ...parseKey(text), ...(host && { managers: managersOf({ host }) }) }
+}
+
+/** The addresses of a user's context, in the order in which they are tried. */
+export function managersOf({ host, managers = [] }: Pick<StoredContext, 'host' | 'managers'>): string[] {
+  return [...new Set([host.replace(/^\w+:\/\//, ''), ...managers])]
+}
+
+function userEndpoint(
+  managers: readonly string[],
+  { ca, cert, key }: TlsMaterial,
+  onChange?: (managers: readonly string[]) => void,
+): Endpoint {
+  const tls = { ca, cert, key, verify: true }
+  const dialer = new ManagerDialer(managers, tls, systemClock, onChange)
+  return { host: `tcp://${managers[0]}`, tls, dial: () => dialer.connect() }
+}
+
+function saveManagers(store: ContextStore, name: string, cert: string | undefined, managers: readonly string[]): void {
+  try {
+    const present = store.get(name)
+    // The name may belong to another swarm by now.
+    if (readTls(present).cert === cert) store.save({ ...present, host: `tcp://${managers[0]}`, managers })
+  } catch {
+    // A context that is read-only, or was removed, still serves this command.
+  }
+}
+
+function storedEndpoint(context: StoredContext, store: ContextStore): Endpoint {
   const { host, tls } = context
   if (!tls) return { host, tls: undefined }
-  const { ca, cert, key } = readTls(context)
+  const material = readTls(context)
+  const { ca, cert, key } = material
+  if (context.managers)
+    return userEndpoint(managersOf(context), material, (managers) => saveManagers(store, context.name, cert, managers))
   return { host, tls: { ca, cert, key, verify: tls.skipVerify !== true } }
 }
 

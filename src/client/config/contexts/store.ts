@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { invalid, notFound } from '#base/errors.js'
 import { namesIn, readIfPresent } from '#sys/files.js'
@@ -10,6 +10,8 @@ export interface StoredContext {
   description: string
   host: string
   tls?: { ca?: string; cert?: string; key?: string; skipVerify?: boolean }
+  /** In the context of a user: each `host:port` that is tried after `host`. */
+  managers?: readonly string[] | undefined
 }
 
 /** The context for flags, the environment and the default socket. It is never stored. */
@@ -50,7 +52,16 @@ export class ContextStore {
     checkName(context.name)
     mkdirSync(join(this.folder, 'contexts'), { recursive: true, mode: 0o700 })
     const kept = { ...context, ...(context.tls && { tls: this.withOwnFiles(context.name, context.tls) }) }
-    writeFileSync(this.file(context.name), `${JSON.stringify(kept, undefined, 2)}\n`, { mode: 0o600 })
+    // Other commands may read the file meanwhile.
+    const draft = `${this.file(context.name)}.${process.pid}`
+    writeFileSync(draft, `${JSON.stringify(kept, undefined, 2)}\n`, { mode: 0o600 })
+    renameSync(draft, this.file(context.name))
+  }
+
+  /** Throws the system's error if no context can be saved. */
+  checkWritable(): void {
+    mkdirSync(join(this.folder, 'contexts'), { recursive: true, mode: 0o700 })
+    accessSync(join(this.folder, 'contexts'), constants.W_OK)
   }
 
   remove(name: string): void {

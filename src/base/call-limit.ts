@@ -1,5 +1,5 @@
-import type { Clock } from '#base/clock.js'
-import { StatusError } from '#base/errors.js'
+import type { Clock } from './clock.js'
+import { StatusError } from './errors.js'
 
 /** For callers without a certificate: calls that one address may make at once, and per second over time. */
 const burst = 60
@@ -11,7 +11,11 @@ const addressesMax = 1_000
 export class CallLimit {
   private readonly buckets = new Map<string, { tokens: number; atMs: number }>()
 
-  constructor(private readonly clock: Clock) {}
+  /** `what` names the calls in the error. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly what: string,
+  ) {}
 
   /** Counts a call. Throws `exhausted` if the address makes too many. */
   take(address: string): void {
@@ -27,9 +31,6 @@ export class CallLimit {
       }
     }
     if (tokens < 1)
-      throw new StatusError(
-        'exhausted',
-        `too many requests for certificates from ${address}: try again in a few seconds`,
-      )
+      throw new StatusError('exhausted', `too many ${this.what} from ${address}: try again in a few seconds`)
   }
 }

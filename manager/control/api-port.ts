@@ -1,0 +1,33 @@
+import { invalid } from '#base/errors.js'
+import type { Cluster, ClusterSpec } from '#model/cluster.js'
+import { apiPortFeature, isRedeemable, usersSince } from '#model/user.js'
+import { createApiCa } from '#pki/user-certificate.js'
+import { publisherOf } from '../specs/route-conflicts.js'
+import { useRelease } from '../store/releases.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+/** Opening the port makes a new CA, unless a key or an invitation depends on the present one. */
+export async function nextApiCa(
+  tx: ReadTx,
+  before: Cluster,
+  spec: ClusterSpec,
+  nowMs: number,
+): Promise<Cluster['apiCa']> {
+  if (!spec.api?.port || before.spec.api?.port) return before.apiCa
+  const isNeeded = tx
+    .list('user')
+    .some(({ keys, invitations }) => keys.length > 0 || invitations.some((one) => isRedeemable(one, nowMs)))
+  return isNeeded ? before.apiCa : createApiCa(nowMs)
+}
+
+/** Throws if an older manager would ignore the API port, or if a service has it. */
+export function useApiPort(tx: WriteTx, before: ClusterSpec, { api }: ClusterSpec): void {
+  if (!api) return
+  useRelease(tx, usersSince, apiPortFeature)
+  if (api.port === 0 || api.port === before.api?.port) return
+  const found = publisherOf(tx, { httpPort: api.port, httpsPort: api.port })
+  if (found)
+    throw invalid(
+      `port '${api.port}' is already in use by service '${found.service.spec.name}': choose another API port`,
+    )
+}

@@ -1,0 +1,150 @@
+import { rfc3339 } from '#base/clock.js'
+import { invalid, StatusError } from '#base/errors.js'
+import { isAddress } from '#model/address-text.js'
+import { complete, count, listOf, maybe, oneOf, text } from '#model/json-check.js'
+import { isRedeemable, roles, type InvitationRequest, type User } from '#model/user.js'
+import {
+  connectionUserPath,
+  redeemPath,
+  whoamiPath,
+  type InvitationJson,
+  type InvitationSpecJson,
+  type KeyJson,
+  type RedemptionJson,
+  type UserChangeJson,
+  type UserJson,
+  type UserSpecJson,
+  type WhoamiJson,
+} from '#model/user-json.js'
+import type { ApiDeps } from '../backends.js'
+import { explainOldLeader } from '../changes/old-leader.js'
+import { connectionUserOf, setConnectionUser } from '../connection-user.js'
+import type { Exchange } from '../exchange.js'
+import type { Handler, Route } from '../route.js'
+import { UserConnection } from './user-connection.js'
+
+const daySeconds = 86_400
+const role = oneOf(...roles)
+const texts = maybe(listOf(text))
+const lifetimes = { InvitationSeconds: maybe(count), KeySeconds: maybe(count) }
+const invitationSpec = complete<InvitationSpecJson>(lifetimes)
+const userSpec = complete<UserSpecJson>({ Name: text, Role: role, Stacks: texts, ...lifetimes })
+const userChange = complete<UserChangeJson>({
+  Role: maybe(role),
+  AddStacks: texts,
+  RemoveStacks: texts,
+  RemoveKeys: texts,
+})
+const redemption = complete<RedemptionJson>({ Name: text, Secret: text, PublicKey: text })
+
+/** Not in Docker's API: users, their keys, and who a connection belongs to. */
+export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'users' | 'clock'>): Route[] {
+  const explain = explainOldLeader('has no users')
+
+  const list: Handler = async (exchange) => {
+    const all = await swarm.control().listUsers().catch(explain)
+    exchange.json(
+      200,
+      all.map((user) => encodeUser(user, clock.nowMs())),
+    )
+  }
+
+  const create: Handler = async (exchange) => {
+    const body = await exchange.readJson(userSpec)
+    const user = { ...decodeInvitation(body.Name, body), role: body.Role, stacks: body.Stacks ?? [] }
+    const Invitation = await swarm.control().createUser(user, exchange.actor).catch(explain)
+    exchange.json(201, { Invitation } satisfies InvitationJson)
+  }
+
+  const invite: Handler = async (exchange) => {
+    const request = decodeInvitation(exchange.param('name'), await exchange.readJson(invitationSpec, {}))
+    const Invitation = await swarm.control().inviteUser(request, exchange.actor).catch(explain)
+    exchange.json(201, { Invitation } satisfies InvitationJson)
+  }
+
+  const update: Handler = async (exchange) => {
+    const body = await exchange.readJson(userChange)
+    const { AddStacks: addStacks = [], RemoveStacks: removeStacks = [], RemoveKeys: removeKeys = [] } = body
+    const change = {
+      name: exchange.param('name'),
+      ...(body.Role && { role: body.Role }),
+      addStacks,
+      removeStacks,
+      removeKeys,
+    }
+    using _held = userConnectionOf(exchange)?.hold()
+    await swarm.control().updateUser(change, exchange.actor).catch(explain)
+    exchange.empty(204)
+  }
+
+  const remove: Handler = async (exchange) => {
+    using _held = userConnectionOf(exchange)?.hold()
+    await swarm.control().removeUser(exchange.param('name'), exchange.actor).catch(explain)
+    exchange.empty(204)
+  }
+
+  const redeem: Handler = async (exchange) => {
+    const { Name: name, Secret: secret, PublicKey: publicKeyPem } = await exchange.readJson(redemption)
+    const Certificate = await swarm.control().redeemInvitation({ name, secret, publicKeyPem }).catch(explain)
+    exchange.json(201, { Certificate })
+  }
+
+  const whoami: Handler = (exchange) => {
+    const { actor, rights } = exchange
+    const key = userConnectionOf(exchange)?.key()
+    exchange.json(200, {
+      Name: actor.kind === 'user' ? actor.name : '',
+      Role: rights.role,
+      Stacks: [...rights.stacks],
+      ...(key && { Key: encodeKey(key) }),
+      Managers: users.listAddresses(),
+    } satisfies WhoamiJson)
+  }
+
+  /** It succeeds for an unknown user too. The client behind ssh then gets the reason with its own first request. */
+  const nameUser: Handler = (exchange) => {
+    const { connection, query } = exchange
+    if (exchange.actor.kind !== 'socket' || exchange.isFromManager)
+      throw new StatusError('forbidden', "only a connection to the daemon's socket can name its user, and only once")
+    const [name = '', from = ''] = [query.text('name'), query.text('from')]
+    if (name === '') throw invalid('invalid user name: value is empty')
+    const origin = isAddress(from) ? `ssh ${from}` : 'socket'
+    setConnectionUser(connection, new UserConnection(connection, { kind: 'socket', name }, origin, users))
+    exchange.empty(204)
+  }
+
+  return [
+    { method: 'GET', path: '/skep/v1/users', handle: list },
+    { method: 'POST', path: '/skep/v1/users', handle: create },
+    { method: 'POST', path: '/skep/v1/users/:name', handle: update },
+    { method: 'DELETE', path: '/skep/v1/users/:name', handle: remove },
+    { method: 'POST', path: '/skep/v1/users/:name/invitations', handle: invite },
+    { method: 'POST', path: redeemPath, handle: redeem },
+    { method: 'GET', path: whoamiPath, handle: whoami },
+    { method: 'POST', path: connectionUserPath, handle: nameUser },
+  ]
+}
+
+function userConnectionOf({ connection }: Exchange): UserConnection | undefined {
+  const user = connectionUserOf(connection)
+  return user instanceof UserConnection ? user : undefined
+}
+
+function decodeInvitation(name: string, spec: InvitationSpecJson): InvitationRequest {
+  const { InvitationSeconds = daySeconds, KeySeconds = 365 * daySeconds } = spec
+  return { name, lifetimeMs: InvitationSeconds * 1000, keyLifetimeMs: KeySeconds * 1000 }
+}
+
+function encodeUser(user: User, nowMs: number): UserJson {
+  return {
+    Name: user.id,
+    Role: user.role,
+    Stacks: [...user.stacks],
+    Keys: user.keys.map((key) => ({ ...encodeKey(key), CreatedAt: rfc3339(key.createdAtMs) })),
+    Invitations: user.invitations.filter((one) => isRedeemable(one, nowMs)).map(encodeKey),
+  }
+}
+
+function encodeKey({ id, expiresAtMs }: { id: string; expiresAtMs?: number }): KeyJson {
+  return { ID: id, ...(expiresAtMs !== undefined && { ExpiresAt: rfc3339(expiresAtMs) }) }
+}

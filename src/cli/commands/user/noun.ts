@@ -1,0 +1,169 @@
+import { invalid, notFound } from '#base/errors.js'
+import { flag, type FlagValues } from '#base/flags.js'
+import { parseDuration } from '#base/values.js'
+import { respellDuration } from '#model/settings/spelling.js'
+import { roles, type Role } from '#model/user.js'
+import type { InvitationSpecJson, KeyJson, UserJson } from '#model/user-json.js'
+import { noun, verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { forEachArgument } from '../../each.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { naturalOrder } from '../../table.js'
+import { describeExpiry, describeStacks, shortKeyId } from './whoami.js'
+
+const roleFlag = flag.string('Role of the user ("viewer", "deployer", "admin")')
+const expiryFlags = {
+  expires: flag.string('How long the key works (s|m|h|d); 0 for ever', { default: '365d', valueName: 'duration' }),
+  'invitation-expires': flag.string('How long the invitation works (s|m|h|d)', {
+    default: '24h',
+    valueName: 'duration',
+  }),
+}
+type ExpiryFlags = FlagValues<typeof expiryFlags>
+
+function parseRole(given: string | undefined): Role {
+  const role = roles.find((one) => one === given)
+  if (role) return role
+  const fault = given === undefined ? '--role is required' : `invalid --role ${JSON.stringify(given)}`
+  throw invalid(`${fault}: use viewer, deployer or admin`)
+}
+
+function parseExpiries(flags: ExpiryFlags): InvitationSpecJson {
+  const seconds = (name: keyof ExpiryFlags): number => {
+    const durationNs = parseDuration(respellDuration(flags[name]))
+    if (durationNs === undefined || durationNs < 0)
+      throw invalid(`invalid --${name} ${JSON.stringify(flags[name])}: use a duration such as 12h or 90d`)
+    return Math.ceil(durationNs / 1e9)
+  }
+  return { KeySeconds: seconds('expires'), InvitationSeconds: seconds('invitation-expires') }
+}
+
+function printInvitation({ stdout, stderr }: Context, invitation: string, flags: ExpiryFlags): void {
+  stdout.write(`${invitation}\n`)
+  stderr.write(
+    `This invitation works once, within ${flags['invitation-expires']}: skep context join CONTEXT INVITATION\n`,
+  )
+}
+
+const create = verb({
+  name: 'create',
+  summary: 'Create a user, and print an invitation',
+  usage: 'NAME',
+  minArgs: 1,
+  flags: { role: roleFlag, stack: flag.list('Stack of the user, or a pattern such as "pr-*"'), ...expiryFlags },
+  async run({ context, args: [name = ''], flags }) {
+    const spec = { Name: name, Role: parseRole(flags.role), Stacks: flags.stack, ...parseExpiries(flags) }
+    const { Invitation } = await context.api.users.create(spec)
+    if (Invitation !== '') printInvitation(context, Invitation, flags)
+    else
+      context.stderr.write(
+        `User ${name} can connect only over ssh, because the API port is closed. For an invitation, run "skep swarm update --api-port PORT" and "skep user invite ${name}".\n`,
+      )
+  },
+})
+
+const invite = verb({
+  name: 'invite',
+  summary: 'Print an invitation for another key of a user',
+  usage: 'NAME',
+  minArgs: 1,
+  flags: expiryFlags,
+  async run({ context, args: [name = ''], flags }) {
+    printInvitation(context, (await context.api.users.invite(name, parseExpiries(flags))).Invitation, flags)
+  },
+})
+
+const userListing: Listing<UserJson> = {
+  columns: {
+    Name: { header: 'NAME', value: ({ Name }) => Name },
+    Role: { header: 'ROLE', value: ({ Role }) => Role },
+    Stacks: { header: 'STACKS', value: ({ Stacks }) => describeStacks(Stacks) },
+    Keys: { header: 'KEYS', value: ({ Keys }) => String(Keys.length) },
+    Invitations: { header: 'INVITATIONS', value: ({ Invitations }) => String(Invitations.length) },
+    Expires: { header: 'NEXT EXPIRY', value: ({ Keys }) => Keys.map(describeExpiry).sort()[0] ?? '' },
+  },
+  table: ['Name', 'Role', 'Stacks', 'Keys', 'Invitations', 'Expires'],
+  quiet: 'Name',
+}
+
+const isValid = ({ ExpiresAt }: KeyJson, { clock }: Context): boolean =>
+  !ExpiresAt || Date.parse(ExpiresAt) > clock.nowMs()
+
+const ls = verb({
+  name: 'ls',
+  aliases: ['list'],
+  summary: 'List users',
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display names', { short: 'q' }) },
+  async run({ context, flags }) {
+    const users = (await context.api.users.list()).sort((a, b) => naturalOrder(a.Name, b.Name))
+    const rows = users.map((one) => ({ ...one, Keys: one.Keys.filter((key) => isValid(key, context)) }))
+    printListing(context, rows, userListing, flags)
+  },
+})
+
+const keyListing: Listing<KeyJson & { State: string; CreatedAt?: string }> = {
+  columns: {
+    ID: { header: 'ID', value: shortKeyId },
+    State: { header: 'STATE', value: ({ State }) => State },
+    Created: { header: 'CREATED', value: ({ CreatedAt = '' }) => CreatedAt.replace(/\.\d+/, '') },
+    Expires: { header: 'EXPIRES', value: describeExpiry },
+  },
+  table: ['ID', 'State', 'Created', 'Expires'],
+  quiet: 'ID',
+}
+
+const keys = verb({
+  name: 'keys',
+  summary: 'List the keys and open invitations of a user',
+  usage: 'NAME',
+  minArgs: 1,
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display IDs', { short: 'q' }) },
+  async run({ context, args: [name = ''], flags }) {
+    const found = (await context.api.users.list()).find(({ Name }) => Name === name)
+    if (!found) throw notFound(`user ${name} not found: "skep user ls" shows the users`)
+    const rows = [
+      ...found.Keys.map((key) => ({ ...key, State: isValid(key, context) ? 'valid' : 'expired' })),
+      ...found.Invitations.map((invitation) => ({ ...invitation, State: 'invited' })),
+    ]
+    printListing(context, rows, keyListing, flags)
+  },
+})
+
+const update = verb({
+  name: 'update',
+  summary: 'Change the role or stacks of a user, or remove a key',
+  usage: 'NAME',
+  minArgs: 1,
+  flags: {
+    'key-rm': flag.list('Remove a key or an invitation by its ID'),
+    role: roleFlag,
+    'stack-add': flag.list('Add a stack or pattern'),
+    'stack-rm': flag.list('Remove a stack or pattern'),
+  },
+  async run({ context, args: [name = ''], flags }) {
+    await context.api.users.update(name, {
+      ...(flags.role !== undefined && { Role: parseRole(flags.role) }),
+      AddStacks: flags['stack-add'],
+      RemoveStacks: flags['stack-rm'],
+      RemoveKeys: flags['key-rm'],
+    })
+    context.stdout.write(`${name}\n`)
+  },
+})
+
+const rm = verb({
+  name: 'rm',
+  aliases: ['remove'],
+  summary: 'Remove one or more users with their keys',
+  usage: 'NAME [NAME...]',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: {},
+  run: ({ context, args }) =>
+    forEachArgument(context, args, async (name) => {
+      await context.api.users.remove(name)
+      return name
+    }),
+})
+
+export const user = noun('user', 'Manage users and their keys', [create, invite, keys, ls, rm, update])

@@ -1,0 +1,117 @@
+import type { Duplex } from 'node:stream'
+import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
+import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { complete, listOf, text } from '#model/json-check.js'
+import { whoamiPath, type WhoamiJson } from '#model/user-json.js'
+import { parseHost } from './host.js'
+import { HttpClient, type ClientTls } from './http.js'
+
+/** How long a manager has to answer before the next one is tried too, as in RFC 8305. */
+const headStartMs = 500
+/** Longer than a manager waits for its quorum, so that its reason arrives. */
+const answerTimeoutMs = 20_000
+const connectTimeoutMs = 5_000
+/** A long command asks again after this time, because its manager may have lost the quorum. */
+const choiceLifetimeMs = 10_000
+const managersMax = 64
+
+const managersAnswer = complete<Pick<WhoamiJson, 'Managers'>>({ Managers: listOf(text) })
+
+/**
+ * The result of the first address at which `attempt` succeeds. A refused key ends the search, because all managers
+ * would refuse it. Otherwise throws `unavailable` with the reason of each address.
+ */
+export async function firstToAnswer<T>(
+  addresses: readonly string[],
+  clock: Clock,
+  attempt: (address: string, signal: AbortSignal) => Promise<T>,
+  nextAfterMs = headStartMs,
+): Promise<T> {
+  const done = new AbortController()
+  const waiting = [...addresses]
+  const reasons: string[] = []
+  let timer: Timer | undefined
+  try {
+    return await new Promise<T>((resolve, reject) => {
+      const tryNext = async (): Promise<void> => {
+        const address = waiting.shift()
+        if (address === undefined || done.signal.aborted) return
+        timer?.cancel()
+        timer = clock.setTimer(nextAfterMs, () => void tryNext())
+        using limit = new TimeLimit(clock, answerTimeoutMs, noAnswer, done.signal)
+        try {
+          resolve(await attempt(address, limit.signal))
+        } catch (thrown) {
+          reasons.push(`\n  ${address}: ${messageOf(limit.signal.reason ?? thrown)}`)
+          if (kindOf(thrown) === 'unauthorized') reject(thrown as Error)
+          else if (reasons.length < addresses.length) void tryNext()
+          else reject(unavailable(`cannot use any manager of the swarm:${reasons.sort().join('')}`))
+        }
+      }
+      void tryNext()
+    })
+  } finally {
+    timer?.cancel()
+    done.abort()
+  }
+}
+
+const noAnswer = (): Error => unavailable('no answer in time')
+
+/** Connects a user to a manager that has a quorum. It stays with one, because a build's requests must meet there. */
+export class ManagerDialer {
+  private choice: Promise<HttpClient> | undefined
+  private chosenAtMs = Infinity
+
+  /** `onChange` gets the swarm's present addresses, beginning with the one that has answered. */
+  constructor(
+    private addresses: readonly string[],
+    private readonly tls: ClientTls,
+    private readonly clock: Clock,
+    private readonly onChange?: (addresses: readonly string[]) => void,
+  ) {}
+
+  async connect(): Promise<Duplex> {
+    const isOld = this.clock.monotonicMs() - this.chosenAtMs > choiceLifetimeMs
+    const choice = this.choose(isOld ? this.choice : undefined)
+    const manager = await choice
+    try {
+      using limit = new TimeLimit(this.clock, connectTimeoutMs, noAnswer)
+      return await manager.connection(limit.signal)
+    } catch {
+      // No request was sent yet, so another manager may get it.
+      const next = await this.choose(choice)
+      using limit = new TimeLimit(this.clock, answerTimeoutMs, noAnswer)
+      return await next.connection(limit.signal)
+    }
+  }
+
+  /** Callers that find the same choice outdated share the next. */
+  private choose(outdated: Promise<HttpClient> | undefined): Promise<HttpClient> {
+    if (this.choice && this.choice !== outdated) return this.choice
+    const isInUse = this.choice !== undefined
+    this.chosenAtMs = Infinity
+    this.choice = this.findManager(isInUse)
+    this.choice.catch(() => (this.choice = undefined))
+    return this.choice
+  }
+
+  private async findManager(isInUse: boolean): Promise<HttpClient> {
+    const ask = async (address: string, signal: AbortSignal) => {
+      const http = new HttpClient(parseHost(address, true), this.tls)
+      const { Managers } = managersAnswer(await http.json('GET', whoamiPath, { signal }), '')
+      return { http, addresses: [...new Set([address, ...Managers])].slice(0, managersMax) }
+    }
+    // A manager that is in use is not given up for being a little slow.
+    const { http, addresses } = await firstToAnswer(
+      this.addresses,
+      this.clock,
+      ask,
+      isInUse ? connectTimeoutMs : headStartMs,
+    )
+    if (addresses.join() !== this.addresses.join()) this.onChange?.(addresses)
+    this.addresses = addresses
+    this.chosenAtMs = this.clock.monotonicMs()
+    return http
+  }
+}

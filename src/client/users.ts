@@ -1,0 +1,97 @@
+import type { Duplex } from 'node:stream'
+import { invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { usersSince } from '#model/user.js'
+import {
+  connectionUserPath,
+  whoamiPath,
+  type InvitationJson,
+  type InvitationSpecJson,
+  type UserChangeJson,
+  type UserJson,
+  type UserSpecJson,
+  type WhoamiJson,
+} from '#model/user-json.js'
+import type { Client } from './client.js'
+
+const usersPath = '/skep/v1/users'
+const headBytesMax = 16 * 1024
+
+/** Not in Docker's API: users and their keys. */
+export class UsersClient {
+  constructor(private readonly client: Client) {}
+
+  list(): Promise<UserJson[]> {
+    return this.call('GET', usersPath)
+  }
+
+  create(spec: UserSpecJson): Promise<InvitationJson> {
+    return this.call('POST', usersPath, spec)
+  }
+
+  async invite(name: string, spec: InvitationSpecJson = {}): Promise<InvitationJson> {
+    return this.call('POST', `${userPath(name)}/invitations`, spec)
+  }
+
+  async update(name: string, change: UserChangeJson): Promise<void> {
+    await this.call('POST', userPath(name), change)
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.call('DELETE', userPath(name))
+  }
+
+  /** Every client of a daemon that is too old for users is an admin. */
+  async whoami(): Promise<WhoamiJson> {
+    try {
+      return await this.client.json('GET', whoamiPath)
+    } catch (thrown) {
+      if (!isUnknownRoute(thrown)) throw thrown
+      return { Name: '', Role: 'admin', Stacks: [], Managers: [] }
+    }
+  }
+
+  /** A connection to the daemon's socket that has only this user's rights. `from` is the address of their ssh client. */
+  async connectAs(name: string, from = ''): Promise<Duplex> {
+    // Node's HTTP client would not hand the connection back.
+    const connection = await this.client.http.connection()
+    const query = new URLSearchParams({ name, from }).toString()
+    connection.write(`POST ${connectionUserPath}?${query} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n`)
+    const status = /^HTTP\/1\.1 (.*)/.exec(await readHead(connection))?.[1] ?? 'no answer'
+    if (status.startsWith('204 ')) return connection
+    connection.destroy()
+    if (status.startsWith('404 ')) throw tooOld()
+    throw unavailable(
+      `cannot connect as user ${JSON.stringify(name)} (${status}): it needs a name, and a manager's socket`,
+    )
+  }
+
+  private async call<T>(method: string, path: string, body?: object): Promise<T> {
+    try {
+      return await this.client.json(method, path, body && { body })
+    } catch (thrown) {
+      throw isUnknownRoute(thrown) ? tooOld() : thrown
+    }
+  }
+}
+
+const isUnknownRoute = (thrown: unknown): boolean => messageOf(thrown) === 'page not found'
+
+function tooOld(): StatusError {
+  return new StatusError('unsupported', `this daemon has no users: upgrade the managers to skep ${usersSince} or later`)
+}
+
+function userPath(name: string): string {
+  if (name === '') throw invalid('invalid user name: value is empty')
+  return `${usersPath}/${encodeURIComponent(name)}`
+}
+
+/** The headers of an answer. Empty if they do not end. */
+async function readHead(connection: Duplex): Promise<string> {
+  let head = ''
+  for await (const chunk of connection.iterator({ destroyOnReturn: false })) {
+    head += String(chunk)
+    if (head.includes('\r\n\r\n')) return head
+    if (head.length > headBytesMax) break
+  }
+  return ''
+}

@@ -1,0 +1,87 @@
+import type { ApiServer, TlsFiles, UserListener } from '#api/server.js'
+import { managerNeeded } from '#api/swarm/manager-needed.js'
+import type { UsersBackend } from '#api/users/backend.js'
+import { onAbort } from '#base/abort.js'
+import type { Clock } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import type { OutsideNetwork } from '#engine/network/outside-network.js'
+import type { Manager } from '#manager/manager.js'
+import { apiAddressesIn } from '#manager/users/rules/api-addresses.js'
+import { UserSessions } from '#manager/users/user-sessions.js'
+import type { Credential, UserSession } from '#model/user.js'
+import { splitAddress } from '#node/addresses.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+import { ApiPort } from './api-port.js'
+
+interface DaemonUsersDeps {
+  swarm(): Pick<SwarmNode, 'membership' | 'control'>
+  /** Set for a daemon without root. */
+  outside: OutsideNetwork | undefined
+  clock: Clock
+  log: Logger
+}
+
+/** Serves users while this node is a manager. */
+export class DaemonUsers implements UsersBackend {
+  private current: { manager: Manager; sessions: UserSessions; port?: ApiPort } | undefined
+  private server: ApiServer | undefined
+
+  constructor(private readonly deps: DaemonUsersDeps) {}
+
+  /** Why the API port is not open although it should be. */
+  get portFailure(): string | undefined {
+    return this.current?.port?.failure
+  }
+
+  /** The signal is aborted when the manager stops. */
+  follow(manager: Manager, signal: AbortSignal): void {
+    const { store, raft } = manager
+    const sessions = new UserSessions({ store, barrier: () => raft.confirmRead(), clock: this.deps.clock })
+    this.current = { manager, sessions }
+    this.startPort()
+    onAbort(signal, () => {
+      sessions[Symbol.dispose]()
+      this.current?.port?.[Symbol.dispose]()
+      this.current = undefined
+    })
+  }
+
+  /** After a restart, the manager is there before the server. */
+  serveWith(server: ApiServer): void {
+    this.server = server
+    this.startPort()
+  }
+
+  openSession(credential: Credential, close: () => void): UserSession {
+    if (this.current) return this.current.sessions.open(credential, close)
+    // This throws the error that says why the host is no manager.
+    this.deps.swarm().control()
+    throw managerNeeded.worker()
+  }
+
+  listAddresses(): string[] {
+    return this.current ? apiAddressesIn(this.current.manager.store.view()) : []
+  }
+
+  private startPort(): void {
+    const { current, server } = this
+    if (!current || !server) return
+    const { store } = current.manager
+    current.port = new ApiPort({ ...this.deps, store, listen: (port, tls) => this.listen(server, port, tls) })
+  }
+
+  /** Listens on the address of `--listen-addr`, like the port for nodes. */
+  private async listen(server: ApiServer, port: number, tls: TlsFiles): Promise<UserListener> {
+    const { membership } = this.deps.swarm()
+    if (!membership) throw managerNeeded.notInSwarm()
+    const { host } = splitAddress(membership.state.listenAddress, port)
+    const forwarded = this.deps.outside?.forward('tcp', host, port)
+    try {
+      const listener = await server.listenForUsers({ host: forwarded ? '0.0.0.0' : host, port }, tls, this)
+      return { ...listener, close: () => [listener, forwarded].forEach((one) => one?.close()) }
+    } catch (thrown) {
+      forwarded?.close()
+      throw thrown
+    }
+  }
+}

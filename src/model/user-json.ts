@@ -1,0 +1,65 @@
+import type { Role } from './user.js'
+
+export const whoamiPath = '/skep/v1/whoami'
+/** The one route that a client without a known key may use. */
+export const redeemPath = '/skep/v1/invitations/redeem'
+/** Turns a connection of the daemon's socket into a user's. */
+export const connectionUserPath = '/skep/v1/connection/user'
+
+export interface KeyJson {
+  ID: string
+  /** In RFC 3339. Absent if it never expires. */
+  ExpiresAt?: string
+}
+
+export interface UserJson {
+  Name: string
+  Role: Role
+  Stacks: string[]
+  Keys: (KeyJson & { CreatedAt: string })[]
+  /** Those that can still be redeemed. */
+  Invitations: KeyJson[]
+}
+
+export interface InvitationSpecJson {
+  /** How long the invitation is valid. The default is a day. */
+  InvitationSeconds?: number
+  /** How long its key is valid, or 0 for ever. The default is 365 days. */
+  KeySeconds?: number
+}
+
+export interface UserSpecJson extends InvitationSpecJson {
+  Name: string
+  Role: Role
+  Stacks?: string[]
+}
+
+export interface InvitationJson {
+  /** Empty for a user that is created while the API port is closed. */
+  Invitation: string
+}
+
+export interface UserChangeJson {
+  Role?: Role
+  AddStacks?: string[]
+  RemoveStacks?: string[]
+  /** Ids of keys or invitations, or their beginnings. */
+  RemoveKeys?: string[]
+}
+
+export interface RedemptionJson {
+  Name: string
+  Secret: string
+  /** On the curve P-256, in PEM. */
+  PublicKey: string
+}
+
+export interface WhoamiJson {
+  /** Empty for a client that is no user: on the daemon's socket, or with `--tlsverify`. */
+  Name: string
+  Role: Role
+  Stacks: string[]
+  Key?: KeyJson
+  /** Each `host:port` of the API port. Empty while it is closed. */
+  Managers: string[]
+}
