@@ -17,12 +17,16 @@ export class LeanClient implements Disposable {
   private hasEnded = false
   private wake: () => void = () => undefined
 
-  constructor(private readonly socketPath: string) {}
+  /** With `dial`, the path only names the engine in errors. */
+  constructor(
+    private readonly socketPath: string,
+    private readonly dial?: () => Promise<Socket>,
+  ) {}
 
   /** Connects, unless it is connected. */
   async ready(): Promise<void> {
     if (this.socket && !this.hasEnded) return
-    const socket = connect(this.socketPath)
+    const socket = this.dial ? await this.dial() : connect(this.socketPath)
     this.received = Buffer.alloc(0)
     this.hasEnded = false
     this.socket = socket
@@ -34,7 +38,7 @@ export class LeanClient implements Disposable {
       if (this.socket === socket) this.hasEnded = true
       this.wake()
     })
-    await new Promise<void>((resolve, reject) => socket.once('connect', resolve).once('error', reject))
+    if (!this.dial) await new Promise<void>((resolve, reject) => socket.once('connect', resolve).once('error', reject))
     socket.on('error', () => undefined)
   }
 

@@ -58,6 +58,7 @@ import { benchStandby } from './standby.js'
 import { benchStats } from './stats.js'
 import { benchNodeUsage, benchUsage } from './usage.js'
 import { benchSwarmPull } from './swarm-pull.js'
+import { benchUsers } from './users.js'
 import { benchWake } from './wake.js'
 import { benchWrites } from './writes.js'
 
@@ -91,6 +92,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   network: (context) => benchNetwork(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
+  users: (context) => benchUsers(context, resolve(values.daemon)),
   'dead-host': (context) => benchDeadHost(context, resolve(values.daemon)),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   'http-cpu': (context) => benchHttpCpu(context, resolve(values.daemon)),
