@@ -162,7 +162,7 @@ function createLeaderControl(
     images: dispatcher.images,
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
     mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
-    plan: (changes) => planChanges(controlDeps, changes),
+    plan: (changes, actor) => planChanges(controlDeps, changes, actor),
     apply: (...request) => applyChanges(controlDeps, ...request),
   }
   return createControl(controlDeps)

@@ -12,6 +12,7 @@ import type { PortConfig } from '#model/service.js'
 import type { ContainerData, Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
+import { checkConfinement, type LocalOwners } from './confinement.js'
 import type { ContainerDataKeeper } from './container-data.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
@@ -56,6 +57,8 @@ export interface ContainerDeps {
   volumeObstacle?: (task: Task) => Promise<string | undefined>
   /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
   data?: ContainerDataKeeper
+  /** Without it, the tasks of deployers are rejected. */
+  owners?: LocalOwners
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -296,6 +299,8 @@ export class ContainerController implements Controller {
   }
 
   private async checkLocalVolumes(): Promise<void> {
+    // This runs before the start too, because another stack may have created a volume in the same moment.
+    checkConfinement(this.task, this.deps.node(), this.deps.owners)
     const obstacle = await this.deps.volumeObstacle?.(this.task)
     if (obstacle !== undefined) throw new TemporaryError(obstacle)
   }

@@ -33,7 +33,7 @@ export async function applyChanges(
 ): Promise<ApplyResult> {
   checkServiceCount(request.services.length)
   const deployment = await prepareDeployment(deps, request)
-  const planned = planId === undefined ? undefined : await planDeployment(deps, deployment)
+  const planned = planId === undefined ? undefined : await planDeployment(deps, deployment, actor)
   if (planned && planId !== undefined) {
     if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }
     if (planned.plan.id !== planId) throw outdatedPlan(planId, planned.plan.id)

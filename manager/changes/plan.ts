@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto'
-import { unknownActor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/actor.js'
 import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#model/change-plan.js'
 import { withoutCredentials } from '#model/equality.js'
 import { withoutTagTime } from '#model/pinned-image.js'
@@ -16,21 +16,26 @@ import { writeChanges, type Outcome } from './write-changes.js'
  * Says what changes would do, without doing them: they are written to a copy of the store, and the scheduler places the
  * new tasks on copies of the nodes.
  */
-export async function planChanges(deps: ControlDeps, request: ChangeRequest): Promise<ChangePlan> {
-  return (await planDeployment(deps, await prepareDeployment(deps, request))).plan
+export async function planChanges(
+  deps: ControlDeps,
+  request: ChangeRequest,
+  actor: Actor = unknownActor,
+): Promise<ChangePlan> {
+  return (await planDeployment(deps, await prepareDeployment(deps, request), actor)).plan
 }
 
 /** The plan, with the state of the objects that it has started from. */
 export async function planDeployment(
   deps: ControlDeps,
   deployment: Deployment,
+  actor: Actor,
 ): Promise<{ plan: ChangePlan; bases: Outcome['bases'] }> {
   const before = deps.store.view()
   const copy = deps.store.fork()
   let outcome: Outcome = { changes: [], errors: [], bases: {} }
   try {
     await copy.update(function* (tx) {
-      outcome = yield* writeChanges(tx, deployment, deps, { actor: unknownActor, nowMs: deps.clock.nowMs() })
+      outcome = yield* writeChanges(tx, deployment, deps, { actor, nowMs: deps.clock.nowMs() })
     }, changeBytesMax)
   } catch (thrown) {
     if (!(thrown instanceof TransactionTooLargeError)) throw thrown

@@ -22,10 +22,12 @@ import {
 import { changeContent, createFile, relabelFile } from '../control/files.js'
 import { createNetwork } from '../control/networks.js'
 import { recordPresentVolumes } from '../control/present-volumes.js'
+import { checkFileAccess, checkNotOccupied } from '../specs/access/objects.js'
+import { checkMayDeploy, checkOwns, Refusal, resolveOwn } from '../specs/access/refusal.js'
 import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
 import { recordChanges } from '../stacks/record.js'
-import { resolve, withFileIds } from '../store/resolve.js'
+import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
 import type { Deployment } from './deployment.js'
@@ -41,6 +43,7 @@ export interface Outcome extends ApplyResult {
 /**
  * Writes all changes of a request into a transaction. It goes on after a refusal, to name all of them. Services are removed
  * first, and the others are written in the order of the request. In any order, one may take the ports and routes of another.
+ * Throws `forbidden` with all that the actor has no right to.
  */
 export function* writeChanges(
   tx: WriteTx,
@@ -49,6 +52,7 @@ export function* writeChanges(
   origin: Origin,
 ): Steps<Outcome> {
   const { stack, rollbackTo, commit } = deployment.request
+  checkMayDeploy(tx, origin.actor, stack)
   const rollback =
     stack !== undefined && rollbackTo !== undefined ? yield* planRollback(tx, stack, rollbackTo, images) : undefined
   const remarks = rollback && { ...(rollbackTo && { rollbackTo }), notes: rollback.notes }
@@ -79,6 +83,7 @@ class ChangeWriter {
   /** The services that new content of a file does not update by itself. */
   private readonly serviceNames: string[]
   private readonly attempted = new Set<string>()
+  private readonly refusals: Refusal[] = []
 
   constructor(
     private readonly tx: WriteTx,
@@ -107,12 +112,13 @@ class ChangeWriter {
       if (!this.isForeign('service', old)) this.attemptOnce(`service ${spec.name}`, () => this.putService(spec, old))
       yield
     }
+    if (this.refusals.length > 0) throw new Refusal(this.refusals.flatMap(({ lacks }) => lacks))
     if (this.outcome.errors.length === 0) this.outcome.changes.push(...(yield* pruneUnused(tx, request)))
     return this.outcome
   }
 
   private removeService(ref: string): void {
-    const old = resolve(this.tx, 'service', ref)
+    const old = resolveOwn(this.tx, this.origin.actor, 'service', ref)
     this.recordService('remove', removeService(this.tx, old, this.request.services), old)
   }
 
@@ -136,6 +142,8 @@ class ChangeWriter {
     const { tx, ids } = this
     const old = tx.byName(table, given.name)
     const spec = old && this.request.stack !== undefined ? withOwnerOf(old.spec, given) : given
+    checkFileAccess(tx, this.origin.actor, table, spec, old)
+    if (old && this.request.stack !== undefined) checkNotOccupied(tx, table, old, this.request.stack)
     let id: string
     if (!old) id = (restoreVersion(tx, table, spec) ?? createFile(tx, table, ids.objectId(), spec)).id
     else if (isSameFile(old.spec, spec)) {
@@ -167,7 +175,9 @@ class ChangeWriter {
     const old = this.tx.byName('network', spec.name)
     if (this.isForeign('network', old)) return
     this.attempt(`network ${spec.name}`, () => {
-      const { id } = old ?? createNetwork(this.tx, this.ids.objectId(), spec)
+      const { actor } = this.origin
+      if (old) checkOwns(this.tx, actor, 'network', old, spec.name)
+      const { id } = old ?? createNetwork(this.tx, this.ids.objectId(), spec, actor)
       this.record({ kind: 'network', name: spec.name, id, action: old ? 'unchanged' : 'create', warnings: [] }, old?.id)
     })
   }
@@ -236,7 +246,8 @@ class ChangeWriter {
     try {
       work()
     } catch (thrown) {
-      this.outcome.errors.push(`${object}: ${messageOf(thrown)}`)
+      if (thrown instanceof Refusal) this.refusals.push(thrown)
+      else this.outcome.errors.push(`${object}: ${messageOf(thrown)}`)
     }
   }
 }

@@ -6,6 +6,8 @@ import { recordBackup } from './backups.js'
 import { ClusterControl } from './clusters.js'
 import type { ControlDeps } from './deps.js'
 import { ConfigControl, SecretControl } from './files.js'
+import { changeGrants, listGrants } from './grants.js'
+import { withHiddenNames } from './hidden-names.js'
 import { NetworkControl } from './networks.js'
 import { NodeControl } from './nodes.js'
 import { recordRestoredVolumes } from './restored-volumes.js'
@@ -43,7 +45,7 @@ export function createControl(deps: ControlDeps): Control {
   const { store, clock } = deps
   const read = <T>(steps: Steps<T>): Promise<T> => runSteps(steps, clock, () => store.nextTurn())
   const isHeld = (digest: string): boolean => deps.images.holdersOf(digest).length > 0
-  return {
+  const control: Control = {
     getCluster: async () => clusters.get(),
     updateCluster: async (version, spec, rotate) => clusters.update(version, spec, rotate),
 
@@ -56,12 +58,12 @@ export function createControl(deps: ControlDeps): Control {
     getService: async (ref) => services.get(ref),
     createService: async (spec, actor) => services.create(spec, actor),
     updateService: async (id, version, spec, rollback, actor) => services.update(id, version, spec, rollback, actor),
-    promoteService: (ref) => services.promote(ref),
-    runService: (ref) => services.run(ref),
+    promoteService: (ref, actor) => services.promote(ref, actor),
+    runService: (ref, actor) => services.run(ref, actor),
     removeService: async (ref, actor) => services.remove(ref, actor),
     createOneOff: (request, actor = unknownActor) =>
       deps.store.update((tx) => createOneOff(tx, { ids: deps.ids, nowMs: () => deps.clock.nowMs() }, request, actor)),
-    renewOneOff: (id, start) => deps.store.update((tx) => renewOneOff(tx, id, start)),
+    renewOneOff: (id, start, actor) => deps.store.update((tx) => renewOneOff(tx, id, start, actor)),
     serviceStatuses: (ids) => services.statuses(ids),
 
     askNode: async (ref, kind, body, signal) => deps.askNode(nodes.get(ref).id, kind, body, signal),
@@ -70,13 +72,15 @@ export function createControl(deps: ControlDeps): Control {
     getTask: async (ref) => tasks.get(ref),
     removeTask: async (ref) => tasks.remove(ref),
 
-    plan: (changes) => deps.plan(changes),
+    plan: (changes, actor) => deps.plan(changes, actor),
     apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
 
     listStacks: () => read(listStacks(store.view(), clock.nowMs())),
     getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),
     getRevision: (stack, number) =>
       read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
+    listGrants: async (actor) => listGrants(store.view(), actor),
+    changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor)),
 
     listUsers: async () => store.view().list('user'),
     createUser: (user, actor) => users.create(user, actor),
@@ -93,20 +97,20 @@ export function createControl(deps: ControlDeps): Control {
 
     listNetworks: async () => networks.list(),
     getNetwork: async (ref) => networks.get(ref),
-    createNetwork: async (spec) => networks.create(spec),
-    removeNetwork: async (ref) => networks.remove(ref),
+    createNetwork: async (spec, actor) => networks.create(spec, actor),
+    removeNetwork: async (ref, actor) => networks.remove(ref, actor),
 
     listSecrets: async () => secrets.list(),
     getSecret: async (ref) => secrets.get(ref),
-    createSecret: async (spec) => secrets.create(spec),
+    createSecret: async (spec, actor) => secrets.create(spec, actor),
     updateSecret: async (id, version, spec, content, actor) => secrets.update(id, version, spec, content, actor),
-    removeSecret: async (ref) => secrets.remove(ref),
+    removeSecret: async (ref, actor) => secrets.remove(ref, actor),
 
     listConfigs: async () => configs.list(),
     getConfig: async (ref) => configs.get(ref),
-    createConfig: async (spec) => configs.create(spec),
+    createConfig: async (spec, actor) => configs.create(spec, actor),
     updateConfig: async (id, version, spec, content, actor) => configs.update(id, version, spec, content, actor),
-    removeConfig: async (ref) => configs.remove(ref),
+    removeConfig: async (ref, actor) => configs.remove(ref, actor),
 
     listVolumes: async () => volumes.list(),
     getVolume: async (ref) => volumes.get(ref),
@@ -141,6 +145,7 @@ export function createControl(deps: ControlDeps): Control {
       yield* deps.mergedLogs(resolveSelector(deps, selector), options, signal)
     },
   }
+  return withHiddenNames(control, store)
 }
 
 /** The selector with ids in place of its references. */

@@ -55,10 +55,10 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       checkManagersHave(store.view(), oneOffsSince, oneOffFeature)
       return control.createOneOff(request, actor)
     },
-    async createNetwork(spec) {
+    async createNetwork(spec, actor) {
       if (spec.ipam?.configs.some(({ subnet }) => isSizeRequest(subnet)))
         checkManagersHave(store.view(), '0.2.0', 'a --subnet that only names a size')
-      return control.createNetwork(spec)
+      return control.createNetwork(spec, actor)
     },
     async createService(spec, actor) {
       check(spec)

@@ -2,10 +2,16 @@ import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import { currentNameOf, earlierVersionName, isEarlierVersion } from '#model/file-version.js'
+import { oneOffServiceId } from '#model/one-off.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { coversStack } from '#model/user.js'
+import { ownerOf } from '../specs/access/owners.js'
+import { refuse } from '../specs/access/refusal.js'
 import { writeSpec, type Origin } from '../specs/write-spec.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
+import { rightsOf } from '../users/rules/rights.js'
 
 export type FileTable = 'secret' | 'config'
 export type FileSpec = SecretSpec | ConfigSpec
@@ -73,12 +79,16 @@ export function updateUsers(
     const replaced = new Set<string>(versionsOf(tx, table, name).map((version) => version.id))
     for (const service of usersOf(tx, table, replaced)) {
       if (exceptServices.includes(service.spec.name)) continue
+      if (!coversStack(rightsOf(tx, origin.actor), ownerOf(tx, service)))
+        throw refuse(table, name, 'a service of another stack uses it, so only admins may change its content')
       const task = withFile(updates.get(service.id)?.task ?? service.spec.task, table, replaced, id)
       updates.set(service.id, { service, task })
     }
   }
-  for (const { service, task } of updates.values())
-    writeSpec(tx, { cause: 'new-file', service, spec: { ...service.spec, task } }, origin)
+  for (const { service, task } of updates.values()) {
+    const owner = tx.get('service', oneOffServiceId(service.spec) ?? preStartOwnerOf(service) ?? '')
+    writeSpec(tx, { cause: 'new-file', service, spec: { ...service.spec, task }, ...(owner && { owner }) }, origin)
+  }
   return [...updates.values()].map(({ service }) => service)
 }
 

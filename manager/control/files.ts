@@ -27,6 +27,8 @@ import {
 } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
 import { volumesWithSecret } from '../data/rules/volume-secrets.js'
+import { checkFileAccess } from '../specs/access/objects.js'
+import { resolveOwn } from '../specs/access/refusal.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
 import { validateFileTemplate } from '../specs/template-validate.js'
 import { updateAndRecord } from '../stacks/record.js'
@@ -55,16 +57,16 @@ export class SecretControl {
     return withoutData(resolve(this.deps.store.view(), 'secret', ref))
   }
 
-  async create(spec: SecretSpec): Promise<Secret> {
-    return withoutData(await commitNewFile(this.deps, 'secret', spec))
+  async create(spec: SecretSpec, actor: Actor = unknownActor): Promise<Secret> {
+    return withoutData(await commitNewFile(this.deps, 'secret', spec, actor))
   }
 
   async update(ref: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret> {
     return withoutData(await commitUpdate(this.deps, 'secret', { ref, version, spec, content, actor }))
   }
 
-  remove(ref: string): Promise<void> {
-    return updateAndRecord(this.deps, unknownActor, (tx) => removeFile(tx, 'secret', ref))
+  remove(ref: string, actor: Actor = unknownActor): Promise<void> {
+    return updateAndRecord(this.deps, actor, (tx) => removeFile(tx, 'secret', ref, actor))
   }
 }
 
@@ -83,23 +85,32 @@ export class ConfigControl {
     return resolve(this.deps.store.view(), 'config', ref)
   }
 
-  create(spec: ConfigSpec): Promise<Config> {
-    return commitNewFile(this.deps, 'config', spec)
+  create(spec: ConfigSpec, actor: Actor = unknownActor): Promise<Config> {
+    return commitNewFile(this.deps, 'config', spec, actor)
   }
 
   update(ref: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config> {
     return commitUpdate(this.deps, 'config', { ref, version, spec, content, actor })
   }
 
-  remove(ref: string): Promise<void> {
-    return updateAndRecord(this.deps, unknownActor, (tx) => removeFile(tx, 'config', ref))
+  remove(ref: string, actor: Actor = unknownActor): Promise<void> {
+    return updateAndRecord(this.deps, actor, (tx) => removeFile(tx, 'config', ref, actor))
   }
 }
 
-async function commitNewFile<K extends FileTable>(deps: ControlDeps, table: K, spec: FileSpec): Promise<Tables[K]> {
+async function commitNewFile<K extends FileTable>(
+  deps: ControlDeps,
+  table: K,
+  spec: FileSpec,
+  actor: Actor,
+): Promise<Tables[K]> {
   await turnFor(spec.data)
   const id = deps.ids.objectId()
-  return deps.store.update((tx) => createFile(tx, table, id, spec))
+  return deps.store.update((tx) => {
+    checkFileAccess(tx, actor, table, spec)
+    tx.actor = actor
+    return createFile(tx, table, id, spec)
+  })
 }
 
 interface FileUpdate {
@@ -119,6 +130,7 @@ async function commitUpdate<K extends FileTable>(
   const newId = deps.ids.objectId()
   return updateAndRecord(deps, actor, (tx, origin) => {
     const current = madeFrom(resolve(tx, table, ref), version)
+    checkFileAccess(tx, actor, table, spec, current)
     if (!content || isSameFile(current.spec, spec)) return relabelFile(tx, table, current, spec)
     const next = changeContent(tx, table, current, spec, newId, content.exceptServices, origin.nowMs)
     updateUsers(tx, [{ table, name: spec.name }], content.exceptServices, origin)
@@ -158,8 +170,8 @@ export function changeContent<K extends FileTable>(
 }
 
 /** A refusal throws before anything is written. */
-function removeFile(tx: WriteTx, table: FileTable, ref: string): void {
-  const file = resolve(tx, table, ref)
+function removeFile(tx: WriteTx, table: FileTable, ref: string, actor: Actor): void {
+  const file = resolveOwn(tx, actor, table, ref)
   checkRemovable(tx, table, file)
   tx.remove(table, file.id)
 }

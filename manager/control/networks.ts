@@ -1,12 +1,14 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, StatusError } from '#base/errors.js'
-import { unknownActor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/actor.js'
 import { isHttpNetwork } from '#model/http-network.js'
 import type { NetworkId } from '#model/ids.js'
 import { isPredefinedNetwork, nodeLocalDrivers, type Network, type NetworkSpec } from '#model/network.js'
 import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { checkNetworkAccess } from '../specs/access/objects.js'
+import { resolveOwn } from '../specs/access/refusal.js'
 import { updateAndRecord } from '../stacks/record.js'
 import { resolveNetwork } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -36,18 +38,19 @@ export class NetworkControl {
     return resolveNetwork(this.deps.store.view(), ref)
   }
 
-  create(spec: NetworkSpec): Promise<Network> {
+  create(spec: NetworkSpec, actor: Actor = unknownActor): Promise<Network> {
     const id = this.deps.ids.objectId()
-    return this.deps.store.update((tx) => createNetwork(tx, id, spec))
+    return this.deps.store.update((tx) => createNetwork(tx, id, spec, actor))
   }
 
-  remove(ref: string): Promise<void> {
-    return updateAndRecord(this.deps, unknownActor, (tx) => removeNetwork(tx, ref))
+  remove(ref: string, actor: Actor = unknownActor): Promise<void> {
+    return updateAndRecord(this.deps, actor, (tx) => removeNetwork(tx, resolveOwn(tx, actor, 'network', ref).id))
   }
 }
 
 /** A refusal throws before anything is written. */
-export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec): Network {
+export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec, actor: Actor): Network {
+  checkNetworkAccess(tx, actor, spec)
   validateNetwork(spec)
   if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)
   const ingress = spec.ingress && tx.ingressNetwork()
@@ -61,6 +64,7 @@ export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec): Netwo
     checkNodeAddresses(spec, tx)
     checkHostNetworks(spec, tx)
   }
+  tx.actor = actor
   tx.create('network', { id: id as NetworkId, spec, pendingDelete: false })
   return must(tx.get('network', id), 'a created network is there')
 }

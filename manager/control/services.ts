@@ -8,12 +8,14 @@ import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
+import { resolveOwn } from '../specs/access/refusal.js'
+import { checkServiceAccess } from '../specs/access/services.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
 import type { Written } from '../specs/write-spec.js'
 import { updateAndRecord } from '../stacks/record.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
-import type { ReadTx } from '../store/store.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** How often an update waits for other writes to the same service before it competes with them. */
 const settlingTriesMax = 20
@@ -53,7 +55,7 @@ export class ServiceControl {
     const survey = await surveyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
     for (let tries = 1; ; tries++) {
       const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
-        const stored = resolve(tx, 'service', ref)
+        const stored = resolveOwn(tx, actor, 'service', ref)
         const seen = hasSeenSpec(stored, version)
         // A write that is under way has no version yet, so wait for its result.
         if (seen && stored.meta.version < 0 && tries < settlingTriesMax) return undefined
@@ -64,17 +66,17 @@ export class ServiceControl {
     }
   }
 
-  run(ref: string): Promise<Service> {
-    return this.deps.store.update((tx) => runNow(tx, resolve(tx, 'service', ref), this.deps.clock.nowMs()))
+  run(ref: string, actor: Actor = unknownActor): Promise<Service> {
+    return this.deps.store.update((tx) => runNow(tx, resolveToRun(tx, actor, ref), this.deps.clock.nowMs()))
   }
 
-  async promote(ref: string): Promise<void> {
+  async promote(ref: string, actor: Actor = unknownActor): Promise<void> {
     const { store, clock } = this.deps
-    await store.update((tx) => promoteCanary(tx, resolve(tx, 'service', ref), clock.nowMs(), 'a user asked for it'))
+    await store.update((tx) => promoteCanary(tx, resolveToRun(tx, actor, ref), clock.nowMs(), 'a user asked for it'))
   }
 
   async remove(ref: string, actor: Actor = unknownActor): Promise<void> {
-    await updateAndRecord(this.deps, actor, (tx) => removeService(tx, resolve(tx, 'service', ref)))
+    await updateAndRecord(this.deps, actor, (tx) => removeService(tx, resolveOwn(tx, actor, 'service', ref)))
   }
 
   /** In steps, because it looks at every task of the services. */
@@ -92,6 +94,14 @@ export class ServiceControl {
     while (!stepForAWhile(steps, clock)) await store.nextTurn()
     return counts
   }
+}
+
+/** Finds a service of which the actor is about to start tasks, without a new spec. */
+function resolveToRun(tx: WriteTx, actor: Actor, ref: string): Service {
+  const service = resolveOwn(tx, actor, 'service', ref)
+  checkServiceAccess(tx, actor, service.spec, service)
+  tx.actor = actor
+  return service
 }
 
 function answerOf({ service, warnings: ofSpec }: Written, { emptyVolumes }: VolumeSurvey): WrittenService {

@@ -88,6 +88,7 @@ export function newTask(
     endpoint: emptyEndpointOf(service),
     assignedGenericResources: [],
   }
+  if (service.confinement) task.confinement = service.confinement
   if (logDriver) task.logDriver = logDriver
   if (isJob(service)) task.jobIteration = service.jobStatus?.jobIteration ?? 0
   return task

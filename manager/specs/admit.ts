@@ -1,9 +1,11 @@
 import type { StatusError } from '#base/errors.js'
+import type { Actor } from '#model/actor.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import type { ReadTx } from '../store/store.js'
+import { checkServiceAccess } from './access/services.js'
 import { checkAutoscale } from './autoscale.js'
 import { checkBackupLabels, checkBackupSecrets } from './backups.js'
 import { checkCanary } from './canaries.js'
@@ -61,6 +63,7 @@ const namedFaultsMax = 10
 
 export interface Candidate extends Omit<CheckContext, 'tx'> {
   spec: ServiceSpec
+  actor: Actor
   /** For a `pre_start` job, the service from whose spec it is made. */
   owner?: Service | undefined
 }
@@ -77,11 +80,14 @@ export interface Admitted {
 /**
  * Decides whether a service may have a spec. Throws the first fault that is new. One that the stored spec has too is only
  * a warning: an older release has accepted it, or the swarm has changed since, and the service must stay manageable.
+ * Before that, it throws all that the actor has no right to, new or not.
  */
-export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): Admitted {
+export function admit(tx: ReadTx, { spec: given, owner, actor, ...rest }: Candidate): Admitted {
   const context = { tx, ...rest }
   const old = rest.present?.spec
   const spec = withNetworkIds(tx, given)
+  // A derived job has nothing that its service lacks, except labels that only skep may set.
+  checkServiceAccess(tx, actor, owner?.spec ?? spec, owner ?? rest.present)
   const stored = old ?? owner?.spec
   // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
   const isFormAccepted = rest.isRollback || owner !== undefined

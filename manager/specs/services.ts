@@ -5,6 +5,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'
 import { limited } from '#model/settings/warnings.js'
 import type { WriteTx } from '../store/store.js'
+import { checkOwns, Refusal } from './access/refusal.js'
 import { writeSpec, type Origin, type Written } from './write-spec.js'
 
 /*
@@ -34,11 +35,12 @@ export function restoreService(
 
 export function rollBackService(tx: WriteTx, service: Service, origin: Origin): Written {
   const { name } = service.spec
+  checkOwns(tx, origin.actor, 'service', service, name)
   if (!service.previousSpec) throw invalid(`service ${name} does not have a previous spec`)
   try {
     return writeSpec(tx, { cause: 'rollback', service }, origin)
   } catch (thrown) {
-    if (!(thrown instanceof StatusError) || thrown.kind === 'outOfSequence') throw thrown
+    if (!(thrown instanceof StatusError) || thrown.kind === 'outOfSequence' || thrown instanceof Refusal) throw thrown
     throw invalid(`service ${name} cannot be rolled back: ${thrown.message}`, thrown)
   }
 }

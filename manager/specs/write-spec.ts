@@ -6,6 +6,7 @@ import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { workedOf } from '#model/worked.js'
+import { confinementOf } from './access/services.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
@@ -22,8 +23,8 @@ export type SpecChange =
   /** The job that runs a hook of `owner`, or a user's command with its settings. */
   | { cause: 'pre-start' | 'one-off'; id: ServiceId; spec: ServiceSpec; owner: Service }
   | { cause: 'update'; service: Service; spec: ServiceSpec }
-  /** A secret or config has new content. */
-  | { cause: 'new-file'; service: Service; spec: ServiceSpec }
+  /** A secret or config has new content. `owner` is set for such a job. */
+  | { cause: 'new-file'; service: Service; spec: ServiceSpec; owner?: Service }
   /** A dependency was updated. There is nothing to roll back to, so the previous spec stays. */
   | { cause: 'restart'; service: Service; spec: ServiceSpec }
   /** Autoscaling, sleep or a wake. No update starts, and versions and the status of the last update stay. */
@@ -60,26 +61,29 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
   const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const isRollback = !('spec' in change) || change.cause === 'restore'
+  const owner = 'owner' in change ? change.owner : undefined
   const admitted = admit(tx, {
     id,
     present,
+    actor,
     nowMs,
     alongside,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
     isRollback,
-    owner: 'owner' in change ? change.owner : undefined,
+    owner,
   })
   const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {
     file,
     nowMs,
     isRollback,
   })
-  const replacing = names.length > 0 && { replaces: { names } }
+  const confinement = owner ? owner.confinement : confinementOf(tx, actor, admitted.spec, present)
+  const records = { ...(names.length > 0 && { replaces: { names } }), ...(confinement && { confinement }) }
   if ('service' in change) {
-    const { replaces: _, ...service } = changed(tx, change, admitted, nowMs)
-    tx.update('service', withScheduleIfValid(tx, { ...service, ...replacing }, change.service, nowMs))
+    const { replaces: _, confinement: _old, ...service } = changed(tx, change, admitted, nowMs)
+    tx.update('service', withScheduleIfValid(tx, { ...service, ...records }, change.service, nowMs))
   } else {
-    const service = { ...created(id, admitted.spec, nowMs), ...replacing }
+    const service = { ...created(id, admitted.spec, nowMs), ...records }
     const next = change.cause === 'restore' ? readyToStart(tx, service) : service
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
   }

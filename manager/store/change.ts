@@ -1,11 +1,11 @@
 import type { StoreEvent, TableName, Tables } from './store.js'
 
 /** One write of a transaction. `create` and `update` contain the whole object. */
-export type StoreAction = {
-  [K in TableName]:
-    | { readonly table: K; readonly action: 'create' | 'update'; readonly object: Tables[K] }
-    | { readonly table: K; readonly action: 'remove'; readonly id: string }
-}[TableName]
+export type StoreAction =
+  | {
+      [K in TableName]: { readonly table: K; readonly action: 'create' | 'update'; readonly object: Tables[K] }
+    }[TableName]
+  | { readonly table: TableName; readonly action: 'remove'; readonly id: string }
 
 /** The id of the object that a write concerns. */
 export const idOf = (action: StoreAction): string => (action.action === 'remove' ? action.id : action.object.id)

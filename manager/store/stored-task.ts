@@ -8,7 +8,7 @@ type Optional<T> = { [K in keyof T]-?: undefined extends T[K] ? K : never }[keyo
 type Lists<T, Names extends Optional<T>> = Optional<T> extends Names ? T : never
 type CopiedTask = Lists<
   Task,
-  'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace' | 'rejection' | 'attempts'
+  'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace' | 'rejection' | 'attempts' | 'confinement'
 >
 type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts'>
 
@@ -39,6 +39,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.inPlace) stored.inPlace = true
   if (task.rejection) stored.rejection = task.rejection
   if (task.attempts !== undefined) stored.attempts = task.attempts
+  if (task.confinement) stored.confinement = task.confinement
   return stored
 }
 

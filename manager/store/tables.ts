@@ -6,6 +6,7 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import type { VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
+import type { StackGrants } from '#model/grant.js'
 import type { StoredEvent } from '#model/history.js'
 import type { AcmeAccount, HttpAuthority, HttpCertificate } from '#model/http-certificate.js'
 import { addressesOf, httpLabel, httpRoutesOf, secretsOf as routeSecretsOf, type HttpRoute } from '#model/http-route.js'
@@ -196,6 +197,7 @@ const tables = {
   httpAuthority: table<HttpAuthority>(),
   stack: table<Stack>(),
   stackEntry: table<StackEntry>(),
+  stackGrants: table<StackGrants>(),
   problem: table<Problem>(),
   serviceRestarts: table<ServiceRestarts>(),
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),

@@ -14,9 +14,9 @@ export interface FileObjects<Model extends { id: string; spec: Annotations }, Sp
   encode(object: Model): unknown
   list(control: Control): Promise<Model[]>
   get(control: Control, ref: string): Promise<Model>
-  create(control: Control, spec: Spec): Promise<Model>
+  create(control: Control, spec: Spec, actor: Actor): Promise<Model>
   update(control: Control, id: string, version: number, spec: Spec, content?: NewContent, actor?: Actor): Promise<Model>
-  remove(control: Control, ref: string): Promise<void>
+  remove(control: Control, ref: string, actor: Actor): Promise<void>
 }
 
 /** The body of a change of content. */
@@ -55,7 +55,7 @@ export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec
 
   const create: Handler = async (exchange) => {
     const control = swarm.control()
-    const { id } = await files.create(control, await exchange.readJson(files.body))
+    const { id } = await files.create(control, await exchange.readJson(files.body), exchange.actor)
     // The definition says `Id`, Docker answers `ID`, and clients read either.
     exchange.json(201, { ID: id, Id: id })
   }
@@ -66,7 +66,7 @@ export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec
     const control = swarm.control()
     const spec = await exchange.readJson(files.body)
     const { id } = await files.get(control, exchange.param('id'))
-    await files.update(control, id, version, spec)
+    await files.update(control, id, version, spec, undefined, exchange.actor)
     exchange.empty(200)
   }
 
@@ -95,7 +95,7 @@ export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec
   }
 
   const remove: Handler = async (exchange) => {
-    await files.remove(swarm.control(), exchange.param('id'))
+    await files.remove(swarm.control(), exchange.param('id'), exchange.actor)
     exchange.empty(204)
   }
 

@@ -1,4 +1,5 @@
 import { invalid, messageOf, StatusError } from '#base/errors.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import type { BuildMessage, ResultAdditions } from '#model/engine-api/build.js'
 import { readCompression } from '#model/layer-compression.js'
 import type { BuildKitBackend, PushedImage } from './backend.js'
@@ -27,6 +28,7 @@ export type Exporters = Pick<
 
 /** The build with results to export. */
 export interface ExportJob {
+  limits?: BuildLimits | undefined
   /** The client's session. */
   readonly session: string
   /** The attestations that the client wants. */
@@ -157,6 +159,7 @@ async function keepImage(work: Work): Promise<Answer> {
   const reportComplete = (what: string): Promise<void> =>
     job.sendStatus(job.progress.translate({ id: what, status: 'export complete', progressDetail: {} }))
   await reportComplete(`writing image ${image}`)
+  job.limits?.checkTags(names)
   for (const name of names) {
     await backend.tag(image, name)
     await reportComplete(`naming to ${name}`)

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { Sequencer } from '#base/sequencer.js'
 import { unlessAborted } from '#base/abort.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Attestations } from './additions.js'
 import { BuildProgress } from './progress.js'
 
@@ -30,6 +31,8 @@ export class Job {
   attestations: Attestations = {}
   /** See `BuildOptions`. */
   exportsAllStages = false
+  /** Undefined for an admin's build. */
+  limits: BuildLimits | undefined
   /** Aborted when the build ends. */
   readonly ended = new AbortController()
   /** Builds of one client's gateway run one after another, because they share one progress. */

@@ -1,8 +1,9 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { RecentMap } from '#base/recent-map.js'
 import { solveMessageOf } from '#model/dockerfile-error.js'
 import type { GraphClient, GraphSource, GraphStep } from '#model/build-graph.js'
-import type { BuildMessage } from '#model/engine-api/build.js'
+import type { BuildLimits, BuildMessage } from '#model/engine-api/build.js'
 import type { BuildKitBackend, BuildKitRequest } from './backend.js'
 import { readGraph } from './build-graph.js'
 import { wantsInlineCache } from './cache-export.js'
@@ -31,6 +32,8 @@ function listAttribute(attributes: Readonly<Record<string, string>>, name: strin
   return list
 }
 
+const ownImagesMax = 4096
+
 /** A function that works on the files of a client. */
 type Work<T> = (
   archive: AsyncIterable<Uint8Array>,
@@ -41,6 +44,9 @@ type Work<T> = (
 
 /** Runs the builds that clients request, with the files that they send over their session. */
 export class Solver {
+  /** The images that deployers have built or sent, by scope and id. Clients pass them on to other builds by their ids. */
+  private readonly ownImages = new RecentMap<string, true>(ownImagesMax)
+
   constructor(
     private readonly backend: Pick<
       BuildKitBackend,
@@ -89,8 +95,23 @@ export class Solver {
     return clientContext({ backend: this.backend, ids: this.ids }, job, plan, signal)
   }
 
-  private readonly build: Work<string> = (archive, request, signal, job) =>
-    this.backend.build(archive, request, (message) => job.sendStatus(job.progress.translate(message)), signal)
+  private readonly build: Work<string> = async (archive, request, signal, job) => {
+    const emit = (message: BuildMessage): Promise<void> => job.sendStatus(job.progress.translate(message))
+    return this.markOwn(job, await this.backend.build(archive, request, emit, signal))
+  }
+
+  private markOwn({ limits }: Job, id: string): string {
+    if (limits) this.ownImages.set(`${limits.cacheScope} ${id}`, true)
+    return id
+  }
+
+  private limitsOf({ limits }: Job): BuildLimits | undefined {
+    if (!limits) return undefined
+    const checkImage = (name: string, isLocal: boolean): void => {
+      if (!this.ownImages.get(`${limits.cacheScope} ${name}`)) limits.checkImage(name, isLocal)
+    }
+    return { ...limits, checkImage }
+  }
 
   /** Gets files from an address, as an image with nothing else. Returns its id. */
   fetch(job: Job, files: RemoteFiles, signal: AbortSignal): Promise<string> {
@@ -130,7 +151,10 @@ export class Solver {
       decode: (data) => readGraph(buildkit.control.Definition.decode(data)),
     }
     const emit = (message: BuildMessage): Promise<void> => job.sendStatus(job.progress.translate(message))
-    return await this.backend.solveGraph(graph, this.requestOf(job, undefined, until), client, emit, until)
+    return this.markOwn(
+      job,
+      await this.backend.solveGraph(graph, this.requestOf(job, undefined, until), client, emit, until),
+    )
   }
 
   private requestOf(job: Job, platform: string | undefined, signal: AbortSignal): BuildKitRequest {
@@ -139,6 +163,7 @@ export class Solver {
       dockerfile: 'Dockerfile',
       attestations: {},
       cacheImports: [],
+      limits: this.limitsOf(job),
       tags: [],
       steps: true,
       session: job.session,
@@ -155,7 +180,10 @@ export class Solver {
   ): Promise<string> {
     const { identifier, attributes } = operation as GraphSource
     const result = resultImage(identifier)
-    if (result !== undefined) return result
+    if (result !== undefined) {
+      this.limitsOf(job)?.checkImage(result, true)
+      return result
+    }
     const [, scheme = '', rest = ''] = /^([\w+-]+):\/\/(.*)$/s.exec(identifier) ?? []
     if (scheme === 'local') {
       const session = await this.backend.findSession(attributes['local.sessionid'] ?? job.session, signal)
@@ -214,6 +242,7 @@ export class Solver {
         cacheImports: plan.cacheImports.map((source) => cacheImport(this.backend, job.session, source, until)),
         inlineCache: wantsInlineCache([], plan.options.args),
         exportsAllStages: job.exportsAllStages,
+        limits: this.limitsOf(job),
         tags: [],
         steps: true,
         session: job.session,
@@ -244,7 +273,7 @@ export class Solver {
           `the context ${name} is an OCI layout, from which a build for several platforms cannot take images: build for one --platform`,
         )
       const archive = layoutArchive(session, layout, platform ?? platformText(this.backend.platform), signal)
-      found[name] = `docker-image://${await this.backend.load(archive, platform, signal)}`
+      found[name] = `docker-image://${this.markOwn(job, await this.backend.load(archive, platform, signal))}`
     }
     return found
   }

@@ -1,4 +1,5 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { GrantChangeJson, StackGrantJson } from '#model/grant.js'
 import type { RevisionDetailsJson, StackJson } from '#model/stack-history.js'
 import type { Client } from './client.js'
 import type { Changes } from './plans.js'
@@ -23,6 +24,14 @@ export class StacksClient {
     return { Stack: name, RollbackTo: number }
   }
 
+  listGrants(): Promise<StackGrantJson[]> {
+    return this.client.json<StackGrantJson[]>('GET', '/skep/v1/grants').catch(explainMissingGrants)
+  }
+
+  async changeGrants(body: GrantChangeJson): Promise<void> {
+    await this.client.json('POST', '/skep/v1/grants', { body }).catch(explainMissingGrants)
+  }
+
   private async get<T>(name: string, rest: string): Promise<T> {
     if (name === '') throw invalid('invalid stack name: value is empty')
     try {
@@ -36,6 +45,13 @@ export class StacksClient {
       )
     }
   }
+}
+
+function explainMissingGrants(cause: unknown): never {
+  if (messageOf(cause) !== 'page not found') throw cause
+  throw new StatusError('unsupported', 'this daemon has no grants: upgrade the managers to skep 0.3.0 or later', {
+    cause,
+  })
 }
 
 /** Throws `invalid` unless the text is the number of a revision. */

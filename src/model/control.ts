@@ -5,6 +5,7 @@ import type { Cluster, ClusterSpec } from './cluster.js'
 import type { ManualBackup } from './data/backup-record.js'
 import type { RestoredVolumes } from './data/volume-backup.js'
 import type { MoveRequest, PlannedMove, PlannedPromotion, PromotionRequest, VolumeMove } from './data/volume-move.js'
+import type { GrantChange, StackGrants } from './grant.js'
 import type { LogPosition } from './log-positions.js'
 import type { Network, NetworkSpec } from './network.js'
 import type { Node, NodeSpec } from './node.js'
@@ -30,7 +31,7 @@ export interface TaskSelection {
  * The control API of a cluster. The leader's handlers implement it, the gRPC client offers it on every other manager,
  * and the Engine API uses it. A reference (`ref`) is an id, a full name or a unique prefix of an id. Errors are
  * `StatusError`s with Docker's texts. Updates name their base version, and are refused with `outOfSequence` if it is
- * not the current one. Calls that may write a service's spec name their `actor`.
+ * not the current one. Calls that deployers may make name their `actor`, whose rights the leader checks.
  */
 export interface Control {
   getCluster(): Promise<Cluster>
@@ -53,13 +54,13 @@ export interface Control {
     actor?: Actor,
   ): Promise<WrittenService>
   /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. */
-  runService(ref: string): Promise<Service>
+  runService(ref: string, actor?: Actor): Promise<Service>
   /** See one-off.ts. `removeService` with the id of its job ends it. */
   createOneOff(request: OneOffRequest, actor?: Actor): Promise<OneOff>
   /** Keeps a one-off from expiring. With `start`, its prepared task starts. */
-  renewOneOff(id: string, start: boolean): Promise<void>
+  renewOneOff(id: string, start: boolean, actor?: Actor): Promise<void>
   /** Lets an update go on from its canary. */
-  promoteService(ref: string): Promise<void>
+  promoteService(ref: string, actor?: Actor): Promise<void>
   removeService(ref: string, actor?: Actor): Promise<void>
   /** Running and desired tasks of each service, for `service ls`. */
   serviceStatuses(ids: string[]): Promise<Record<string, ServiceTaskCounts>>
@@ -72,7 +73,7 @@ export interface Control {
   removeTask(ref: string): Promise<void>
 
   /** Reports the effects that changes would have on the cluster now. Changes nothing. */
-  plan(changes: ChangeRequest): Promise<ChangePlan>
+  plan(changes: ChangeRequest, actor?: Actor): Promise<ChangePlan>
   /**
    * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. Throws `unsupported`
    * only if the leader is too old for it.
@@ -83,6 +84,8 @@ export interface Control {
   listStacks(): Promise<StackDetails[]>
   getStack(name: string): Promise<StackDetails>
   getRevision(stack: string, number: number): Promise<RevisionDetails>
+  listGrants(actor?: Actor): Promise<StackGrants[]>
+  changeGrants(change: GrantChange, actor?: Actor): Promise<void>
 
   getAlerts(): Promise<AlertOverview>
   addAlertChannel(spec: AlertChannelSpec): Promise<void>
@@ -103,22 +106,22 @@ export interface Control {
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>
-  createNetwork(spec: NetworkSpec): Promise<Network>
-  removeNetwork(ref: string): Promise<void>
+  createNetwork(spec: NetworkSpec, actor?: Actor): Promise<Network>
+  removeNetwork(ref: string, actor?: Actor): Promise<void>
 
   /** Secrets are returned without their data. */
   listSecrets(): Promise<Secret[]>
   getSecret(ref: string): Promise<Secret>
-  createSecret(spec: SecretSpec): Promise<Secret>
+  createSecret(spec: SecretSpec, actor?: Actor): Promise<Secret>
   /** Only labels can change, or with `content` everything: see `NewContent`. */
   updateSecret(id: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret>
-  removeSecret(ref: string): Promise<void>
+  removeSecret(ref: string, actor?: Actor): Promise<void>
 
   listConfigs(): Promise<Config[]>
   getConfig(ref: string): Promise<Config>
-  createConfig(spec: ConfigSpec): Promise<Config>
+  createConfig(spec: ConfigSpec, actor?: Actor): Promise<Config>
   updateConfig(id: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config>
-  removeConfig(ref: string): Promise<void>
+  removeConfig(ref: string, actor?: Actor): Promise<void>
 
   /** Cluster volumes. */
   listVolumes(): Promise<Volume[]>

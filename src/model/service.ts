@@ -5,6 +5,7 @@ import { containerHook } from './container-extensions.js'
 import { containerSpec } from './container-spec.js'
 import type { Decisions } from './decision.js'
 import type { PluginPrivilege } from './engine-api/plugin.js'
+import type { Confinement } from './grant.js'
 import type { ServiceId } from './ids.js'
 import type { JobRuns } from './job-runs.js'
 import { platform } from './node.js'
@@ -327,6 +328,8 @@ export interface Service {
   rollbackVersion?: number
   /** When an update or a rollback last changed `spec`. Absent before the first one, or if an older manager dropped it. */
   specChangedAtMs?: number
+  /** Absent unless a deployer has written it. */
+  confinement?: Confinement
   endpoint?: Endpoint
   updateStatus?: UpdateStatus
   /** Jobs only: the version of the current run. */

@@ -1,4 +1,5 @@
 import type { MountSpec } from './container-spec.js'
+import type { Confinement } from './grant.js'
 import type { Endpoint, PortConfig, TaskSpec } from './service.js'
 import type { Annotations, Driver, Meta } from './object.js'
 import type { GenericResource } from './resources.js'
@@ -39,6 +40,8 @@ export interface Task {
   rejection?: Pick<TaskStatus, 'message' | 'err'>
   /** The restart attempts that its slot had used when it was created. Absent without a limit, or unless it replaces a task that ended. */
   attempts?: number
+  /** Its service's, when the task was created. */
+  confinement?: Confinement
 }
 
 /** The observed state. It belongs to the manager up to `assigned`, then to the agent. */

@@ -48,6 +48,7 @@ import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
+import { isLocalImage } from '#engine/image/local-image.js'
 import { keepForUser } from '#engine/image/service-images.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { version } from '#sys/version.js'
@@ -461,6 +462,10 @@ export class LocalAgent implements AgentSide, Disposable {
         volumeObstacle: (task) => this.volumeGuard.findObstacle(task),
         volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
         data: new ContainerDataKeeper({ volumes: parts.volumes, files: parts.engine.context.files, clock, log }),
+        owners: {
+          volumeLabels: (name) => (parts.volumes.has(name) ? parts.volumes.labelsOf(name) : undefined),
+          isLocalImage: (name) => isLocalImage(parts.images.store, name),
+        },
         files: this.files,
         fileSource: dependencies,
         limit: new Semaphore(stepsAtOnce),

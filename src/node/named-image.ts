@@ -1,7 +1,7 @@
 import { formatPlatform } from '#engine/image/descriptor.js'
 import type { ImageRecord } from '#engine/image/image-record.js'
 import type { ImageStore } from '#engine/image/image-store.js'
-import { parseReference, repositoryOf } from '#model/image-reference.js'
+import { isLocalImage } from '#engine/image/local-image.js'
 import type { NamedImage } from '#model/pinned-image.js'
 
 /** Undefined if this host has no such image, or the name is malformed. */
@@ -19,10 +19,9 @@ export function findNamedImage(store: ImageStore, name: string): NamedImage | un
     .map((one) => ({ platform: formatPlatform(one.platform), id: one.record.id }))
     // A node takes the first build of its architecture, and every CPU runs the lowest variant.
     .sort((a, b) => (a.platform < b.platform ? -1 : 1))
-  const repository = isId ? undefined : repositoryOf(parseReference(name))
   return {
     builds,
     taggedAtMs: Math.floor(record.taggedAtMs ?? record.addedAtMs),
-    isInRegistry: store.namesLeadingTo(record.id).some((one) => one.digest && repositoryOf(one) === repository),
+    isInRegistry: !isLocalImage(store, name),
   }
 }

@@ -274,6 +274,10 @@ export class FakeControl implements Control {
   async listStacks(): Promise<never[]> {
     return []
   }
+  async listGrants(): Promise<never[]> {
+    return []
+  }
+  async changeGrants(): Promise<void> {}
   async getStack(name: string): Promise<never> {
     throw notFound(`stack ${name} not found`)
   }

@@ -6,6 +6,7 @@ import { Semaphore } from '#base/semaphore.js'
 import { formatPlatform, hostPlatform, parsePlatform, type Platform } from '../image/descriptor.js'
 import { shortId } from '#base/short-id.js'
 import type { ImageRecord } from '../image/image-record.js'
+import { isLocalImage } from '../image/local-image.js'
 import { parseReference, repositoryOf } from '#model/image-reference.js'
 import { argWords, BuildArgs, type StageArgs } from './dockerfile/build-args.js'
 import type { BuildContext } from './context/build-context.js'
@@ -374,6 +375,7 @@ export class BuildRun {
     if (onlyCached) throw new NotCachedError()
     const access = {
       proxies: this.deps.proxies,
+      usesHostKeys: !this.options.limits,
       ...(session !== undefined && { session: () => this.deps.sessions.find(session, this.signal) }),
     }
     const { contextPath } = await fetchGit(git, false, join(this.folder, String(this.folders++)), access, this.signal)
@@ -424,8 +426,10 @@ export class BuildRun {
   }
 
   private async imageOf(name: string, platform: string | undefined, emit: Emit, isBase = false): Promise<ImageRecord> {
-    const image = await this.presentImage(name, platform, emit, isBase)
     const { store, gate } = this.deps
+    // Before a pull, which would take the name from the image that has it.
+    this.options.limits?.checkImage(name, isLocalImage(store, name))
+    const image = await this.presentImage(name, platform, emit, isBase)
     this.held.hold(image)
     await gate.admit({ ref: name, id: image.id }, this.signal)
     if (!store.isIdReference(name)) {

@@ -120,6 +120,8 @@ export class Builder implements Disposable {
     // Check names before the work, not after it.
     const { store } = this.deps
     const names = options.tags.map((tag) => withDefaultTag(parseReference(tag)))
+    options.limits?.checkTags(options.tags)
+    options.limits?.checkHostConfig(options.hostConfig)
     requireAttestations(options.additions?.attestations ?? {})
     const said: Emit = options.quiet ? () => Promise.resolve() : emit
     await using folder = await this.newFolder()

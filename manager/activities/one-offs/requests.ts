@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/actor.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyLabel, volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ServiceId, TaskId } from '#model/ids.js'
@@ -24,9 +24,9 @@ import { describeVersion } from './versions.js'
 import { boundVolumes, ownLocation } from '../../data/rules/volume-homes.js'
 import { commandTask } from '../../orchestrator/start-order/pre-start.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
+import { checkOwns, resolveOwn } from '../../specs/access/refusal.js'
 import { writeSpec } from '../../specs/write-spec.js'
 import { useRelease } from '../../store/releases.js'
-import { resolve } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
 
 /** With the suffix, the job's name stays within the 63 characters of a service's. */
@@ -34,7 +34,7 @@ const namePrefixLengthMax = 50
 
 /** Creates the job of a one-off and its only task, which waits in the state `ready`. */
 export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffRequest, actor: Actor): OneOff {
-  const owner = resolve(tx, 'service', request.ref)
+  const owner = resolveOwn(tx, actor, 'service', request.ref)
   if (request.command.length === 0) throw invalid('a one-off needs a command')
   if (isOneOff(owner.spec))
     throw invalid(`${owner.spec.name} is a one-off itself: name the service that it is made from`)
@@ -68,9 +68,10 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
 }
 
 /** Keeps a one-off from expiring. With `start`, its prepared task starts. */
-export function renewOneOff(tx: WriteTx, id: string, start: boolean): void {
+export function renewOneOff(tx: WriteTx, id: string, start: boolean, actor: Actor = unknownActor): void {
   const job = tx.get('service', id)
   if (!job || !isOneOff(job.spec)) throw notFound(`one-off ${id} not found: it was removed, or has expired`)
+  checkOwns(tx, actor, 'service', job, id)
   // The loop takes any write for a sign of life.
   tx.update('service', { ...job })
   if (!start) return

@@ -40,8 +40,13 @@ function backupSettingsOf(
   // The mount of an external volume lacks the stack's label.
   const stack = labels[stackLabel] ?? stackOfService
   if (!settings || stack === undefined) return settings
-  const ofStack = `${stack}_${settings.credentialsFrom}`
-  return tx.byName('secret', ofStack) ? { ...settings, credentialsFrom: ofStack } : settings
+  return { ...settings, credentialsFrom: backupSecretName(tx, stack, settings.credentialsFrom) }
+}
+
+/** The secret that a name in a stack's label means. */
+export function backupSecretName(tx: ReadTx, stack: string, name: string): string {
+  const ofStack = `${stack}_${name}`
+  return tx.byName('secret', ofStack) ? ofStack : name
 }
 
 /** The current version of the secret. Throws `invalid` unless it has credentials for the repository. */

@@ -1,4 +1,5 @@
 import { newestFieldOf } from '#model/container-spec.js'
+import { grantsSince } from '#model/grant.js'
 import { httpAddressOf } from '#model/http-network.js'
 import { httpOptionsSince, httpRoutesSince, newerOptionOf } from '#model/http-route.js'
 import { isOneOff, oneOffsSince } from '#model/one-off.js'
@@ -11,8 +12,9 @@ import { nodeCount, type Check, type Filter, type Refusal } from './filter.js'
  * limits. Such tasks go to newer nodes only.
  */
 export const knownFieldsFilter: Filter = {
-  prepare({ spec, serviceAnnotations, networks }) {
+  prepare({ spec, serviceAnnotations, networks, confinement }) {
     if (!spec.container) return undefined
+    if (confinement) return needs(grantsSince, 'the limits of deployers')
     if (isOneOff(serviceAnnotations)) return needs(oneOffsSince, 'one-off commands')
     const option = newerOptionOf(serviceAnnotations.labels)
     if (option !== undefined) return needs(httpOptionsSince, option)

@@ -14,8 +14,8 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const sent = await exchange.readJson(sentChanges)
     // Older clients name no stack, and deploy any number of services one by one.
     if (sent.stack !== undefined) checkServiceCount(sent.services.length)
-    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange.signal)
-    const made = await control.plan(request).catch(explainOldLeader('makes no plans'))
+    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
+    const made = await control.plan(request, exchange.actor).catch(explainOldLeader('makes no plans'))
     const changes = made.changes.map(withWarnings)
     exchange.json(200, encodeChangePlan({ ...made, changes, errors: [...errors, ...made.errors] }))
   }
@@ -27,7 +27,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const control = deps.swarm.control()
     const sent = await exchange.readJson(sentChanges)
     checkServiceCount(sent.services.length)
-    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange.signal)
+    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
     if (errors.length > 0) throw refusedChanges(errors)
     const result = await control
       .apply(request, planId, exchange.actor)

@@ -5,7 +5,10 @@ import { Semaphore } from '#base/semaphore.js'
 import type { AppliedChange, ChangeRequest, PlannedChange } from '#model/change-plan.js'
 import { count, fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
+import { stackLabel } from '#model/stack.js'
+import { coversStack } from '#model/user.js'
 import type { ApiDeps } from '../backends.js'
+import type { Exchange } from '../exchange.js'
 import type { NetworkCreateBody } from '../networks/backend.js'
 import { decodeNetworkSpec } from '../networks/encode.js'
 import { checkClusterNetwork, checkNetworkName } from '../networks/new-network.js'
@@ -74,16 +77,20 @@ interface CompletedRequest {
 export async function completeRequest(
   deps: RequestDeps,
   sent: SentChanges,
-  signal: AbortSignal,
+  { signal, rights }: Pick<Exchange, 'signal' | 'rights'>,
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
   const lostImages =
-    stack !== undefined && rollbackTo !== undefined ? await findLostImages(deps, stack, rollbackTo) : []
+    stack !== undefined && rollbackTo !== undefined && coversStack(rights, stack)
+      ? await findLostImages(deps, stack, rollbackTo)
+      : []
   const [services, errors] = await Promise.all([
     deps.swarm.control().listServices(),
     findNetworkErrors(deps, sent.networks),
   ])
-  const stored = new Map(services.map((service) => [service.spec.name, service]))
+  // The leader refuses the others. Until then, their images and registry logins must not be used.
+  const allowed = services.filter(({ spec }) => coversStack(rights, spec.labels[stackLabel]))
+  const stored = new Map(allowed.map((service) => [service.spec.name, service]))
   // Each service that waits for its turn listens.
   setMaxListeners(0, signal)
   const turns = new Semaphore(completedAtOnce)

@@ -11,8 +11,8 @@ export function configRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     encode: (config: Config) => ({ ...encodeMeta(config.id, config.meta), Spec: configSpec.toJson(config.spec) }),
     list: (control) => control.listConfigs(),
     get: (control, ref) => control.getConfig(ref),
-    create: (control, spec) => control.createConfig(spec),
+    create: (control, spec, actor) => control.createConfig(spec, actor),
     update: (control, ...change) => control.updateConfig(...change),
-    remove: (control, ref) => control.removeConfig(ref),
+    remove: (control, ref, actor) => control.removeConfig(ref, actor),
   })
 }

@@ -1,6 +1,7 @@
 import { StatusError, conflict, invalid, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { untilFilterMs } from '#base/moment.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { Actor } from '#model/actor.js'
 import { bridgeWarnings } from '#model/bridge-warnings.js'
 import type { Network } from '#model/engine-api/network.js'
 import { isPluginDriver, predefinedLabel } from '#model/network.js'
@@ -108,7 +109,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
       )
     // The host and the managers each keep their names. Two requests at once would not see each other's network.
     const created = await creations.run(name, async () =>
-      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(body),
+      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(body, exchange.actor),
     )
     exchange.json(201, created)
   }
@@ -120,12 +121,12 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     return { Id: created.Id ?? '', Warning: created.Warning ?? '' }
   }
 
-  const createInCluster = async (body: NetworkCreateBody): Promise<CreateAnswer> => {
+  const createInCluster = async (body: NetworkCreateBody, actor: Actor): Promise<CreateAnswer> => {
     const control = swarm.control()
     const spec = decodeNetworkSpec(body)
     await checkClusterNetwork(networks, body)
     const warnings = bridgeWarnings({ ...spec, driver: spec.driver.name, options: spec.driver.options })
-    return { Id: (await control.createNetwork(spec)).id, Warning: warnings.join('; ') }
+    return { Id: (await control.createNetwork(spec, actor)).id, Warning: warnings.join('; ') }
   }
 
   /** In a swarm, plugins with a global scope have their networks on all nodes, without a request for that. */
@@ -144,7 +145,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
 
   const remove: Handler = async (exchange) => {
     const network = await find(exchange.param('id'))
-    if (network.Scope === 'swarm') await swarm.control().removeNetwork(network.Id ?? '')
+    if (network.Scope === 'swarm') await swarm.control().removeNetwork(network.Id ?? '', exchange.actor)
     else await networks.remove(network.Id ?? '')
     exchange.empty(204)
   }
@@ -197,16 +198,16 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
         !labelled
       )
         continue
-      if (await removeUnused(Id ?? '', Scope === 'swarm')) deleted.push(Name ?? '')
+      if (await removeUnused(Id ?? '', Scope === 'swarm', exchange.actor)) deleted.push(Name ?? '')
     }
     networks.publishPruneEvent()
     exchange.json(200, { NetworksDeleted: deleted })
   }
 
   /** False if it is in use after all. */
-  const removeUnused = async (id: string, ofCluster: boolean): Promise<boolean> => {
+  const removeUnused = async (id: string, ofCluster: boolean, actor: Actor): Promise<boolean> => {
     try {
-      await (ofCluster ? swarm.control().removeNetwork(id) : networks.remove(id))
+      await (ofCluster ? swarm.control().removeNetwork(id, actor) : networks.remove(id))
       return true
     } catch (thrown) {
       const kind = kindOf(thrown)

@@ -11,9 +11,9 @@ export function secretRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     encode: encodeSecret,
     list: (control) => control.listSecrets(),
     get: (control, ref) => control.getSecret(ref),
-    create: (control, spec) => control.createSecret(spec),
+    create: (control, spec, actor) => control.createSecret(spec, actor),
     update: (control, ...change) => control.updateSecret(...change),
-    remove: (control, ref) => control.removeSecret(ref),
+    remove: (control, ref, actor) => control.removeSecret(ref, actor),
   })
 }
 

@@ -126,12 +126,12 @@ function serviceHandlers(deps: Deps) {
   }
 
   const run: Handler = async (exchange) => {
-    const { runs } = await swarm.control().runService(exchange.param('id'))
+    const { runs } = await swarm.control().runService(exchange.param('id'), exchange.actor)
     exchange.json(201, encodeRun(must(runs?.recent.at(-1), 'the run was started')))
   }
 
   const promote: Handler = async (exchange) => {
-    await swarm.control().promoteService(exchange.param('id'))
+    await swarm.control().promoteService(exchange.param('id'), exchange.actor)
     exchange.empty(200)
   }
 

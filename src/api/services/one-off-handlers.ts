@@ -22,7 +22,7 @@ export function oneOffRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   }
 
   const renew: Handler = async (exchange) => {
-    await swarm.control().renewOneOff(exchange.param('id'), exchange.query.flag('start'))
+    await swarm.control().renewOneOff(exchange.param('id'), exchange.query.flag('start'), exchange.actor)
     exchange.empty(204)
   }
 

@@ -3,6 +3,7 @@ import { encodeRevisionDetails, encodeStack } from '#model/stack-history.js'
 import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
+import { grantRoutes } from './grant-handlers.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
 export function stackRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
@@ -28,5 +29,6 @@ export function stackRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
+    ...grantRoutes({ swarm }),
   ]
 }

@@ -115,6 +115,8 @@ async function refuseMissingNetworks({ api }: Context, { external }: StackNetwor
     try {
       found = await api.networks.inspect(name, { scope: 'swarm' })
     } catch (thrown) {
+      // The leader names the grant for it, together with all others that the stack lacks.
+      if (kindOf(thrown) === 'forbidden') continue
       if (kindOf(thrown) !== 'notFound') throw thrown
       throw new StatusError(
         'notFound',

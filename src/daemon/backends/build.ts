@@ -11,7 +11,7 @@ import { exportImage, requireExporters } from '#buildkit/exporter.js'
 import { dockerfileFrontend, readFrontend } from '#buildkit/frontend.js'
 import { BuildProgress } from '#buildkit/progress.js'
 import type { BuildKitServer } from '#buildkit/server.js'
-import type { BuildMessage, ResultAdditions, StepEvent } from '#model/engine-api/build.js'
+import type { BuildLimits, BuildMessage, ResultAdditions, StepEvent } from '#model/engine-api/build.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import type { Builder } from '#engine/build/builder.js'
 import type { BaseImages } from '#engine/build/dockerfile-build.js'
@@ -20,6 +20,7 @@ import type { Emit, Pull } from '#engine/build/build-options.js'
 import { hostPlatform, runnablePlatforms } from '#engine/image/descriptor.js'
 import { loadImages } from '#engine/image/image-load.js'
 import type { Images } from '#engine/image/images.js'
+import { isLocalImage } from '#engine/image/local-image.js'
 import { canonicalName, parseReference, withDefaultTag } from '#model/image-reference.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 import { emulatedArchitectures } from '#engine/runtime/emulation.js'
@@ -48,7 +49,13 @@ export function buildBackend(
       if (session === '' && (outputs.length > 0 || [...caches, ...sources].some(({ type }) => type === 'local')))
         throw invalid('outputs of a build and directories with caches need a session: the parameter session is missing')
       const { attestations = {} } = given.additions ?? {}
-      const job = { session, attestations, progress: new BuildProgress(clock), sendStatus: () => Promise.resolve() }
+      const job = {
+        session,
+        attestations,
+        limits: given.limits,
+        progress: new BuildProgress(clock),
+        sendStatus: () => Promise.resolve(),
+      }
       const files = contextFromSession
         ? await clientContext(
             { backend: exporters, ids },
@@ -72,7 +79,7 @@ export function buildBackend(
       }
       const shown: Emit = (message) => (options.quiet && message.aux === undefined ? Promise.resolve() : emit(message))
       const pull = pullWith(registries, credentials, options.forServices)
-      await pullScanner(images, options.additions?.attestations ?? {}, pull, signal)
+      await pullScanner(images, options.additions?.attestations ?? {}, options.limits, pull, signal)
       const run = async (emit: Emit): Promise<string> => {
         const image = await builder.build(files?.archive ?? sent, request, pull, emit, signal, found.caches)
         const sendStatus = (event: Omit<StepEvent, 'lane'>, message: BuildMessage = {}): Promise<void> =>
@@ -112,7 +119,7 @@ export function buildKitBackend(builder: Builder, images: Images, registries: Re
       const found = await importCaches(parts, cacheImports, options.platform, credentials, emit, signal)
       const request = { ...options, cacheBesides: found.images }
       const pull = pullWith(registries, credentials)
-      await pullScanner(images, attestations, pull, signal)
+      await pullScanner(images, attestations, options.limits, pull, signal)
       return builder.build(context, request, pull, emit, signal, found.caches)
     },
     answer: (context, { credentials, ...options }, question, signal) =>
@@ -165,11 +172,14 @@ function fullName(tag: string): string {
 async function pullScanner(
   { store }: Images,
   attestations: ResultAdditions['attestations'],
+  limits: BuildLimits | undefined,
   pull: Pull,
   signal: AbortSignal,
 ): Promise<void> {
   const scanner = scannerOf(attestations)
-  if (scanner !== undefined && !store.lookUp(scanner)) await pull(scanner, undefined, () => undefined, signal)
+  if (scanner === undefined) return
+  limits?.checkImage(scanner, isLocalImage(store, scanner))
+  if (!store.lookUp(scanner)) await pull(scanner, undefined, () => undefined, signal)
 }
 
 function pullWith(

@@ -48,8 +48,21 @@ export interface LayerCompression {
   force?: boolean
 }
 
+/** What a deployer's build may do. Each check throws `forbidden`. */
+export interface BuildLimits {
+  /** Only builds with the same scope share cached steps and cache mounts. */
+  cacheScope: string
+  checkTags(tags: readonly string[]): void
+  /** `isLocal`: this host has the image, and has neither pulled nor pushed it under that name. */
+  checkImage(name: string, isLocal: boolean): void
+  /** For the container of a step, without the mounts that the builder makes. */
+  checkHostConfig(config: HostConfig): void
+}
+
 /** The options of `POST /build`. */
 export interface BuildOptions {
+  /** Absent for an admin. */
+  limits?: BuildLimits | undefined
   /** The path of the Dockerfile within the context. */
   dockerfile: string
   /**

@@ -513,6 +513,9 @@ export namespace skep {
             /** Service replaces. */
             replaces?: (skep.v1.ReplacedServices.$Properties|null);
 
+            /** Service confinement. */
+            confinement?: (skep.v1.Confinement.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -604,6 +607,9 @@ export namespace skep {
 
                 /** Service replaces */
                 replaces?: (skep.v1.ReplacedServices.$Properties|null);
+
+                /** Service confinement */
+                confinement?: (skep.v1.Confinement.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1753,6 +1759,9 @@ export namespace skep {
             /** Task attempts. */
             attempts?: (number|null);
 
+            /** Task confinement. */
+            confinement?: (skep.v1.Confinement.$Properties|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -1845,12 +1854,240 @@ export namespace skep {
                 /** Task attempts */
                 attempts?: (number|null);
 
+                /** Task confinement */
+                confinement?: (skep.v1.Confinement.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Task. */
             type $Shape = skep.v1.Task.$Properties;
+        }
+
+        /**
+         * Properties of a Confinement.
+         * @deprecated Use skep.v1.Confinement.$Properties instead.
+         */
+        interface IConfinement extends skep.v1.Confinement.$Properties {
+        }
+
+        /** Represents a Confinement. */
+        class Confinement {
+
+            /**
+             * Constructs a new Confinement.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Confinement.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Confinement stack. */
+            stack: string;
+
+            /** Confinement exemptVolumes. */
+            exemptVolumes: string[];
+
+            /** Confinement exemptImages. */
+            exemptImages: string[];
+
+            /**
+             * Creates a new Confinement instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Confinement instance
+             */
+            static create(properties: skep.v1.Confinement.$Shape): skep.v1.Confinement & skep.v1.Confinement.$Shape;
+            static create(properties?: skep.v1.Confinement.$Properties): skep.v1.Confinement;
+
+            /**
+             * Encodes the specified Confinement message. Does not implicitly {@link skep.v1.Confinement.verify|verify} messages.
+             * @param message Confinement message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Confinement.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Confinement message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Confinement & skep.v1.Confinement.$Shape} Confinement
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Confinement & skep.v1.Confinement.$Shape;
+        }
+
+        namespace Confinement {
+
+            /** Properties of a Confinement. */
+            interface $Properties {
+
+                /** Confinement stack */
+                stack?: (string|null);
+
+                /** Confinement exemptVolumes */
+                exemptVolumes?: (string[]|null);
+
+                /** Confinement exemptImages */
+                exemptImages?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Confinement. */
+            type $Shape = skep.v1.Confinement.$Properties;
+        }
+
+        /**
+         * Properties of a StackGrants.
+         * @deprecated Use skep.v1.StackGrants.$Properties instead.
+         */
+        interface IStackGrants extends skep.v1.StackGrants.$Properties {
+        }
+
+        /** Represents a StackGrants. */
+        class StackGrants {
+
+            /**
+             * Constructs a new StackGrants.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackGrants.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackGrants id. */
+            id: string;
+
+            /** StackGrants meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackGrants grants. */
+            grants: skep.v1.Grant.$Properties[];
+
+            /**
+             * Creates a new StackGrants instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackGrants instance
+             */
+            static create(properties: skep.v1.StackGrants.$Shape): skep.v1.StackGrants & skep.v1.StackGrants.$Shape;
+            static create(properties?: skep.v1.StackGrants.$Properties): skep.v1.StackGrants;
+
+            /**
+             * Encodes the specified StackGrants message. Does not implicitly {@link skep.v1.StackGrants.verify|verify} messages.
+             * @param message StackGrants message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackGrants.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackGrants message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackGrants & skep.v1.StackGrants.$Shape} StackGrants
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackGrants & skep.v1.StackGrants.$Shape;
+        }
+
+        namespace StackGrants {
+
+            /** Properties of a StackGrants. */
+            interface $Properties {
+
+                /** StackGrants id */
+                id?: (string|null);
+
+                /** StackGrants meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackGrants grants */
+                grants?: (skep.v1.Grant.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackGrants. */
+            type $Shape = skep.v1.StackGrants.$Properties;
+        }
+
+        /**
+         * Properties of a Grant.
+         * @deprecated Use skep.v1.Grant.$Properties instead.
+         */
+        interface IGrant extends skep.v1.Grant.$Properties {
+        }
+
+        /** Represents a Grant. */
+        class Grant {
+
+            /**
+             * Constructs a new Grant.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Grant.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Grant kind. */
+            kind: string;
+
+            /** Grant value. */
+            value: string;
+
+            /**
+             * Creates a new Grant instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Grant instance
+             */
+            static create(properties: skep.v1.Grant.$Shape): skep.v1.Grant & skep.v1.Grant.$Shape;
+            static create(properties?: skep.v1.Grant.$Properties): skep.v1.Grant;
+
+            /**
+             * Encodes the specified Grant message. Does not implicitly {@link skep.v1.Grant.verify|verify} messages.
+             * @param message Grant message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Grant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Grant message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Grant & skep.v1.Grant.$Shape} Grant
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Grant & skep.v1.Grant.$Shape;
+        }
+
+        namespace Grant {
+
+            /** Properties of a Grant. */
+            interface $Properties {
+
+                /** Grant kind */
+                kind?: (string|null);
+
+                /** Grant value */
+                value?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Grant. */
+            type $Shape = skep.v1.Grant.$Properties;
         }
 
         /**
@@ -7318,6 +7555,9 @@ export namespace skep {
             /** StoreAction stackEntry. */
             stackEntry?: (skep.v1.StackEntry.$Properties|null);
 
+            /** StoreAction stackGrants. */
+            stackGrants?: (skep.v1.StackGrants.$Properties|null);
+
             /** StoreAction problem. */
             problem?: (skep.v1.Problem.$Properties|null);
 
@@ -7343,7 +7583,7 @@ export namespace skep {
             user?: (skep.v1.User.$Properties|null);
 
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -7440,6 +7680,9 @@ export namespace skep {
                 /** StoreAction stackEntry */
                 stackEntry?: (skep.v1.StackEntry.$Properties|null);
 
+                /** StoreAction stackGrants */
+                stackGrants?: (skep.v1.StackGrants.$Properties|null);
+
                 /** StoreAction problem */
                 problem?: (skep.v1.Problem.$Properties|null);
 
@@ -7465,7 +7708,7 @@ export namespace skep {
                 user?: (skep.v1.User.$Properties|null);
 
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7494,6 +7737,7 @@ export namespace skep {
               progress?: skep.v1.TaskProgress.$Shape|null;
               stack?: skep.v1.Stack.$Shape|null;
               stackEntry?: skep.v1.StackEntry.$Shape|null;
+              stackGrants?: skep.v1.StackGrants.$Shape|null;
               problem?: skep.v1.Problem.$Shape|null;
               serviceRestarts?: skep.v1.ServiceRestarts.$Shape|null;
               alertChannel?: skep.v1.AlertChannel.$Shape|null;
@@ -7504,7 +7748,7 @@ export namespace skep {
               user?: skep.v1.User.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape })
             );
         }
 
@@ -24035,6 +24279,148 @@ export namespace skep {
 
             /** Shape of an AnswerQuestionRequest. */
             type $Shape = skep.v1.AnswerQuestionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GrantChange.
+         * @deprecated Use skep.v1.GrantChange.$Properties instead.
+         */
+        interface IGrantChange extends skep.v1.GrantChange.$Properties {
+        }
+
+        /** Represents a GrantChange. */
+        class GrantChange {
+
+            /**
+             * Constructs a new GrantChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.GrantChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GrantChange stack. */
+            stack: string;
+
+            /** GrantChange added. */
+            added: skep.v1.Grant.$Properties[];
+
+            /** GrantChange removed. */
+            removed: skep.v1.Grant.$Properties[];
+
+            /**
+             * Creates a new GrantChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GrantChange instance
+             */
+            static create(properties: skep.v1.GrantChange.$Shape): skep.v1.GrantChange & skep.v1.GrantChange.$Shape;
+            static create(properties?: skep.v1.GrantChange.$Properties): skep.v1.GrantChange;
+
+            /**
+             * Encodes the specified GrantChange message. Does not implicitly {@link skep.v1.GrantChange.verify|verify} messages.
+             * @param message GrantChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.GrantChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GrantChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.GrantChange & skep.v1.GrantChange.$Shape} GrantChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GrantChange & skep.v1.GrantChange.$Shape;
+        }
+
+        namespace GrantChange {
+
+            /** Properties of a GrantChange. */
+            interface $Properties {
+
+                /** GrantChange stack */
+                stack?: (string|null);
+
+                /** GrantChange added */
+                added?: (skep.v1.Grant.$Properties[]|null);
+
+                /** GrantChange removed */
+                removed?: (skep.v1.Grant.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GrantChange. */
+            type $Shape = skep.v1.GrantChange.$Properties;
+        }
+
+        /**
+         * Properties of a GrantList.
+         * @deprecated Use skep.v1.GrantList.$Properties instead.
+         */
+        interface IGrantList extends skep.v1.GrantList.$Properties {
+        }
+
+        /** Represents a GrantList. */
+        class GrantList {
+
+            /**
+             * Constructs a new GrantList.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.GrantList.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GrantList records. */
+            records: skep.v1.StackGrants.$Properties[];
+
+            /**
+             * Creates a new GrantList instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GrantList instance
+             */
+            static create(properties: skep.v1.GrantList.$Shape): skep.v1.GrantList & skep.v1.GrantList.$Shape;
+            static create(properties?: skep.v1.GrantList.$Properties): skep.v1.GrantList;
+
+            /**
+             * Encodes the specified GrantList message. Does not implicitly {@link skep.v1.GrantList.verify|verify} messages.
+             * @param message GrantList message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.GrantList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GrantList message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.GrantList & skep.v1.GrantList.$Shape} GrantList
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GrantList & skep.v1.GrantList.$Shape;
+        }
+
+        namespace GrantList {
+
+            /** Properties of a GrantList. */
+            interface $Properties {
+
+                /** GrantList records */
+                records?: (skep.v1.StackGrants.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GrantList. */
+            type $Shape = skep.v1.GrantList.$Properties;
         }
 
         /**

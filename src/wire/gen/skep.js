@@ -679,6 +679,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.worked = null;
             Service.prototype.specChangedAtMs = null;
             Service.prototype.replaces = null;
+            Service.prototype.confinement = null;
 
             let $oneOfFields;
 
@@ -751,6 +752,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(321).double(message.specChangedAtMs);
                 if (message.replaces != null)
                     $root.skep.v1.ReplacedServices.encode(message.replaces, writer.uint32(330).fork(), _depth + 1).ldelim();
+                if (message.confinement != null)
+                    $root.skep.v1.Confinement.encode(message.confinement, writer.uint32(402).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -911,6 +914,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.replaces = $root.skep.v1.ReplacedServices.decode(reader, reader.size(), $undefined, _depth + 1, message.replaces);
+                            continue;
+                        }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            message.confinement = $root.skep.v1.Confinement.decode(reader, reader.size(), $undefined, _depth + 1, message.confinement);
                             continue;
                         }
                     }
@@ -2599,6 +2608,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.inPlace = null;
             Task.prototype.rejection = null;
             Task.prototype.attempts = null;
+            Task.prototype.confinement = null;
 
             let $oneOfFields;
 
@@ -2673,6 +2683,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.TaskRejection.encode(message.rejection, writer.uint32(154).fork(), _depth + 1).ldelim();
                 if (message.attempts != null)
                     writer.uint32(160).uint64(message.attempts);
+                if (message.confinement != null)
+                    $root.skep.v1.Confinement.encode(message.confinement, writer.uint32(202).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2851,6 +2863,12 @@ export const skep = $root.skep = (() => {
                             message._attempts = "attempts";
                             continue;
                         }
+                    case 25: {
+                            if (wireType !== 2)
+                                break;
+                            message.confinement = $root.skep.v1.Confinement.decode(reader, reader.size(), $undefined, _depth + 1, message.confinement);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2869,6 +2887,324 @@ export const skep = $root.skep = (() => {
             };
 
             return Task;
+        })();
+
+        v1.Confinement = (function() {
+
+            const Confinement = function (properties) {
+                this.exemptVolumes = [];
+                this.exemptImages = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Confinement.prototype.stack = "";
+            Confinement.prototype.exemptVolumes = $util.emptyArray;
+            Confinement.prototype.exemptImages = $util.emptyArray;
+
+            Confinement.create = function(properties) {
+                return new Confinement(properties);
+            };
+
+            Confinement.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.exemptVolumes != null && message.exemptVolumes.length)
+                    for (let i = 0; i < message.exemptVolumes.length; ++i)
+                        writer.uint32(18).string(message.exemptVolumes[i]);
+                if (message.exemptImages != null && message.exemptImages.length)
+                    for (let i = 0; i < message.exemptImages.length; ++i)
+                        writer.uint32(26).string(message.exemptImages[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Confinement.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Confinement();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.exemptVolumes && message.exemptVolumes.length))
+                                message.exemptVolumes = [];
+                            message.exemptVolumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.exemptImages && message.exemptImages.length))
+                                message.exemptImages = [];
+                            message.exemptImages.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Confinement;
+        })();
+
+        v1.StackGrants = (function() {
+
+            const StackGrants = function (properties) {
+                this.grants = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackGrants.prototype.id = "";
+            StackGrants.prototype.meta = null;
+            StackGrants.prototype.grants = $util.emptyArray;
+
+            StackGrants.create = function(properties) {
+                return new StackGrants(properties);
+            };
+
+            StackGrants.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.grants != null && message.grants.length)
+                    for (let i = 0; i < message.grants.length; ++i)
+                        $root.skep.v1.Grant.encode(message.grants[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackGrants.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackGrants();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.grants && message.grants.length))
+                                message.grants = [];
+                            message.grants.push($root.skep.v1.Grant.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackGrants;
+        })();
+
+        v1.Grant = (function() {
+
+            const Grant = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Grant.prototype.kind = "";
+            Grant.prototype.value = "";
+
+            Grant.create = function(properties) {
+                return new Grant(properties);
+            };
+
+            Grant.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(10).string(message.kind);
+                if (message.value != null && message.value !== "")
+                    writer.uint32(18).string(message.value);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Grant.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Grant();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.value = value;
+                            else
+                                delete message.value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Grant;
         })();
 
         v1.TaskRejection = (function() {
@@ -11195,6 +11531,7 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.progress = null;
             StoreAction.prototype.stack = null;
             StoreAction.prototype.stackEntry = null;
+            StoreAction.prototype.stackGrants = null;
             StoreAction.prototype.problem = null;
             StoreAction.prototype.serviceRestarts = null;
             StoreAction.prototype.alertChannel = null;
@@ -11207,7 +11544,7 @@ export const skep = $root.skep = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -11280,6 +11617,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.DirectoryLocation.encode(message.directoryLocation, writer.uint32(234).fork(), _depth + 1).ldelim();
                 if (message.user != null)
                     $root.skep.v1.User.encode(message.user, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.stackGrants != null)
+                    $root.skep.v1.StackGrants.encode(message.stackGrants, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11464,6 +11803,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stackEntry = $root.skep.v1.StackEntry.decode(reader, reader.size(), $undefined, _depth + 1, message.stackEntry);
                             message.object = "stackEntry";
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            message.stackGrants = $root.skep.v1.StackGrants.decode(reader, reader.size(), $undefined, _depth + 1, message.stackGrants);
+                            message.object = "stackGrants";
                             continue;
                         }
                     case 22: {
@@ -36658,6 +37004,205 @@ export const skep = $root.skep = (() => {
             };
 
             return AnswerQuestionRequest;
+        })();
+
+        v1.GrantChange = (function() {
+
+            const GrantChange = function (properties) {
+                this.added = [];
+                this.removed = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GrantChange.prototype.stack = "";
+            GrantChange.prototype.added = $util.emptyArray;
+            GrantChange.prototype.removed = $util.emptyArray;
+
+            GrantChange.create = function(properties) {
+                return new GrantChange(properties);
+            };
+
+            GrantChange.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.added != null && message.added.length)
+                    for (let i = 0; i < message.added.length; ++i)
+                        $root.skep.v1.Grant.encode(message.added[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.removed != null && message.removed.length)
+                    for (let i = 0; i < message.removed.length; ++i)
+                        $root.skep.v1.Grant.encode(message.removed[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GrantChange.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.GrantChange();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.added && message.added.length))
+                                message.added = [];
+                            message.added.push($root.skep.v1.Grant.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.removed && message.removed.length))
+                                message.removed = [];
+                            message.removed.push($root.skep.v1.Grant.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GrantChange;
+        })();
+
+        v1.GrantList = (function() {
+
+            const GrantList = function (properties) {
+                this.records = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GrantList.prototype.records = $util.emptyArray;
+
+            GrantList.create = function(properties) {
+                return new GrantList(properties);
+            };
+
+            GrantList.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.records != null && message.records.length)
+                    for (let i = 0; i < message.records.length; ++i)
+                        $root.skep.v1.StackGrants.encode(message.records[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GrantList.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.GrantList();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.records && message.records.length))
+                                message.records = [];
+                            message.records.push($root.skep.v1.StackGrants.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GrantList;
         })();
 
         v1.HealthCheckRequest = (function() {

@@ -21,10 +21,10 @@ export function controlClient(client: Client<ControlMethods>): Control {
     createService: (spec, actor) => client.createService({ spec }, { actor }),
     updateService: (id, version, spec, rollback, actor) =>
       client.updateService({ id, version, spec, rollback }, { actor }),
-    runService: (ref) => client.runService({ ref }),
+    runService: (ref, actor) => client.runService({ ref }, { actor }),
     createOneOff: (request, actor) => client.createOneOff(request, { actor }),
-    renewOneOff: (id, start) => done(client.renewOneOff({ id, start })),
-    promoteService: (ref) => done(client.promoteService({ ref })),
+    renewOneOff: (id, start, actor) => done(client.renewOneOff({ id, start }, { actor })),
+    promoteService: (ref, actor) => done(client.promoteService({ ref }, { actor })),
     removeService: (ref, actor) => done(client.removeService({ ref }, { actor })),
     serviceStatuses: async (ids) => {
       const counts = {}
@@ -39,12 +39,14 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getTask: (ref) => client.getTask({ ref }),
     removeTask: (ref) => done(client.removeTask({ ref })),
 
-    plan: (changes) => client.plan(changes),
+    plan: (changes, actor) => client.plan(changes, { actor }),
     apply: (changes, planId, actor) => client.apply({ changes, ...(planId !== undefined && { planId }) }, { actor }),
 
     listStacks: () => all(client.listStacks({})),
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),
+    listGrants: async (actor) => (await client.listGrants({}, { actor })).records,
+    changeGrants: (change, actor) => done(client.changeGrants(change, { actor })),
 
     listUsers: () => all(client.listUsers({})),
     createUser: async (user, actor) => (await client.createUser(user, { actor })).invitation,
@@ -61,22 +63,22 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     listNetworks: () => all(client.listNetworks({})),
     getNetwork: (ref) => client.getNetwork({ ref }),
-    createNetwork: (spec) => client.createNetwork({ spec }),
-    removeNetwork: (ref) => done(client.removeNetwork({ ref })),
+    createNetwork: (spec, actor) => client.createNetwork({ spec }, { actor }),
+    removeNetwork: (ref, actor) => done(client.removeNetwork({ ref }, { actor })),
 
     listSecrets: () => all(client.listSecrets({})),
     getSecret: (ref) => client.getSecret({ ref }),
-    createSecret: (spec) => client.createSecret({ spec }),
+    createSecret: (spec, actor) => client.createSecret({ spec }, { actor }),
     updateSecret: (id, version, spec, content, actor) =>
       client.updateSecret({ id, version, spec, ...(content && { content }) }, { actor }),
-    removeSecret: (ref) => done(client.removeSecret({ ref })),
+    removeSecret: (ref, actor) => done(client.removeSecret({ ref }, { actor })),
 
     listConfigs: () => all(client.listConfigs({})),
     getConfig: (ref) => client.getConfig({ ref }),
-    createConfig: (spec) => client.createConfig({ spec }),
+    createConfig: (spec, actor) => client.createConfig({ spec }, { actor }),
     updateConfig: (id, version, spec, content, actor) =>
       client.updateConfig({ id, version, spec, ...(content && { content }) }, { actor }),
-    removeConfig: (ref) => done(client.removeConfig({ ref })),
+    removeConfig: (ref, actor) => done(client.removeConfig({ ref }, { actor })),
 
     listVolumes: () => all(client.listVolumes({})),
     getVolume: (ref) => client.getVolume({ ref }),

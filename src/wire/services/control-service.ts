@@ -20,6 +20,7 @@ import type {
   PromotionRequest,
   VolumeMove,
 } from '#model/data/volume-move.js'
+import type { GrantChange, StackGrants } from '#model/grant.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
 import type { OneOff, OneOffRequest } from '#model/one-off.js'
@@ -145,6 +146,8 @@ export const controlService = service('Control', {
     managers,
     readOnly,
   ),
+  listGrants: unary(emptyCodec, codec<{ records: StackGrants[] }>(skep.v1.GrantList), managers, readOnly),
+  changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(
     codec<{ serviceId?: string; nodeId?: string; onlyWaits?: boolean }>(skep.v1.VolumeWarningsRequest),
@@ -249,10 +252,10 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     createService: ({ spec }, { actor }) => control.createService(spec, actor),
     updateService: ({ id, version, spec, rollback }, { actor }) =>
       control.updateService(id, version, spec, rollback, actor),
-    runService: ({ ref }) => control.runService(ref),
+    runService: ({ ref }, { actor }) => control.runService(ref, actor),
     createOneOff: (request, { actor }) => control.createOneOff(request, actor),
-    renewOneOff: ({ id, start }) => done(control.renewOneOff(id, start)),
-    promoteService: ({ ref }) => done(control.promoteService(ref)),
+    renewOneOff: ({ id, start }, { actor }) => done(control.renewOneOff(id, start, actor)),
+    promoteService: ({ ref }, { actor }) => done(control.promoteService(ref, actor)),
     removeService: ({ ref }, { actor }) => done(control.removeService(ref, actor)),
     serviceStatuses: async function* ({ ids }) {
       const entries = Object.entries(await control.serviceStatuses(ids))
@@ -266,11 +269,13 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getTask: ({ ref }) => control.getTask(ref),
     removeTask: ({ ref }) => done(control.removeTask(ref)),
 
-    plan: (changes) => control.plan(changes),
+    plan: (changes, { actor }) => control.plan(changes, actor),
     apply: ({ changes, planId }, { actor }) => control.apply(changes, planId, actor),
     listStacks: () => parts(control.listStacks()),
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
+    listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
+    changeGrants: (change, { actor }) => done(control.changeGrants(change, actor)),
     volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
 
     moveVolume: (request) => control.moveVolume(request),
@@ -300,22 +305,22 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),
-    createNetwork: ({ spec }) => control.createNetwork(spec),
-    removeNetwork: ({ ref }) => done(control.removeNetwork(ref)),
+    createNetwork: ({ spec }, { actor }) => control.createNetwork(spec, actor),
+    removeNetwork: ({ ref }, { actor }) => done(control.removeNetwork(ref, actor)),
 
     listSecrets: () => parts(control.listSecrets()),
     getSecret: ({ ref }) => control.getSecret(ref),
-    createSecret: ({ spec }) => control.createSecret(spec),
+    createSecret: ({ spec }, { actor }) => control.createSecret(spec, actor),
     updateSecret: ({ id, version, spec, content }, { actor }) =>
       control.updateSecret(id, version, spec, content, actor),
-    removeSecret: ({ ref }) => done(control.removeSecret(ref)),
+    removeSecret: ({ ref }, { actor }) => done(control.removeSecret(ref, actor)),
 
     listConfigs: () => parts(control.listConfigs(), (config) => config.spec.data.length),
     getConfig: ({ ref }) => control.getConfig(ref),
-    createConfig: ({ spec }) => control.createConfig(spec),
+    createConfig: ({ spec }, { actor }) => control.createConfig(spec, actor),
     updateConfig: ({ id, version, spec, content }, { actor }) =>
       control.updateConfig(id, version, spec, content, actor),
-    removeConfig: ({ ref }) => done(control.removeConfig(ref)),
+    removeConfig: ({ ref }, { actor }) => done(control.removeConfig(ref, actor)),
 
     listVolumes: () => parts(control.listVolumes()),
     getVolume: ({ ref }) => control.getVolume(ref),

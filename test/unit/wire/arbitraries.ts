@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import type { Cluster } from '#model/cluster.js'
 import type { CsiDriver } from '#model/data/csi.js'
 import type { Decision, Decisions } from '#model/decision.js'
+import type { Confinement } from '#model/grant.js'
 import type { HttpConfig } from '#model/http-settings.js'
 import type { JobRun, JobRuns, ScheduleCursor, TimeSpan } from '#model/job-runs.js'
 import type { LeasedPool, Leases, Network, NetworkSpec } from '#model/network.js'
@@ -161,10 +162,13 @@ const jobRuns = record<JobRuns>({
   recent: list(jobRun),
 })
 
+const confinement = record<Confinement>({ stack: text, exemptVolumes: list(text), exemptImages: list(text) })
+
 export const anyService = record<Service>(
   {
     id,
     meta,
+    confinement,
     spec: serviceSpec,
     previousSpec: serviceSpec,
     specVersion: count,
@@ -212,6 +216,7 @@ export const anyService = record<Service>(
     }),
     sleep: record<SleepPhase>({ kind: fc.constantFrom('dozing', 'waking', 'failed'), specVersion: count }),
   },
+  'confinement',
   'worked',
   'rollbackVersion',
   'specChangedAtMs',
@@ -261,6 +266,7 @@ export const anyTask = record<Task>(
   {
     id,
     meta,
+    confinement,
     spec: taskSpec,
     specVersion: count,
     serviceId: id,
@@ -295,6 +301,7 @@ export const anyTask = record<Task>(
     rejection: record<NonNullable<Task['rejection']>>({ message: text, err: text }),
     attempts: count,
   },
+  'confinement',
   'endpoint',
   'logDriver',
   'jobIteration',

@@ -32,6 +32,8 @@ export interface Step {
   config: ImageConfig
   author: string | undefined
   platform: Platform
+  /** See `BuildLimits`. The result of a step may come from a secret, which its key leaves out. */
+  cacheScope?: string | undefined
 }
 
 /** A step that only changes the configuration. Both builders have the same words for most of them. */
@@ -43,12 +45,20 @@ export function settingStep(line: string, words: string = line): StepLine {
  * Identifies a step among those that start with the same files, for both builders and on any host. Each cache compares
  * this key and those files. Raise the version when a step gets another result, so that older caches miss.
  */
-export function stepKey({ parent, line, config, platform }: Step): Digest {
+export function stepKey({ parent, line, config, platform, cacheScope }: Step): Digest {
   const { os, architecture, variant = '' } = platform
   const { Env = [], User = '', WorkingDir } = parent?.config.config ?? {}
   // The builders write these two settings differently.
   const effect = line.inputs ?? { ...config, ArgsEscaped: undefined, WorkingDir: undefined }
-  const start = [os, architecture, variant, Env, User, WorkingDir || '/']
+  const start = [
+    os,
+    architecture,
+    variant,
+    Env,
+    User,
+    WorkingDir || '/',
+    ...(cacheScope === undefined ? [] : [cacheScope]),
+  ]
   return digestOf(JSON.stringify(['skep.step.v2', start, line.classic, effect]))
 }
 

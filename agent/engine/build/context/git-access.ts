@@ -9,6 +9,8 @@ import type { BuildSession } from './session.js'
 /** Credentials for git. */
 export interface GitAccess {
   proxies: Proxies
+  /** Whether ssh may use the keys and settings of the daemon's user. By default it may. */
+  usesHostKeys?: boolean
   /** The client's session, which may provide tokens and an ssh agent. */
   session?: (() => Promise<BuildSession>) | undefined
 }
@@ -19,14 +21,17 @@ export interface GitEnvironment extends AsyncDisposable {
 }
 
 /** Settings for all git commands: no prompts, and no programs from the repository. */
-export async function gitEnvironment(remote: string, { proxies, session }: GitAccess): Promise<GitEnvironment> {
+export async function gitEnvironment(
+  remote: string,
+  { proxies, session, usesHostKeys = true }: GitAccess,
+): Promise<GitEnvironment> {
   const variables: NodeJS.ProcessEnv = {
     PATH: process.env['PATH'] ?? '/usr/bin:/bin',
     HOME: '/nonexistent',
     GIT_TERMINAL_PROMPT: '0',
     GIT_CONFIG_NOSYSTEM: '1',
     GIT_ALLOW_PROTOCOL: 'http:https:git:ssh',
-    GIT_SSH_COMMAND: 'ssh -o BatchMode=yes',
+    GIT_SSH_COMMAND: `ssh -o BatchMode=yes${usesHostKeys ? '' : ' -F none -o IdentityFile=none'}`,
     ...proxies.environment(),
     ...Object.fromEntries(
       ['GIT_SSL_CAINFO', 'SSL_CERT_FILE'].flatMap((name) =>

@@ -45,6 +45,7 @@ export async function commandStep(
   using users = idMapping && (await createUserNamespace(idMapping, engine.context.paths.execRoot))
   await using prepared = await RunMounts.prepare(mounts, [], {
     cache: deps.cache,
+    cacheScope: options.limits?.cacheScope,
     folder: around.newFolder(),
     session: around.session,
     users,
@@ -69,6 +70,16 @@ export async function commandStep(
         ? []
         : devicesFor(command.devices, [...(await engine.context.cdi.read()).devices.keys()], missing)
     for (const name of missing) await emit({ stream: `[Warning] Optional device "${name}" is not registered\n` })
+    const hostConfig = {
+      ...options.hostConfig,
+      ...(command.network !== 'default' && { NetworkMode: command.network }),
+      ...(command.extraHosts.length > 0 && { ExtraHosts: [...command.extraHosts] }),
+      ...(command.ulimits.length > 0 && { Ulimits: [...command.ulimits] }),
+      ...(command.cgroupParent !== '' && { CgroupParent: command.cgroupParent }),
+      ...(root?.readOnly === true && { ReadonlyRootfs: true }),
+      ...(devices.length > 0 && { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: devices }] }),
+    }
+    options.limits?.checkHostConfig(hostConfig)
     const all = [...prepared.mounts, ...writable]
     if (!store.byId(image.id)) await store.add(image, [])
     const { Id: id = '' } = await engine.create(
@@ -81,13 +92,7 @@ export async function commandStep(
         ...(command.user !== '' && { User: command.user }),
         ...(command.hostName !== '' && { Hostname: command.hostName }),
         HostConfig: {
-          ...options.hostConfig,
-          ...(command.network !== 'default' && { NetworkMode: command.network }),
-          ...(command.extraHosts.length > 0 && { ExtraHosts: [...command.extraHosts] }),
-          ...(command.ulimits.length > 0 && { Ulimits: [...command.ulimits] }),
-          ...(command.cgroupParent !== '' && { CgroupParent: command.cgroupParent }),
-          ...(root?.readOnly === true && { ReadonlyRootfs: true }),
-          ...(devices.length > 0 && { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: devices }] }),
+          ...hostConfig,
           ...(all.length > 0 && { Mounts: all }),
         },
       }),

@@ -24,6 +24,8 @@ const secretsBytesMax = 16 * 1024 * 1024
 /** The parts that mounts need. */
 export interface MountSurroundings {
   cache: BuildCache
+  /** See `BuildLimits`. */
+  cacheScope?: string | undefined
   /** Creates a directory for this RUN. The caller removes it. */
   folder: string
   /** The files for `from`. By default, the context's. */
@@ -119,10 +121,11 @@ export class RunMounts implements AsyncDisposable {
 
   /** Each directory once, in a fixed order, so that two RUNs with the same locks never wait for each other. */
   private async takeFolders(mounts: readonly RunMount[]): Promise<void> {
-    const { cache, sourceOf, emptiedMounts, signal } = this.around
+    const { cache, cacheScope, sourceOf, emptiedMounts, signal } = this.around
+    const prefix = cacheScope === undefined ? '' : `[${cacheScope}] `
     const wanted: { key: string; one: RunMount }[] = []
     for (const one of mounts)
-      if (one.type === 'cache') wanted.push({ key: cacheKey(one, await sourceDigest(one, sourceOf)), one })
+      if (one.type === 'cache') wanted.push({ key: prefix + cacheKey(one, await sourceDigest(one, sourceOf)), one })
     const taken = new Map<string, CacheFolder>()
     for (const { key, one } of wanted.sort((a, b) => (a.key < b.key ? -1 : 1))) {
       if (emptiedMounts && !emptiedMounts.has(key)) {

@@ -197,7 +197,7 @@ async function itemsOf(
         git,
         keepGitDir,
         around.newFolder(),
-        { proxies: around.deps.proxies, session: around.session },
+        { proxies: around.deps.proxies, session: around.session, usesHostKeys: !around.options.limits },
         around.signal,
       )
       if (checksum !== undefined && !commit.startsWith(stage.expand(checksum)))

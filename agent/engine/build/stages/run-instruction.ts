@@ -47,6 +47,8 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   // The classic builder mounts the image's volumes: their directories exist, and what is written there is not kept.
   const volumes = stage.isBuildKit ? [] : Object.keys(stage.config.Volumes ?? {}).sort()
   const networkMode = network !== undefined && network !== 'default' && { NetworkMode: network }
+  const DeviceRequests = devices.map(({ name }) => ({ DeviceIDs: [name] }))
+  options.limits?.checkHostConfig({ ...networkMode, DeviceRequests })
   const { Entrypoint, Cmd } = image.config.config ?? {}
   const inputs = {
     // Without words, the image's own command runs.
@@ -71,6 +73,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   using users = idMapping && (await createUserNamespace(idMapping, engine.context.paths.execRoot))
   const surroundings = {
     cache: deps.cache,
+    cacheScope: options.limits?.cacheScope,
     folder: around.newFolder(),
     sourceOf: (from: string | undefined) => around.sourceOf(from),
     session: around.session,

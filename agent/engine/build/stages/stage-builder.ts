@@ -353,6 +353,7 @@ export class StageBuilder {
       parent: this.image,
       line,
       buildKit: this.isBuildKit,
+      cacheScope: this.around.options.limits?.cacheScope,
       config: this.config,
       author: this.author,
       platform: { architecture, os, ...(variant !== undefined && { variant }) },

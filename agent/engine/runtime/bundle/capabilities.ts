@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { defaultCapabilities } from '#model/capabilities.js'
 
 /** All capabilities by their kernel number (capabilities(7), Linux 5.9 and later). */
 export const allCapabilities: readonly string[] = [
@@ -43,24 +44,6 @@ export const allCapabilities: readonly string[] = [
   'CAP_PERFMON',
   'CAP_BPF',
   'CAP_CHECKPOINT_RESTORE',
-]
-
-/** The default capabilities of a container: Docker's fourteen. */
-export const defaultCapabilities: readonly string[] = [
-  'CAP_AUDIT_WRITE',
-  'CAP_CHOWN',
-  'CAP_DAC_OVERRIDE',
-  'CAP_FOWNER',
-  'CAP_FSETID',
-  'CAP_KILL',
-  'CAP_MKNOD',
-  'CAP_NET_BIND_SERVICE',
-  'CAP_NET_RAW',
-  'CAP_SETFCAP',
-  'CAP_SETGID',
-  'CAP_SETPCAP',
-  'CAP_SETUID',
-  'CAP_SYS_CHROOT',
 ]
 
 /**

@@ -13,6 +13,7 @@ import { removeStack } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
+import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
 import { rollback } from './rollback.js'
 import { withConfiguredFormat } from '../../options/configured.js'
@@ -122,10 +123,13 @@ function withStack(filters: Record<string, string[]>, stack: string): Record<str
 export const stack = noun('stack', 'Manage Swarm stacks', [
   config,
   deploy,
+  grant,
+  grants,
   history,
   logs,
   ls,
   ps,
+  revoke,
   rm,
   rollback,
   services,

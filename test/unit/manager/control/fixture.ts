@@ -24,7 +24,7 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
     images: { isComplete: true, holdersOf: () => [] },
     serviceLogs: async function* () {},
     mergedLogs: async function* () {},
-    plan: (changes) => planChanges(deps, changes),
+    plan: (...request) => planChanges(deps, ...request),
     apply: (...request) => applyChanges(deps, ...request),
     ...over,
   }

@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { thermalFolders } from '#engine/containers/host-facts.js'
 import { systemPaths } from '#engine/runtime/bundle/build.js'
-import { capabilitiesOfMask, defaultCapabilities, effectiveCapabilities } from '#engine/runtime/bundle/capabilities.js'
+import { capabilitiesOfMask, effectiveCapabilities } from '#engine/runtime/bundle/capabilities.js'
 import { parseDeviceRule } from '#engine/runtime/bundle/devices.js'
 import { environment, rlimits } from '#engine/runtime/bundle/process.js'
 import { customSeccomp, defaultSeccomp } from '#engine/runtime/bundle/seccomp.js'
 import type { OciSeccomp } from '#engine/runtime/bundle/spec.js'
 import { resolveUser } from '#engine/runtime/bundle/user.js'
 import { execFailure, tailOfOutput, runtimeError } from '#engine/runtime/runtime-error.js'
+import { defaultCapabilities } from '#model/capabilities.js'
 
 describe('the runtime', () => {
   it('gives capabilities as Docker does', () => {

@@ -1,0 +1,41 @@
+import { invalid, notFound, StatusError } from '#base/errors.js'
+import type { Actor } from '#model/actor.js'
+import { grantFlags, grantsFeature, grantsSince, parseGrant, type GrantChange, type StackGrants } from '#model/grant.js'
+import { isStackName } from '#model/stack.js'
+import { isRecordFor } from '../specs/access/owners.js'
+import { useRelease } from '../store/releases.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { rightsOf } from '../users/rules/rights.js'
+
+/** All of them fit into one message between managers. */
+const grantsMax = 5_000
+const patternLengthMax = 128
+
+/** The grants of the stacks that the actor may see. */
+export function listGrants(tx: ReadTx, actor: Actor | undefined): StackGrants[] {
+  const { stacks } = rightsOf(tx, actor)
+  return tx.list('stackGrants').filter((record) => stacks.length === 0 || isRecordFor(record, stacks))
+}
+
+/** Services keep what is taken back, but deployers can no longer change or enter them. */
+export function changeGrants(tx: WriteTx, { stack, added, removed }: GrantChange, actor: Actor | undefined): void {
+  if (rightsOf(tx, actor).role !== 'admin') throw new StatusError('forbidden', 'only admins may change grants')
+  if (stack.length > patternLengthMax || !isStackName(stack.replaceAll('*', 'x')))
+    throw invalid(
+      `invalid stack ${JSON.stringify(stack.slice(0, patternLengthMax))}: give its name, or a pattern such as pr-*`,
+    )
+  const old = tx.get('stackGrants', stack)
+  const byFlag = new Map(old?.grants.map((grant) => [grantFlags([grant]), grant]))
+  for (const flag of new Set(removed.map((grant) => grantFlags([parseGrant(grant)]))))
+    if (!byFlag.delete(flag))
+      throw notFound(`${stack} has no grant ${flag}: write both as "skep stack grants" lists them`)
+  for (const grant of added.map(parseGrant)) byFlag.set(grantFlags([grant]), grant)
+  const grants = [...byFlag.values()]
+  const others = tx.list('stackGrants').flatMap((record) => (record.id === stack ? [] : record.grants))
+  if (others.length + grants.length > grantsMax)
+    throw invalid(`a swarm can have ${grantsMax} grants: revoke some, or use patterns`)
+  if (grants.length === 0) return old && tx.remove('stackGrants', stack)
+  useRelease(tx, grantsSince, grantsFeature)
+  if (old) tx.update('stackGrants', { ...old, grants })
+  else tx.create('stackGrants', { id: stack, grants })
+}

@@ -1,0 +1,72 @@
+import { StatusError } from '#base/errors.js'
+import { describeActor, type Actor } from '#model/actor.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
+import type { HostConfig } from '#model/engine-api/container.js'
+import { grantCommand, imageRepositoryOf } from '#model/grant.js'
+import { isEmpty } from '#model/schema/message.js'
+import { safeUlimits } from './container-rules.js'
+import { grantsOf, imageAccess } from './owners.js'
+import { deployerRights, Refusal } from './refusal.js'
+import { quoted } from './rules.js'
+import type { ReadTx } from '../../store/store.js'
+
+const openOptions: readonly string[] = [
+  'CpuPeriod',
+  'CpuQuota',
+  'CpuShares',
+  'CpusetCpus',
+  'CpusetMems',
+  'ExtraHosts',
+  'Memory',
+  'MemorySwap',
+  'ReadonlyRootfs',
+  'ShmSize',
+] satisfies (keyof HostConfig)[]
+
+/** The limits of the actor's builds, or undefined for an admin. Throws `forbidden` if the actor may not build. */
+export function buildLimitsOf(tx: ReadTx, actor: Actor): BuildLimits | undefined {
+  const stacks = deployerRights(tx, actor)?.stacks
+  if (!stacks) return undefined
+  const [stack = ''] = stacks
+  if (!grantsOf(tx, stacks).some(({ kind }) => kind === 'build')) {
+    const value = `${stack.toLowerCase().replace(/[-_.]*\*.*/, '') || 'NAME'}-*`
+    throw new StatusError(
+      'forbidden',
+      `${describeActor(actor)} may not build images. An admin can grant that with: ${grantCommand(stack, [{ kind: 'build', value }])}`,
+    )
+  }
+  const refusal = (kind: 'build' | 'image', images: readonly string[]): Refusal =>
+    new Refusal(
+      images.map((image) => {
+        const value = imageRepositoryOf(image)
+        const need =
+          value === undefined
+            ? `${quoted(image)} is not the name of an image: only admins may use ids`
+            : { kind, value }
+        return { object: 'the build', stack, need }
+      }),
+    )
+  return {
+    cacheScope: stacks.toSorted().join(' '),
+    checkTags(tags) {
+      const refused = tags.filter((tag) => imageAccess(tx, stacks, tag) !== 'own')
+      if (refused.length > 0) throw refusal('build', refused)
+    },
+    checkImage(image, isLocal) {
+      const access = imageAccess(tx, stacks, image)
+      if (access === 'foreign' || (access === 'open' && isLocal)) throw refusal('image', [image])
+    },
+    checkHostConfig,
+  }
+}
+
+function checkHostConfig({ NetworkMode: network = '', Ulimits: ulimits, ...others }: HostConfig): void {
+  const refused = [
+    ...(['', 'default', 'bridge', 'none'].includes(network) ? [] : [`the network ${quoted(network)}`]),
+    ...(ulimits ?? []).flatMap(({ Name: name = '' }) =>
+      safeUlimits.includes(name) ? [] : `the ulimit ${quoted(name)}`,
+    ),
+    ...Object.entries(others).flatMap(([key, value]) => (isEmpty(value) || openOptions.includes(key) ? [] : key)),
+  ]
+  if (refused.length > 0) throw new StatusError('forbidden', `only admins may build with ${refused.join(', ')}`)
+}

@@ -1,0 +1,56 @@
+import { own } from '#base/own.js'
+import { httpLabel, httpRoutesOf } from '#model/http-route.js'
+import type { Carrier } from '#model/settings/setting.js'
+import { findSetting } from '#model/settings/settings.js'
+import { stackLabel } from '#model/stack.js'
+import { backupSecretName } from '../../data/rules/backup-plans.js'
+import { routes, secretByName } from './references.js'
+import { allow, closed, open, quoted, type Rule } from './rules.js'
+
+/** What a deployer needs for each setting. One that is missing here is refused. */
+export const settingRules: Readonly<Record<string, Rule<string>>> = {
+  'skep.autoscale': open,
+  'skep.backup.credentials-file': closed('only admins may set skep.backup.credentials-file: use skep.backup.secret'),
+  'skep.backup.keep': open,
+  'skep.backup.schedule': open,
+  'skep.backup.secret': (name, context) => secretByName(backupSecretName(context.tx, context.stack, name), context),
+  'skep.backup.to': (repository) =>
+    /\.\.|%|\{\{/.test(repository)
+      ? ['only admins may use "..", "%" or a template in skep.backup.to']
+      : [allow('skep.backup.to', repository)],
+  'skep.canary': open,
+  'skep.copies': open,
+  'skep.copy-every': open,
+  'skep.dns.starting-tasks': open,
+  'skep.http': (text, context) => routes(httpRoutesOf({ [httpLabel]: text }), context),
+  'skep.ingress.proxy-protocol.': open,
+  'skep.lb.prefer': open,
+  'skep.max-pause-seconds': open,
+  'skep.promote': open,
+  'skep.rebalance': open,
+  'skep.schedule': open,
+  'skep.schedule.overlap': open,
+  'skep.schedule.timeout': open,
+  'skep.schedule.window': open,
+  'skep.schedule.zone': open,
+  'skep.shares-volumes': open,
+  'skep.stop-on-disconnect': open,
+  'skep.volume-policy': open,
+  'skep.vulnerability-limit': open,
+}
+
+/** The daemon and the clients act on labels with these beginnings. */
+const reserved = /^(skep[._-]|com\.docker\.(swarm|volume|network|compose)\.)/i
+
+/** The rule for the labels of an object. Networks, secrets and configs carry no settings. */
+export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
+  return (labels, context) =>
+    Object.entries(labels).flatMap(([label, text]) => {
+      if (label === stackLabel) return text === context.stack ? [] : `each label ${stackLabel} must be ${context.stack}`
+      if (!reserved.test(label)) return []
+      const setting = findSetting(label)
+      if (setting && setting.on !== carrier) return `the label ${setting.label} belongs on a ${setting.on}`
+      const rule = setting && own(settingRules, setting.label)
+      return rule?.(text, context) ?? `only admins may set the label ${quoted(label)}`
+    })
+}

@@ -1,0 +1,75 @@
+import type { Actor } from '#model/actor.js'
+import { currentNameOf } from '#model/file-version.js'
+import { builtInIpam, type NetworkSpec } from '#model/network.js'
+import type { SecretSpec } from '#model/secret.js'
+import { coversStack } from '#model/user.js'
+import { labelsOn } from './labels.js'
+import { ownerOf } from './owners.js'
+import { hasStackPrefix } from './references.js'
+import { checkNeeds, checkOwns, contextOfWrite, refuse } from './refusal.js'
+import { allow, checkedAbove, closed, each, fields, only, onlyKeys, open } from './rules.js'
+import type { ReadTx, Tables } from '../../store/store.js'
+
+type FileKind = 'secret' | 'config'
+
+const networkRule = fields<NetworkSpec>({
+  name: (name, context) => (hasStackPrefix(name, context) ? [] : [{ kind: 'network', value: name }]),
+  labels: labelsOn(),
+  driver: fields({ name: only('NetworkDriver', ['overlay']), options: onlyKeys('NetworkOptions', ['encrypted']) }),
+  ipv6Enabled: open,
+  internal: open,
+  attachable: open,
+  scope: open,
+  ingress: closed('only admins may create an ingress network'),
+  configFrom: closed('only admins may take settings from another network'),
+  ipam: fields({
+    driver: fields({ name: only('NetworkDriver', [builtInIpam]), options: onlyKeys('NetworkOptions') }),
+    configs: each(({ subnet }) => [allow('Subnet', subnet)]),
+  }),
+})
+
+/** For configs too, which have the same fields except the driver. */
+export const fileRule = fields<SecretSpec>({
+  name: checkedAbove,
+  labels: labelsOn(),
+  data: open,
+  driver: closed(allow('SecretDriver')),
+  // A template reads only the variables, secrets and configs of its own task.
+  templating: fields({ name: open, options: open }),
+})
+
+/** Throws `forbidden` unless the actor may create the network. */
+export function checkNetworkAccess(tx: ReadTx, actor: Actor, spec: NetworkSpec): void {
+  const context = contextOfWrite(tx, actor, 'network', spec, undefined)
+  if (context) checkNeeds(context, 'network', networkRule(spec, context))
+}
+
+/** Throws `forbidden` unless the actor may write the secret or config. Call it before contents are compared. */
+export function checkFileAccess(
+  tx: ReadTx,
+  actor: Actor,
+  kind: FileKind,
+  spec: SecretSpec,
+  present?: Tables[FileKind],
+): void {
+  const context = contextOfWrite(tx, actor, kind, spec, present)
+  if (!context) return
+  const { name } = spec
+  // A new file takes over the earlier versions of its name.
+  if (!present)
+    for (const file of tx.list(kind)) if (currentNameOf(file.spec.name) === name) checkOwns(tx, actor, kind, file, name)
+  const ofName = present || hasStackPrefix(name, context) ? [] : [{ kind, value: name }]
+  checkNeeds(context, kind, [...ofName, ...fileRule(spec, context)])
+}
+
+/** Keeps a deployment of `app_eu` from writing its `key` into an `app_eu_key` that the deployers of `app` can read. */
+export function checkNotOccupied(tx: ReadTx, kind: FileKind, present: Tables[FileKind], stack: string): void {
+  const owner = ownerOf(tx, present)
+  if (owner === stack) return
+  if (tx.list('user').some((user) => user.role === 'deployer' && coversStack(user, owner) && !coversStack(user, stack)))
+    throw refuse(
+      kind,
+      present.spec.name,
+      'it is of another stack, whose deployers could read it: write "external: true", or another name',
+    )
+}

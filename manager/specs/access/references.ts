@@ -1,0 +1,97 @@
+import type { MountSpec } from '#model/container-spec.js'
+import { asksForBackups } from '#model/data/backup-labels.js'
+import { currentNameOf } from '#model/file-version.js'
+import { imageRepositoryOf, patternOfTemplate, readOnlySuffix } from '#model/grant.js'
+import { httpRoutesOf, namesOf, secretsOf, type HttpRoute } from '#model/http-route.js'
+import { isPredefinedNetwork } from '#model/network.js'
+import type { TaskSpec } from '#model/service.js'
+import { stackLabel } from '#model/stack.js'
+import { imageAccess, ownerOf, stacksWithVolume } from './owners.js'
+import { allow, quoted, type Need, type Rule, type RuleContext } from './rules.js'
+
+/* The rules of fields that name something outside the spec. Other checks refuse an id that nothing has. */
+
+/** A prefix proves no ownership. New names need it all the same, so that a stack cannot occupy those of others. */
+export function hasStackPrefix(name: string, { stack }: RuleContext): boolean {
+  return name.startsWith(`${stack}_`)
+}
+
+export function fileById(kind: 'secret' | 'config'): Rule<string> {
+  return (id, { tx, stack }) => {
+    const file = tx.get(kind, id)
+    return !file || ownerOf(tx, file) === stack ? [] : [{ kind, value: currentNameOf(file.spec.name) }]
+  }
+}
+
+export const secretByName: Rule<string> = (name, context) =>
+  isOwnName('secret', name, context) ? [] : [{ kind: 'secret', value: name }]
+
+export const dependency: Rule<string> = (name, context) =>
+  isOwnName('service', name, context) ? [] : [allow('DependsOn', name)]
+
+function isOwnName(table: 'secret' | 'service', name: string, context: RuleContext): boolean {
+  const { tx, stack } = context
+  const found = tx.byName(table, name)
+  return found ? ownerOf(tx, found) === stack : hasStackPrefix(name, context)
+}
+
+/** An image is pinned if it was built or loaded here. Nodes refuse other such images: see `Confinement`. */
+export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned = false): Need[] {
+  const name = imageRepositoryOf(image)
+  if (name === undefined) return [`${quoted(image)} is not the name of an image: only admins may use ids and templates`]
+  const access = imageAccess(tx, [stack], image)
+  return access === 'foreign' || (access === 'open' && isPinned) ? [{ kind: 'image', value: name }] : []
+}
+
+export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume }, context) => {
+  if (type === 'tmpfs' || (type === 'volume' && source === '')) return []
+  if (type === 'image') return imageNeeds(source, context)
+  const value = patternOfTemplate(source, context.name)
+  if (value === undefined) return [describeTemplate(source)]
+  // A path that ends like the suffix would pass for a read-only one.
+  if (type === 'bind' && !value.includes(':'))
+    return [{ kind: 'path', value: value + (readOnly ? readOnlySuffix : '') }]
+  if (type !== 'volume' && type !== 'cluster') return [`only admins may mount ${quoted(source)} with the type ${type}`]
+  const isOwn =
+    type === 'volume' &&
+    volume?.labels[stackLabel] === context.stack &&
+    hasStackPrefix(value, context) &&
+    // A backup reads the volume without a task, so no node would check its owner.
+    !asksForBackups(volume.labels) &&
+    stacksWithVolume(context.tx, value).every((stack) => stack === context.stack)
+  return isOwn ? [] : [{ kind: 'volume', value }]
+}
+
+/** On a shared network, a name or an address could draw the traffic of another stack. */
+export const sharedNetworks: Rule<TaskSpec> = ({ networks, container }, { tx, stack, name }) =>
+  networks.flatMap(({ target, aliases, addresses, macAddress }): Need[] => {
+    const network = tx.get('network', target)
+    if (!network || ownerOf(tx, network) === stack) return []
+    const isPredefined = isPredefinedNetwork(network)
+    if (isPredefined && network.spec.name === 'none') return []
+    const names = isPredefined || !container?.hostname ? aliases : [...aliases, container.hostname]
+    return [
+      { kind: 'network', value: network.spec.name, isExact: isPredefined },
+      ...names.flatMap((alias): Need[] => {
+        const value = patternOfTemplate(alias, name)
+        if (value === undefined) return [describeTemplate(alias)]
+        return value === name ? [] : [{ kind: 'alias', value }]
+      }),
+      ...[...addresses, ...(macAddress ? [macAddress] : [])].map((address) => allow('FixedAddress', address)),
+    ]
+  })
+
+/** A pattern does not cover a name that another stack serves: a path there gets its cookies, and can get its certificate. */
+export const routes: Rule<readonly HttpRoute[]> = (wanted, context) => {
+  const { tx, stack } = context
+  const others = tx.servicesWithRoute('any', '').filter((service) => ownerOf(tx, service) !== stack)
+  const taken = new Set(others.flatMap(({ spec }) => httpRoutesOf(spec.labels).flatMap(namesOf)))
+  return wanted.flatMap((route) => [
+    ...namesOf(route).map((name): Need => ({ kind: 'route', value: name + route.path, isExact: taken.has(name) })),
+    ...secretsOf(route).flatMap((name) => secretByName(name, context)),
+  ])
+}
+
+function describeTemplate(text: string): string {
+  return `the template ${quoted(text)} could name anything: use only names, ids and {{.Task.Slot}} in it`
+}

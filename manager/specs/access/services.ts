@@ -1,0 +1,83 @@
+import { StatusError } from '#base/errors.js'
+import { describeActor, type Actor } from '#model/actor.js'
+import { patternOfTemplate, type Confinement } from '#model/grant.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stack.js'
+import type { Task } from '#model/task.js'
+import { coversStack } from '#model/user.js'
+import { imageAccess, isGranted, ownerOfTask } from './owners.js'
+import { hasStackPrefix } from './references.js'
+import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
+import { serviceRule, taskRule } from './service-rules.js'
+import type { ReadTx } from '../../store/store.js'
+
+/**
+ * Throws `forbidden` unless the actor may run the spec. What the stored spec has too is no exception: whoever changes the
+ * image of a privileged service is root.
+ */
+export function checkServiceAccess(tx: ReadTx, actor: Actor, spec: ServiceSpec, present: Service | undefined): void {
+  const context = contextOfWrite(tx, actor, 'service', spec, present)
+  if (!context) return
+  const ofName = present || hasStackPrefix(spec.name, context) ? [] : [`its name must begin with ${context.stack}_`]
+  checkNeeds(context, 'service', [...ofName, ...serviceRule(spec, context)])
+}
+
+/** Throws `forbidden` unless the actor could have started the task. A shell in it has all that the task has. */
+export function checkMayEnter(tx: ReadTx, actor: Actor, task: Task): void {
+  const rights = deployerRights(tx, actor)
+  if (!rights) return
+  const stack = ownerOfTask(tx, task)
+  if (stack === undefined || !coversStack(rights, stack))
+    throw new StatusError('forbidden', `the task is not of a stack that ${describeActor(actor)} may deploy`)
+  const context = { tx, stack, name: task.serviceAnnotations.name }
+  checkNeeds(context, 'service', taskRule(task.spec, context))
+}
+
+/**
+ * What nodes have to check once the service has this spec. It begins with a deployer's first write. Later an admin exempts
+ * only what they add, so that scaling a service does not approve a volume that its node has refused.
+ */
+export function confinementOf(
+  tx: ReadTx,
+  actor: Actor,
+  spec: ServiceSpec,
+  present: Service | undefined,
+): Confinement | undefined {
+  const stack = spec.labels[stackLabel]
+  const isAdmin = !deployerRights(tx, actor)
+  const old = present?.confinement
+  if (stack === undefined || (isAdmin && old?.stack !== stack)) return undefined
+  const storedSpecs = [present?.spec, present?.previousSpec].filter((one) => one !== undefined)
+  const exempt = (
+    namesOf: (spec: ServiceSpec) => string[],
+    before: string[] | undefined,
+    hasGrant: (name: string) => boolean,
+  ): string[] => {
+    const stored = storedSpecs.flatMap(namesOf)
+    return [...new Set([...namesOf(spec), ...stored])].filter(
+      (name) => (before ?? stored).includes(name) || (isAdmin && !stored.includes(name)) || hasGrant(name),
+    )
+  }
+  return {
+    stack,
+    exemptVolumes: exempt(volumesOf, old?.exemptVolumes, (source) =>
+      isGranted(tx, [stack], 'volume', patternOfTemplate(source, spec.name) ?? source),
+    ),
+    exemptImages: exempt(imagesOf, old?.exemptImages, (image) =>
+      ['own', 'granted'].includes(imageAccess(tx, [stack], image)),
+    ),
+  }
+}
+
+function sourcesOf({ task }: ServiceSpec, type: string): string[] {
+  return (task.container?.mounts ?? []).flatMap((mount) => (mount.type === type && mount.source) || [])
+}
+
+function volumesOf(spec: ServiceSpec): string[] {
+  return sourcesOf(spec, 'volume')
+}
+
+function imagesOf(spec: ServiceSpec): string[] {
+  const run = [spec.task.container, ...(spec.before?.preStart ?? [])].flatMap((part) => part?.image || [])
+  return [...run, ...sourcesOf(spec, 'image')]
+}

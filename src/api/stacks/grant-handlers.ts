@@ -1,0 +1,37 @@
+import { grantKinds, type Grant, type GrantChangeJson, type GrantJson, type StackGrantJson } from '#model/grant.js'
+import { complete, listOf, maybe, oneOf, text } from '#model/json-check.js'
+import type { ApiDeps } from '../backends.js'
+import { explainOldLeader } from '../changes/old-leader.js'
+import type { Handler, Route } from '../route.js'
+
+const grantList = maybe(listOf(complete<GrantJson>({ Kind: oneOf(...grantKinds), Value: text })))
+const changeBody = complete<GrantChangeJson>({ Stack: text, Add: grantList, Remove: grantList })
+
+const decode = (grants: GrantJson[] = []): Grant[] => grants.map(({ Kind: kind, Value: value }) => ({ kind, value }))
+
+/** Not in Docker's API: what the deployers of a stack may use beyond its own objects. */
+export function grantRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  const explain = explainOldLeader('has no grants')
+
+  const list: Handler = async (exchange) => {
+    const records = await swarm.control().listGrants(exchange.actor).catch(explain)
+    const rows = records.flatMap(({ id, grants }) =>
+      grants.map(({ kind, value }): StackGrantJson => ({ Stack: id, Kind: kind, Value: value })),
+    )
+    exchange.json(200, rows)
+  }
+
+  const change: Handler = async (exchange) => {
+    const { Stack: stack, Add: added, Remove: removed } = await exchange.readJson(changeBody)
+    await swarm
+      .control()
+      .changeGrants({ stack, added: decode(added), removed: decode(removed) }, exchange.actor)
+      .catch(explain)
+    exchange.empty(204)
+  }
+
+  return [
+    { method: 'GET', path: '/skep/v1/grants', handle: list },
+    { method: 'POST', path: '/skep/v1/grants', handle: change },
+  ]
+}

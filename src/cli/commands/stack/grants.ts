@@ -1,0 +1,85 @@
+import { invalid, notFound } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { grantKinds, type GrantJson, type GrantKind, type StackGrantJson } from '#model/grant.js'
+import { matchesStack } from '#model/user.js'
+import { verb } from '../../command.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { naturalOrder } from '../../table.js'
+
+const kindFlags = {
+  path: flag.list('Path of the hosts to bind, without those below it (PATH[:ro])'),
+  port: flag.list('Port to publish (80, 8000-8099, 53/udp), or "auto" for those that the swarm chooses'),
+  route: flag.list('Name of HTTP routes (NAME[/PATH])'),
+  network: flag.list("Network that is not the stack's own"),
+  alias: flag.list('Alias or host name on such a network'),
+  volume: flag.list("Volume that is not the stack's own"),
+  secret: flag.list("Secret that is not the stack's own"),
+  config: flag.list("Config that is not the stack's own"),
+  image: flag.list('Image to use that is in no registry, or that another stack builds'),
+  build: flag.list('Image to build, which other stacks then cannot use'),
+  allow: flag.list('Restricted field, such as CapabilityAdd=NET_ADMIN (FIELD[=VALUE])'),
+} satisfies Record<GrantKind, unknown>
+
+function grantsIn(flags: Record<GrantKind, readonly string[]>): GrantJson[] {
+  return grantKinds.flatMap((kind) => flags[kind].map((value) => ({ Kind: kind, Value: value })))
+}
+
+export const grant = verb({
+  name: 'grant',
+  summary: "Let a stack's deployers use host paths, ports, routes or shared objects",
+  details:
+    'In STACK and in names, * stands for any text. The stack need not exist. --path, --network host and most values of --allow can make a deployer root on every node.',
+  usage: 'STACK',
+  minArgs: 1,
+  flags: kindFlags,
+  async run({ context, args: [stack = ''], flags }) {
+    const added = grantsIn(flags)
+    if (added.length === 0) throw invalid('name what to grant, as in --port 8080. "skep stack grants" lists the grants')
+    await context.api.stacks.changeGrants({ Stack: stack, Add: added })
+    context.stdout.write(`${stack}\n`)
+  },
+})
+
+export const revoke = verb({
+  name: 'revoke',
+  summary: 'Take grants back from a stack',
+  details: 'Running services keep what they have. Deployers can change them only by giving it up.',
+  usage: 'STACK',
+  minArgs: 1,
+  flags: { ...kindFlags, all: flag.bool('All grants that were given to exactly this name or pattern') },
+  async run({ context, args: [stack = ''], flags }) {
+    const { stacks } = context.api
+    const all = flags.all ? (await stacks.listGrants()).filter(({ Stack }) => Stack === stack) : []
+    const removed = [...grantsIn(flags), ...all.map(({ Kind, Value }) => ({ Kind, Value }))]
+    if (removed.length === 0)
+      throw flags.all
+        ? notFound(`${stack} has no grants of its own: see "skep stack grants"`)
+        : invalid('name what to take back, as in --port 8080, or use --all')
+    await stacks.changeGrants({ Stack: stack, Remove: removed })
+    context.stdout.write(`${stack}\n`)
+  },
+})
+
+const listing: Listing<StackGrantJson> = {
+  columns: {
+    Stack: { header: 'STACK', value: ({ Stack }) => Stack },
+    Kind: { header: 'KIND', value: ({ Kind }) => Kind },
+    Value: { header: 'VALUE', value: ({ Value }) => Value },
+  },
+  table: ['Stack', 'Kind', 'Value'],
+  quiet: 'Value',
+}
+
+export const grants = verb({
+  name: 'grants',
+  summary: 'List the grants of all stacks, or those that hold for one',
+  usage: '[STACK]',
+  maxArgs: 1,
+  flags: { format: flag.string(listFormatHelp) },
+  async run({ context, args: [stack], flags }) {
+    const rows = (await context.api.stacks.listGrants())
+      .filter(({ Stack }) => stack === undefined || matchesStack(Stack, stack))
+      .sort((a, b) => naturalOrder(a.Stack, b.Stack) || naturalOrder(a.Kind, b.Kind) || naturalOrder(a.Value, b.Value))
+    printListing(context, rows, listing, { ...flags, quiet: false })
+  },
+})

@@ -1,0 +1,53 @@
+import { strict as assert } from 'node:assert'
+import { readFileSync } from 'node:fs'
+import { settingRules } from '#manager/specs/access/labels.js'
+import { fileRule } from '#manager/specs/access/objects.js'
+import type { Rule } from '#manager/specs/access/rules.js'
+import { serviceRule } from '#manager/specs/access/service-rules.js'
+import { allowableFields } from '#model/grant.js'
+import type { Fields } from '#model/schema/message.js'
+import { configSpec, secretSpec } from '#model/secret.js'
+import { serviceSpec } from '#model/service.js'
+import { ownLabels } from '#model/settings/own-labels.js'
+import { settings } from '#model/settings/settings.js'
+import { ci, refusalOf, specOf, startTeam } from './team.js'
+
+function findUndeclared(fields: Fields, rule: Rule<never>, path = ''): string[] {
+  if (rule.isClosed) return []
+  return Object.entries(fields).flatMap(([key, { kind }]) => {
+    const inner = rule.fields?.[key]
+    return inner ? findUndeclared(kind.fields ?? {}, inner, `${path}${key}.`) : path + key
+  })
+}
+
+describe('the access of deployers', () => {
+  it('is declared for every field of services, secrets and configs, at any depth', () => {
+    assert.deepEqual(findUndeclared(serviceSpec.fields, serviceRule), [])
+    for (const { fields } of [secretSpec, configSpec]) assert.deepEqual(findUndeclared(fields, fileRule), [])
+  })
+
+  it('is declared for every setting, in manager/specs/access/labels.ts', () => {
+    assert.deepEqual(Object.keys(settingRules).sort(), settings.map(({ label }) => label).sort())
+  })
+
+  it("excludes undeclared fields and labels, and skep's own labels", async () => {
+    const { control } = await startTeam()
+    assert.match(
+      await refusalOf(control.createService(Object.assign(specOf(), { future: 1 }), ci)),
+      /only admins may set future/,
+    )
+    for (const { label } of [...ownLabels, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
+      assert.match(
+        await refusalOf(control.createService(specOf({ labels: { [label]: 'x' } }), ci)),
+        /only admins may set the label/,
+      )
+  })
+
+  it('is in the manual for each field of --allow', () => {
+    const page = readFileSync('docs/reference/grants.md', 'utf8')
+    assert.deepEqual(
+      allowableFields.filter((name) => !page.includes(`\`${name}`)),
+      [],
+    )
+  })
+})
