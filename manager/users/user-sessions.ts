@@ -1,11 +1,11 @@
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
-import { hasExpired, keepsRights, type Credential, type User, type UserSession } from '#model/user.js'
+import { hasExpired, keepsRights, rightsLeaseMs, type Credential, type User, type UserSession } from '#model/user.js'
 import type { Store } from '../store/store.js'
 import { ReadLease } from './read-lease.js'
 
-/** How often open connections are checked for an expired key and a lost quorum. */
-const checkPeriodMs = 1_000
+/** How often open connections are checked for an expired key and a lost quorum. Each check renews the lease. */
+const checkPeriodMs = rightsLeaseMs * 0.6
 
 interface Connection {
   readonly credential: Credential

@@ -43,7 +43,7 @@ export class UserConnection implements ConnectionUser {
   /** Keeps the connection open, so that admins who take their own rights away get the answer. It admits no request. */
   hold(): Disposable {
     this.holds++
-    return { [Symbol.dispose]: () => void this.holds-- }
+    return { [Symbol.dispose]: () => void (this.holds -= 1) }
   }
 
   private ensureSession(): UserSession {

@@ -9,7 +9,7 @@ describe('the lease on rights', () => {
   it('makes a steady client wait only once, with a few barriers a second', async () => {
     const clock = new ManualClock()
     let barriers = 0
-    const lease = new ReadLease(async () => void barriers++, clock)
+    const lease = new ReadLease(async () => void (barriers += 1), clock)
     await lease.confirm()
     for (let request = 0; request < 100; request++) {
       await clock.advance(10)
@@ -78,6 +78,15 @@ describe('the connections of users', () => {
     await swarm.clock.advance(3_000)
     assert.deepEqual([connection.isOpen, swarm.clock.pendingTimers], [false, 0])
     assert.throws(connect, /this key of user ci expired at/)
+  })
+
+  it('never wait for the leader after a pause', async () => {
+    const { session } = connect()
+    await session.confirm()
+    for (const pauseMs of [700, 900, 5_000]) {
+      await swarm.clock.advance(pauseMs)
+      assert.equal(session.confirm(), undefined)
+    }
   })
 
   it('outlast an election, but not the loss of the quorum', async () => {
