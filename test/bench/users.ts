@@ -80,12 +80,13 @@ async function startTlsSwarm(lab: Lab): Promise<LabUser['tls']> {
 
 async function createUsers(manager: LabHost, count: number): Promise<void> {
   const turns = new Semaphore(100)
-  const { signal } = new AbortController()
   const create = async (Name: string): Promise<void> => {
     const { status, body } = await manager.api('POST', '/skep/v1/users', { Name, Role: 'deployer', Stacks: [Name] })
     if (status !== 201) throw new Error(`cannot create ${Name}: ${body}`)
   }
-  await Promise.all(Array.from({ length: count }, (_, index) => turns.run(() => create(`user${index}`), signal)))
+  await Promise.all(
+    Array.from({ length: count }, (_, index) => turns.run(() => create(`user${index}`), new AbortController().signal)),
+  )
 }
 
 function clientOf({ netns }: LabHost, port: number, tls: LabUser['tls']): LeanClient {

@@ -9,7 +9,7 @@ import { eventually } from '../support/eventually.js'
 import { waitForRoute } from '../support/http-lab.js'
 import { webImage } from '../support/web-image.js'
 
-describe('HTTP routes of a daemon without root', function () {
+describe('HTTP routes and the API port of a daemon without root', function () {
   this.timeout(240_000)
 
   it('answer on ports that the user may open', async () => {
@@ -29,6 +29,10 @@ describe('HTTP routes of a daemon without root', function () {
       await eventually('the doctor names the port', async () => /privileged port 80/.test(await problems()))
       await user.skep('swarm', 'update', '--http-port', '8080', '--https-port', '8443')
       assert.match((await waitForRoute(lab, host, 'https://web.internal:8443/')).body, /^version 1 /)
+      await user.skep('swarm', 'update', '--api-port', '2378', '--api-address', host.ipv4)
+      await eventually('the API port is open', () => lab.outside.http(`http://${host.ipv4}:2378/`))
+      const invitation = await user.skep('user', 'create', 'ada', '--role', 'viewer')
+      assert.equal(await lab.outside.skep('context', 'join', 'prod', invitation), 'prod')
     } finally {
       daemon.kill('SIGKILL')
       await ended

@@ -8,12 +8,14 @@ import { ApiServer } from '#api/server.js'
 import type { UsersBackend } from '#api/users/backend.js'
 import { strangerLimits } from '#api/users/strangers.js'
 import { nullLogger } from '#base/log.js'
+import { Client } from '#client/client.js'
 import { formatKey, parseKey, type PortableKey } from '#client/config/contexts/portable-key.js'
 import { redeemInvitation } from '#client/config/contexts/redeem.js'
 import type { TlsMaterial } from '#client/config/contexts/tls-material.js'
 import { parseHost } from '#client/host.js'
 import { HttpClient } from '#client/http.js'
 import { ManagerDialer } from '#client/manager-dialer.js'
+import { UsersClient } from '#client/users.js'
 import { ApiPort } from '#daemon/users/api-port.js'
 import { UserSessions } from '#manager/users/user-sessions.js'
 import { parseInvitation } from '#model/invitation.js'
@@ -103,6 +105,26 @@ describe('the API port', function () {
 
   it("does not let a user's connection name another user", () =>
     assert.rejects(clientWith(key).json('POST', `${connectionUserPath}?name=ada`), { kind: 'forbidden' }))
+
+  it('keeps the user of a forced command when the connection turns to gRPC', async () => {
+    const host = `tcp://127.0.0.1:${await server.listen({ kind: 'tcp', host: '127.0.0.1', port: 0 })}`
+    const users = new UsersClient(new Client({ host }))
+    await assert.rejects(users.connectAs(''), /cannot connect as user ""/)
+    const startAs = async (name: string): Promise<unknown> => {
+      const connection = await users.connectAs(name)
+      connection
+        .on('error', () => undefined)
+        .resume()
+        .write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
+      return new Promise((resolve) => connection.once('end', () => connection.destroy()).once('close', resolve))
+    }
+    await startAs('nobody')
+    assert.equal(grpcConnections, 0)
+    const ended = startAs('ci')
+    await eventually('gRPC is served', () => grpcConnections === 1)
+    await swarm.update({ role: 'viewer' })
+    await ended
+  })
 
   it('limits the size and rate of requests without a key, and serves users of the same address', async () => {
     const redeem = (Secret: string) =>

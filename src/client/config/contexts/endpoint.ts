@@ -6,7 +6,7 @@ import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
 import { defaultHost, parseHost, userSocketName } from '#client/host.js'
 import type { ClientTls } from '#client/http.js'
-import { ManagerDialer } from '#client/manager-dialer.js'
+import type { ManagerDialer } from '#client/manager-dialer.js'
 import { systemClock } from '#sys/system-clock.js'
 import { keyVariable, parseKey, type PortableKey } from './portable-key.js'
 import { tlsParts, type TlsMaterial } from './tls-material.js'
@@ -110,8 +110,14 @@ function userEndpoint(
   onChange?: (managers: readonly string[]) => void,
 ): Endpoint {
   const tls = { ca, cert, key, verify: true }
-  const dialer = new ManagerDialer(managers, tls, systemClock, onChange)
-  return { host: `tcp://${managers[0]}`, tls, dial: () => dialer.connect() }
+  let dialer: ManagerDialer | undefined
+  const dial = async (): Promise<Duplex> => {
+    // It is loaded on demand, so that commands without a key start sooner.
+    const loaded = await import('#client/manager-dialer.js')
+    dialer ??= new loaded.ManagerDialer(managers, tls, systemClock, onChange)
+    return dialer.connect()
+  }
+  return { host: `tcp://${managers[0]}`, tls, dial }
 }
 
 function saveManagers(store: ContextStore, name: string, cert: string | undefined, managers: readonly string[]): void {

@@ -1,5 +1,4 @@
 import { invalid } from '#base/errors.js'
-import { complete, listOf, text } from '#model/json-check.js'
 import type { TlsMaterial } from './tls-material.js'
 
 /** A user's key, with all that is needed to reach the swarm. */
@@ -10,7 +9,6 @@ export interface PortableKey extends Required<TlsMaterial> {
 
 export const keyVariable = 'SKEP_KEY'
 const prefix = 'SKEPKEY-1-'
-const portableKey = complete<PortableKey>({ ca: text, cert: text, key: text, managers: listOf(text) })
 
 /** One word of letters, digits, `-` and `_`, which CI systems can mask in their logs. */
 export function formatKey(key: PortableKey): string {
@@ -21,8 +19,11 @@ export function formatKey(key: PortableKey): string {
 export function parseKey(given: string): PortableKey {
   const word = given.trim()
   try {
-    const key = portableKey(JSON.parse(Buffer.from(word.slice(prefix.length), 'base64url').toString()), '')
-    if (word.startsWith(prefix) && key.managers.length > 0) return key
+    const json = Buffer.from(word.slice(prefix.length), 'base64url').toString()
+    const { ca, cert, key, managers } = JSON.parse(json) as PortableKey
+    const isComplete =
+      Array.isArray(managers) && [ca, cert, key, managers[0], ...managers].every((part) => typeof part === 'string')
+    if (word.startsWith(prefix) && isComplete) return { ca, cert, key, managers }
   } catch {
     // The parser's message would quote a part of the key.
   }
