@@ -71,6 +71,7 @@ describe('users and their keys', function () {
     key = await skep('context export prod --key')
     const inCi = { SKEP_KEY: key, SKEP_CONFIG: join(lab.folder, 'empty'), DOCKER_HOST: `unix://${h1.socketPath}` }
     assert.equal((await whoami(inCi)).Name, 'ada')
+    await assert.rejects(whoami({ ...inCi, SKEP_HOST: inCi.DOCKER_HOST }), /SKEP_KEY cannot be used with unix:/)
     const file = join(lab.folder, 'prod.dockercontext')
     await skep(`context export default ${file}`, { ...inCi, SKEP_HOST: `tcp://${h1.ipv4}:${labApiPort}` })
     await docker(`context import prod ${file}`)

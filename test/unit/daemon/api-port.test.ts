@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { connect as connectHttp2 } from 'node:http2'
+import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2'
 import { connect, type Socket } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { apiRoutes } from '#api/routes.js'
@@ -61,6 +61,7 @@ describe('the API port', function () {
     grpcConnections = 0
     const grpc = async (connection: NodeJS.EventEmitter): Promise<void> => {
       grpcConnections++
+      createHttp2Server().emit('connection', connection)
       await once(connection, 'close')
     }
     server = new ApiServer({
@@ -156,6 +157,15 @@ describe('the API port', function () {
     assert.ok(isUserConnected)
     await swarm.control.removeUser('ci', socket)
     await ended
+  })
+
+  it('ends open gRPC connections when it is closed', async () => {
+    const ended = startHttp2(key)
+    await eventually('gRPC is served', () => grpcConnections === 1)
+    await swarm.setPort(0)
+    await swarm.clock.advance(0)
+    await ended
+    await assert.rejects(clientWith(key).json('GET', whoamiPath), /Cannot connect/)
   })
 
   it('renews its certificate when the addresses change', async () => {

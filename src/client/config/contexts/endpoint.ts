@@ -90,12 +90,15 @@ export function endpointOf(flags: GlobalFlagValues, environment: NodeJS.ProcessE
 }
 
 /**
- * The key in `SKEP_KEY`. `-H` or `SKEP_HOST` may name its manager, or choose a socket or ssh instead. `DOCKER_HOST` does
- * not count, because CI systems set it for their own daemon.
+ * The key in `SKEP_KEY`. `-H` or `SKEP_HOST` may name its manager. `DOCKER_HOST` does not count, because
+ * CI systems set it for their own daemon.
  */
 export function environmentKey(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): PortableKey | undefined {
   const [text, host] = [environment[keyVariable], flags.host[0] ?? environment['SKEP_HOST']]
-  if (!text || (host && parseHost(host, true).kind !== 'tcp')) return undefined
+  if (!text) return undefined
+  // Ignoring the key would run the command with other rights than its user expects.
+  if (host && parseHost(host, true).kind !== 'tcp')
+    throw invalid(`${keyVariable} cannot be used with ${host}: name a manager as tcp://HOST:PORT, or unset the key`)
   return { ...parseKey(text), ...(host && { managers: managersOf({ host }) }) }
 }
 
