@@ -1,10 +1,12 @@
 import type { ClusterEvent } from '#model/control.js'
 import { historySince } from '#model/history.js'
+import { oneOffServiceId } from '#model/one-off.js'
 import { runsAtLeast } from '#model/release.js'
+import { stackLabel } from '#model/stack.js'
 import { eventsOf, tablesWithEvents } from './events.js'
 import { managersBefore, useRelease, usesRelease } from '../store/releases.js'
 import type { Steps } from '../store/steps.js'
-import type { ReadTx } from '../store/store.js'
+import type { ReadTx, StoreEvent } from '../store/store.js'
 import type { Transaction } from '../store/transaction.js'
 
 /** Names and errors come from users and nodes. */
@@ -21,10 +23,22 @@ export function* recordEvents(tx: Transaction): Steps {
   // With the time in it, the number also grows after all earlier events have expired.
   let number = Math.max(tx.nowMs * 1000, Number(tx.last('event')?.id ?? 0) + 1)
   for (const change of changes) {
-    for (const event of eventsOf(change, tx.nowMs, tx.actor))
+    const stack = stackOf(tx, change)
+    for (const event of eventsOf(change, tx.nowMs, tx.actor)) {
+      if (stack !== undefined) event.attributes['stack'] = stack
       tx.create('event', { id: String(number++).padStart(16, '0'), event: withShortTexts(event) })
+    }
     yield
   }
+}
+
+/** Events outlive their objects, so they name the stack whose users may see them. */
+function stackOf(tx: ReadTx, change: StoreEvent): string | undefined {
+  const { table } = change
+  if (table !== 'service' && table !== 'network' && table !== 'secret' && table !== 'config') return undefined
+  const { spec } = change.object
+  const service = table === 'service' ? tx.get('service', oneOffServiceId(spec) ?? '') : undefined
+  return (service?.spec ?? spec).labels[stackLabel]
 }
 
 function canStoreEvents(tx: ReadTx): boolean {

@@ -1,7 +1,8 @@
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
-import { PassThrough, type Duplex, type Readable } from 'node:stream'
+import { PassThrough, Readable, type Duplex } from 'node:stream'
 import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
 import { invalid, StatusError } from '#base/errors.js'
+import type { Scope } from './access/scope.js'
 import { discardedBytesMax, readJson } from './body.js'
 import { actorOn, rightsOn, userOf, usersOfManagers } from './connection-user.js'
 import type { Actor } from '#model/actor.js'
@@ -39,6 +40,8 @@ export class Exchange {
   readonly headers: IncomingHttpHeaders
   /** Send errors as plain text instead of JSON. */
   plainErrors = false
+  /** The gate sets it for viewers and deployers. */
+  scope: Scope | undefined
   private hijacked = false
   /** The review of the answer. Settles before anything is sent. */
   private reviewed: Promise<void> | undefined
@@ -106,6 +109,19 @@ export class Exchange {
   /** Makes handlers read another value for a parameter. */
   replaceParam(name: string, value: string): void {
     this.params = { ...this.params, [name]: value }
+  }
+
+  /** Makes handlers, and the node that the request is forwarded to, read this JSON in place of a body that was read. */
+  replaceBody(value: unknown): void {
+    const data = Buffer.from(JSON.stringify(value))
+    this.detachedBody = Readable.from([data])
+    this.headers['content-length'] = String(data.length)
+    delete this.headers['transfer-encoding']
+  }
+
+  /** The part of a value that the client may see. An admin sees all of it. */
+  filter<T, Shown>(value: T, filter: (scope: Scope, value: T) => Shown): T | Shown {
+    return this.scope ? filter(this.scope, value) : value
   }
 
   /** A parameter in the route's path. */

@@ -1,13 +1,14 @@
 import { messageOf, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/actor.js'
 import type { Control, NewContent } from '#model/control.js'
-import type { Annotations } from '#model/object.js'
+import type { Config, Secret } from '#model/secret.js'
 import { fieldReader, listOf, orNull, text, type Check } from '#model/json-check.js'
+import { filterFile } from './access/filters/resources.js'
 import type { Handler, Route } from './route.js'
 import type { SwarmBackend } from './swarm/backend.js'
 
 /** The differences between the endpoints of secrets and configs, which are both files that the managers store. */
-export interface FileObjects<Model extends { id: string; spec: Annotations }, Spec> {
+export interface FileObjects<Model extends Secret | Config, Spec> {
   /** Used in paths with an `s` at its end. */
   noun: 'secret' | 'config'
   body: Check<Spec>
@@ -30,7 +31,7 @@ function contentChange<Spec>(spec: Check<Spec>): Check<{ spec: Spec; exceptServi
 const listFilters = ['id', 'label', 'name', 'names'] as const
 
 /** The endpoints of secrets or of configs. */
-export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec>(
+export function fileRoutes<Model extends Secret | Config, Spec>(
   swarm: SwarmBackend,
   files: FileObjects<Model, Spec>,
 ): Route[] {
@@ -38,6 +39,7 @@ export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec
     const filters = exchange.query.filters(listFilters)
     const found = (await files.list(swarm.control())).filter(
       ({ id, spec }) =>
+        (exchange.scope?.seesShared(files.noun, spec.name, spec.labels) ?? true) &&
         filters.prefix('id', id) &&
         filters.prefix('name', spec.name) &&
         filters.exact('names', spec.name) &&
@@ -45,12 +47,13 @@ export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec
     )
     exchange.json(
       200,
-      found.map((one) => files.encode(one)),
+      found.map((one) => files.encode(exchange.filter(one, filterFile))),
     )
   }
 
   const inspect: Handler = async (exchange) => {
-    exchange.json(200, files.encode(await files.get(swarm.control(), exchange.param('id'))))
+    const found = await files.get(swarm.control(), exchange.param('id'))
+    exchange.json(200, files.encode(exchange.filter(found, filterFile)))
   }
 
   const create: Handler = async (exchange) => {

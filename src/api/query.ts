@@ -26,6 +26,12 @@ export class Query {
     return this.params.getAll(name).filter((value) => value !== '')
   }
 
+  /** Makes handlers read other values for a parameter. */
+  replace(name: string, values: readonly string[]): void {
+    this.params.delete(name)
+    for (const value of values) this.params.append(name, value)
+  }
+
   /** As in Docker, everything but empty, `0`, `no`, `false` and `none` is true. */
   flag(name: string, whenAbsent = false): boolean {
     const value = this.first(name)

@@ -1,3 +1,4 @@
+import { withAccessChecks } from './access/gate.js'
 import { alertRoutes } from './alerts/handlers.js'
 import type { ApiDeps } from './backends.js'
 import { buildRoutes } from './build/handlers.js'
@@ -34,7 +35,7 @@ import { volumeRoutes } from './volumes/handlers.js'
 /** All operations of the Engine API. */
 export function apiRoutes(deps: ApiDeps): Route[] {
   const loggedTasks = new LoggedTasks(deps.clock)
-  return [
+  const routes = [
     ...systemRoutes(deps),
     ...eventRoutes(deps),
     ...withTaskRoutes(
@@ -64,4 +65,5 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...httpRoutes(deps),
     ...statsRoutes(deps),
   ]
+  return withAccessChecks(routes, { access: deps.access, volumes: deps.volumes, loggedTasks })
 }

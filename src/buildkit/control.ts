@@ -7,7 +7,7 @@ import { exportCaches, requireCaches, wantsAllStages, wantsInlineCache } from '.
 import { clientCredentials } from './credentials.js'
 import { exportImage, requireExporters, type Export } from './exporter.js'
 import { buildkit } from './gen/buildkit.js'
-import { bytesStream, serverStream, unary, type Call, type Procedure } from './grpc.js'
+import { bytesStream, ownRef, serverStream, unary, type Call, type Procedure } from './grpc.js'
 import { timestamp, type BuildHistory, type BuildResult } from './history.js'
 import type { Job, Jobs } from './job.js'
 import type { Solver } from './solver.js'
@@ -33,7 +33,8 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     request: buildkit.control.SolveRequest,
     call: Call,
   ): Promise<{ exporterResponse: Record<string, string> }> => {
-    const { ref, session, frontend, frontendAttrs } = request
+    const { session, frontend, frontendAttrs } = request
+    const ref = ownRef(call, request.ref)
     const wanted = exportersOf(request)
     const caches = request.cache?.exports ?? []
     const startedMs = clock.nowMs()
@@ -68,6 +69,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     const description = { ref, frontend, attributes: frontendAttrs, exports: wanted }
     return jobs.run(ref, session, async (job) => {
       // Before the job's gateway can get a request.
+      job.limits = call.user?.buildLimits
       job.exportsAllStages = wantsAllStages(caches)
       return {
         exporterResponse: request.internal
@@ -110,7 +112,8 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
       backend.session(call.header('x-docker-expose-session-uuid'), connection),
     ),
     unary(`${service}/Solve`, messages.SolveRequest, messages.SolveResponse, solve),
-    serverStream(`${service}/Status`, messages.StatusRequest, async function* ({ ref }, { signal }) {
+    serverStream(`${service}/Status`, messages.StatusRequest, async function* (request, call) {
+      const [ref, signal] = [ownRef(call, request.ref), call.signal]
       const log = jobs.findUnread(ref) ? undefined : await history.log(ref)
       yield* log ?? (await jobs.find(ref, signal)).messages(signal)
     }),
@@ -122,7 +125,10 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     serverStream(
       `${service}/ListenBuildHistory`,
       messages.BuildHistoryRequest,
-      (request, { signal }) => history.events(request, signal),
+      async function* (request, { signal, user }) {
+        // Records have the arguments of all stacks' builds. A refusal would fail `buildx build --metadata-file`.
+        if (!user) yield* history.events(request, signal)
+      },
       // Clients compute with it how long a build has been running.
       () => ({ 'buildkit-current-timestamp': rfc3339(clock.nowMs()) }),
     ),

@@ -12,8 +12,18 @@ import {
 import { invalid, kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
 import type { Logger } from '#base/log.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import { solveMessageOf } from '#model/dockerfile-error.js'
 import { sourceDetails } from './error-details.js'
+
+/** A caller who is no admin. */
+export interface BuildUser {
+  name: string
+  buildLimits: BuildLimits | undefined
+}
+
+/** Decides about one call by the path of its method. Throws to refuse it, and returns undefined for an admin. */
+export type Admission = (path: string) => Promise<BuildUser | undefined>
 
 /** The context of a call, besides its request. */
 export interface Call {
@@ -21,6 +31,12 @@ export interface Call {
   readonly signal: AbortSignal
   /** The first value of a header. Empty if it is missing. */
   header(name: string): string
+  readonly user?: BuildUser | undefined
+}
+
+/** Clients choose the references of their builds. With the user's name in it, none can be that of another user's build. */
+export function ownRef({ user }: Call, ref: string): string {
+  return user ? `${user.name}:${ref}` : ref
 }
 
 /** One remote procedure by its path: `/moby.buildkit.v1.Control/Solve`. */
@@ -28,7 +44,22 @@ export interface Procedure {
   readonly path: string
   readonly kind: 'unary' | 'serverStream' | 'bidi'
   /** Messages as unchanged bytes. */
-  handler(log: Logger): UntypedHandleCall
+  handler(log: Logger, user?: BuildUser): UntypedHandleCall
+}
+
+/** The procedure's handler, which now runs only for calls that are admitted. */
+export function admitting({ path, handler }: Procedure, admit: Admission, log: Logger): UntypedHandleCall {
+  return (call: ServerUnaryCall<Buffer, Buffer>, done?: sendUnaryData<Buffer>) => {
+    const run = (user: BuildUser | undefined): void => {
+      if (!call.cancelled) Reflect.apply(handler(log, user), undefined, [call, done])
+    }
+    admit(path)
+      .then(run)
+      .catch((thrown: unknown) => {
+        if (done) done(failure(path, thrown, log))
+        else if (!call.cancelled) call.emit('error', failure(path, thrown, log))
+      })
+  }
 }
 
 /** Encodes and decodes one type of message, as `protobufjs` does. */
@@ -65,8 +96,8 @@ export function unary<Q, QP, A, AP>(
   return {
     path,
     kind: 'unary',
-    handler: (log) => (call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>) => {
-      const { context, end } = contextOf(call)
+    handler: (log, user) => (call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>) => {
+      const { context, end } = contextOf(call, user)
       const work = async (): Promise<Buffer> =>
         Buffer.from(answer.encode(await handle(decodeRequest(request, call.request), context)).finish())
       work()
@@ -89,8 +120,8 @@ export function serverStream<Q, QP>(
   return {
     path,
     kind: 'serverStream',
-    handler: (log) => (call: ServerWritableStream<Buffer, Buffer>) => {
-      const { context, end } = contextOf(call)
+    handler: (log, user) => (call: ServerWritableStream<Buffer, Buffer>) => {
+      const { context, end } = contextOf(call, user)
       const sent = new Metadata()
       for (const [name, value] of Object.entries(headers())) sent.set(name, value)
       call.sendMetadata(sent)
@@ -121,8 +152,8 @@ export function bytesStream(
   return {
     path,
     kind: 'bidi',
-    handler: (log) => (call: ServerDuplexStream<Buffer, Buffer>) => {
-      const { context, end } = contextOf(call)
+    handler: (log, user) => (call: ServerDuplexStream<Buffer, Buffer>) => {
+      const { context, end } = contextOf(call, user)
       const connection = new Duplex({
         read: () => void call.resume(),
         write(chunk: Buffer, _, done) {
@@ -161,7 +192,10 @@ function decodeRequest<T, P>(message: Message<T, P>, data: Buffer): T {
   }
 }
 
-function contextOf(call: { metadata: Metadata; once(event: 'cancelled', listener: () => void): unknown }): {
+function contextOf(
+  call: { metadata: Metadata; once(event: 'cancelled', listener: () => void): unknown },
+  user: BuildUser | undefined,
+): {
   context: Call
   end: () => void
 } {
@@ -169,6 +203,7 @@ function contextOf(call: { metadata: Metadata; once(event: 'cancelled', listener
   call.once('cancelled', () => controller.abort(new StatusError('cancelled', 'the client went away')))
   return {
     context: {
+      user,
       signal: controller.signal,
       header: (name) => String(call.metadata.get(name)[0] ?? ''),
     },

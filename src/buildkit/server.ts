@@ -9,6 +9,7 @@ import type { BuildKitBackend } from './backend.js'
 import { contentProcedures } from './content-service.js'
 import { controlProcedures } from './control.js'
 import { gatewayProcedures } from './gateway.js'
+import { admitting, type BuildUser, type Procedure } from './grpc.js'
 import { BuildHistory } from './history.js'
 import { Jobs } from './job.js'
 import { recordBuild, type ApiBuild, type Emit } from './record-build.js'
@@ -28,6 +29,8 @@ export interface BuildKitDeps {
   db: KeyValueStore
   /** This daemon's version, for clients. */
   version: string
+  /** See `Admission`. */
+  admit: (connection: Duplex, path: string) => Promise<BuildUser | undefined>
 }
 
 /**
@@ -36,9 +39,7 @@ export interface BuildKitDeps {
  */
 export class BuildKitServer implements Disposable {
   /** Created for the first client. */
-  private served:
-    | { server: Server; injector: { injectConnection(connection: Duplex): void; destroy(): void } }
-    | undefined
+  private procedures: Procedure[] | undefined
   private readonly connections = new Set<Duplex>()
   readonly history: BuildHistory
 
@@ -53,16 +54,17 @@ export class BuildKitServer implements Disposable {
     this.connections.add(connection)
     // Only its end matters here. Current calls get the errors themselves.
     connection.on('error', () => undefined)
+    const server = this.createServer(connection)
     try {
       await new Promise<void>((resolve) => {
         connection.once('close', resolve)
         // The API's sockets stay open if the client only stops sending. For HTTP/2 that is the end.
         connection.once('end', () => connection.destroy())
-        this.served ??= this.start()
-        this.served.injector.injectConnection(connection)
+        server.createConnectionInjector(ServerCredentials.createInsecure()).injectConnection(connection)
       })
     } finally {
       this.connections.delete(connection)
+      server.forceShutdown()
     }
   }
 
@@ -73,28 +75,37 @@ export class BuildKitServer implements Disposable {
 
   [Symbol.dispose](): void {
     for (const connection of this.connections) connection.destroy()
-    this.served?.injector.destroy()
-    this.served?.server.forceShutdown()
   }
 
-  private start(): { server: Server; injector: { injectConnection(connection: Duplex): void; destroy(): void } } {
-    const { backend, clock, ids, log, version } = this.deps
+  /** All methods that it serves. */
+  listProcedures(): readonly Procedure[] {
+    if (this.procedures) return this.procedures
+    const { backend, clock, ids, version } = this.deps
+    const jobs = new Jobs(clock)
+    const solver = new Solver(backend, ids)
+    this.procedures = [
+      ...controlProcedures({ backend, jobs, solver, history: this.history, clock, version }),
+      ...contentProcedures(this.history),
+      ...gatewayProcedures({ backend, jobs, solver }),
+    ]
+    return this.procedures
+  }
+
+  /** The library does not tell a call its connection, and so its user. So each connection gets a server of its own. */
+  private createServer(connection: Duplex): Server {
+    const { log, admit } = this.deps
     // Failures arrive as errors, so the library need not write to standard error.
     setLogVerbosity(logVerbosity.NONE)
     const server = new Server({
       'grpc.max_receive_message_length': messageBytesMax,
       'grpc.max_send_message_length': messageBytesMax,
       'grpc.max_concurrent_streams': 256,
+      'grpc.enable_channelz': 0,
     })
-    const jobs = new Jobs(clock)
-    const solver = new Solver(backend, ids)
-    for (const { path, kind, handler } of [
-      ...controlProcedures({ backend, jobs, solver, history: this.history, clock, version }),
-      ...contentProcedures(this.history),
-      ...gatewayProcedures({ backend, jobs, solver }),
-    ]) {
-      server.register(path, handler(log), identity, identity, kind)
+    for (const procedure of this.listProcedures()) {
+      const handler = admitting(procedure, (path) => admit(connection, path), log)
+      server.register(procedure.path, handler, identity, identity, procedure.kind)
     }
-    return { server, injector: server.createConnectionInjector(ServerCredentials.createInsecure()) }
+    return server
   }
 }

@@ -30,8 +30,11 @@ export class HttpRoutesClient {
     return this.client.json('GET', '/skep/v1/http/ca')
   }
 
-  /** A page of the access log of the daemon's own node, which need not be a manager. */
-  readLog({ serviceId, sinceMs, untilMs, ...others }: HttpLogQuery, signal?: AbortSignal): Promise<HttpLogPage> {
+  /** A page of the access log of the daemon's own node, which need not be a manager. A manager also reads that of `node`. */
+  readLog(
+    { serviceId, sinceMs, untilMs, ...others }: HttpLogQuery & { node?: string },
+    signal?: AbortSignal,
+  ): Promise<HttpLogPage> {
     const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : (ms / 1000).toFixed(3)))
     const query = { ...others, service: serviceId, since, until }
     return this.client.json('GET', '/skep/v1/http/logs', { query, ...(signal && { signal }) })

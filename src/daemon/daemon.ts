@@ -7,6 +7,7 @@ import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import type { Backends } from '#api/backends.js'
+import { admitBuildKitCall } from '#api/access/gate.js'
 import { apiRoutes } from '#api/routes.js'
 import { ApiServer, type TlsFiles } from '#api/server.js'
 import { ErrorBoundary } from '#base/error-boundary.js'
@@ -25,6 +26,7 @@ import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AdjustableLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
+import { accessBackend } from './backends/access.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
 import { AuthorizationPlugins } from './authorization.js'
 import { DaemonBackupSchedules } from './backends/backup-schedules.js'
@@ -282,7 +284,9 @@ export async function startDaemon(
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))
     await authorization.use(config['authorization-plugin'])
     const builds = buildKitBackend(parts.builder, parts.images, parts.registries)
+    const access = accessBackend(swarm, clock)
     const buildkit = new BuildKitServer({
+      admit: (connection, path) => admitBuildKitCall(access, connection, path),
       backend: builds,
       clock,
       ids,
@@ -293,6 +297,7 @@ export async function startDaemon(
     scope.use(buildkit)
     parts.engine.context.isNeeded = isOfLiveTask
     const backends: Backends = {
+      access,
       containers: parts.engine,
       exec: parts.engine.execs,
       images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),

@@ -50,7 +50,15 @@ export async function startBuildDaemon(
   )
   const backend = { ...buildKitBackend(builder, host.images, host.registries), hostGateways: () => [] }
   const server = scope.use(
-    new BuildKitServer({ backend, clock: systemClock, ids, db, log: nullLogger, version: '0.1.0' }),
+    new BuildKitServer({
+      backend,
+      clock: systemClock,
+      ids,
+      db,
+      log: nullLogger,
+      version: '0.1.0',
+      admit: async () => undefined,
+    }),
   )
   const build = buildBackend(builder, host.registries, server, host.images, backend, systemClock, ids)
   const daemon = scope.use(await FakeDaemon.start({ ...fakeDeps(), build: build as never }))

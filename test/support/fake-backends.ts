@@ -529,8 +529,21 @@ export function fakeDeps(): FakeDeps {
   const noState = (): never => {
     throw new StatusError('unavailable', 'this swarm has no state to back up')
   }
+  const noUsers = (): never => {
+    throw new Error('this swarm has no viewers or deployers')
+  }
   const containers = new FakeContainers()
   return {
+    access: {
+      find: noUsers,
+      locateTask: noUsers,
+      ownerOf: noUsers,
+      listOwners: noUsers,
+      isGranted: noUsers,
+      imageAccess: noUsers,
+      checkMayEnter: noUsers,
+      buildLimitsOf: noUsers,
+    },
     containers,
     exec: new FakeExec(containers),
     images: new FakeImages(),

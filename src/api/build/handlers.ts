@@ -60,7 +60,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
     const { query, signal } = exchange
     const id = query.text('buildid')
     if (id?.startsWith(`${uploadedContext}:`) === true) {
-      await calls.upload(id.slice(uploadedContext.length + 1), exchange.body, signal)
+      await calls.upload(ownId(exchange, id.slice(uploadedContext.length + 1)), exchange.body, signal)
       exchange.empty(200)
       return
     }
@@ -69,7 +69,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
       exchange.json(200, await backend.answer(exchange.body, readOptions(exchange), question, signal))
       return
     }
-    await calls.run(id, signal, async (until, uploaded) => {
+    await calls.run(id && ownId(exchange, id), signal, async (until, uploaded) => {
       await runBuild(exchange, query.text('remote') === uploadedContext ? await uploaded() : undefined, until)
     })
   }
@@ -77,7 +77,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
   const cancel: Handler = (exchange) => {
     const id = exchange.query.text('id')
     if (id === undefined) throw invalid('build ID not provided')
-    calls.cancel(id)
+    calls.cancel(ownId(exchange, id))
     exchange.empty(200)
   }
 
@@ -185,6 +185,11 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
   return { build, cancel, prune, session, grpc }
 }
 
+/** Clients choose the ids of their builds. With the user's name in it, an id cannot be that of another user's build. */
+function ownId({ scope }: Exchange, id: string): string {
+  return scope ? `${scope.user}:${id}` : id
+}
+
 /** The body, for which the client is only asked if something reads it. */
 function bodyWhenRead(exchange: Exchange): AsyncIterable<Uint8Array> {
   return { [Symbol.asyncIterator]: () => (exchange.body as AsyncIterable<Buffer>)[Symbol.asyncIterator]() }
@@ -230,6 +235,7 @@ function readOptions(exchange: Exchange): BuildRequest {
     ...(target !== undefined && { target }),
     ...(platform !== undefined && { platform }),
     tags: query.all('t'),
+    ...(exchange.scope && { limits: exchange.scope.buildLimits }),
     ...(query.flag('forservices') && { forServices: true }),
     args: query.json('buildargs', mapOf(orNull(text, null))) ?? {},
     labels: query.json('labels', mapOf(text)) ?? {},

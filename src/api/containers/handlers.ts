@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { filterContainer, filterContainers } from '../access/filters/containers.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import type { ContainersBackend } from './backend.js'
@@ -80,13 +81,13 @@ function readHandlers(containers: ContainersBackend) {
     })
     exchange.json(
       200,
-      found.map((container) => encodeSummary(container, exchange.version)),
+      exchange.filter(found, filterContainers).map((container) => encodeSummary(container, exchange.version)),
     )
   }
 
   const inspect: Handler = async (exchange) => {
     const found = await containers.inspect(exchange.param('id'), { size: exchange.query.flag('size') })
-    exchange.json(200, encodeInspect(found, exchange.version, exchange.writtenFor))
+    exchange.json(200, exchange.filter(encodeInspect(found, exchange.version, exchange.writtenFor), filterContainer))
   }
 
   const top: Handler = async (exchange) => {

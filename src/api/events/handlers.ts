@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Clock } from '#base/clock.js'
 import type { EventMessage } from '#model/engine-api/system.js'
+import { filterEvent } from '../access/filters/streams.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import type { Filters } from '../filters.js'
@@ -27,8 +28,9 @@ function eventHandlers(events: EventsBackend, clock: Clock) {
     const inTime = (event: EventMessage) =>
       (event.timeNano ?? 0) / 1e6 >= (sinceMs ?? 0) && (untilMs === undefined || (event.timeNano ?? 0) / 1e6 <= untilMs)
     const format = eventFormat(exchange.headers.accept, exchange.version)
-    const send = async (event: EventMessage) => {
-      if (inTime(event) && passes(event, filters) && isKnownIn(exchange.version, event))
+    const send = async (whole: EventMessage) => {
+      const event = exchange.filter(whole, filterEvent)
+      if (event && inTime(event) && passes(event, filters) && isKnownIn(exchange.version, event))
         await exchange.write(format.encode(encodeEvent(event, exchange.writtenFor)))
     }
     const leftMs = untilMs === undefined ? undefined : untilMs - clock.nowMs()

@@ -19,7 +19,7 @@ export function execRoutes({ exec }: Pick<ApiDeps, 'exec'>): Route[] {
 
 const consoleSize = listOf(count)
 
-const execConfig = shape<ExecConfig>({
+export const execConfig = shape<ExecConfig>({
   AttachStdin: flag,
   AttachStdout: flag,
   AttachStderr: flag,
@@ -45,7 +45,9 @@ function execHandlers(exec: ExecBackend) {
   const create: Handler = async (exchange) => {
     const config = await exchange.readJson(execConfig)
     if ((config.Cmd?.length ?? 0) === 0) throw invalid('No exec command specified')
-    exchange.json(201, { Id: await exec.create(exchange.param('id'), config) })
+    const id = await exec.create(exchange.param('id'), config)
+    exchange.scope?.rememberExec(id)
+    exchange.json(201, { Id: id })
   }
 
   const start: Handler = async (exchange) => {

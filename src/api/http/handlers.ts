@@ -1,12 +1,18 @@
 import { invalid } from '#base/errors.js'
+import type { HttpLogPage } from '#model/http-log.js'
+import { filterHttpLog, filterProxyProblems, filterRoutes } from '../access/filters/http.js'
 import type { ApiDeps } from '../backends.js'
+import { forward, type WholeAnswer } from '../remote/forward.js'
 import type { Handler, Route } from '../route.js'
 
 /** Not in Docker's API: the state of HTTP routes, their certificates and the nodes' proxies. */
-export function httpRoutes({ http }: Pick<ApiDeps, 'http'>): Route[] {
-  const list: Handler = async (exchange) =>
-    exchange.json(200, exchange.query.flag('tasks', true) ? await http.listRoutes() : http.listRoutesWithoutTasks())
-  const problems: Handler = async (exchange) => exchange.json(200, http.listProxyProblems())
+export function httpRoutes({ http, remote }: Pick<ApiDeps, 'http' | 'remote'>): Route[] {
+  const list: Handler = async (exchange) => {
+    const routes = exchange.query.flag('tasks', true) ? await http.listRoutes() : http.listRoutesWithoutTasks()
+    exchange.json(200, exchange.filter(routes, filterRoutes))
+  }
+  const problems: Handler = async (exchange) =>
+    exchange.json(200, exchange.filter(http.listProxyProblems(), filterProxyProblems))
   const root: Handler = async (exchange) => exchange.json(200, await http.readRoot(exchange.signal))
   const trace: Handler = async (exchange) => {
     const url = exchange.query.text('url')
@@ -15,13 +21,20 @@ export function httpRoutes({ http }: Pick<ApiDeps, 'http'>): Route[] {
   }
   const logs: Handler = async (exchange) => {
     const { query } = exchange
+    const node = exchange.isFromManager ? undefined : query.text('node')
+    if (node !== undefined) {
+      const amend = ({ status, text }: WholeAnswer): string =>
+        status === 200 ? `${JSON.stringify(exchange.filter(JSON.parse(text) as HttpLogPage, filterHttpLog))}\n` : text
+      return forward(exchange, await remote.connectNode(node, exchange.user), { path: '/skep/v1/http/logs', amend })
+    }
     const [from, tail] = ['from', 'tail'].map((name) => {
       const value = query.wholeNumber(name)
       if (value !== undefined && value < 0) throw invalid(`the query parameter ${name} must not be negative`)
       return value
     })
     const range = { from, tail, sinceMs: query.timeMs('since'), untilMs: query.timeMs('until') }
-    exchange.json(200, await http.readLog({ ...range, serviceId: query.text('service'), name: query.text('name') }))
+    const page = await http.readLog({ ...range, serviceId: query.text('service'), name: query.text('name') })
+    exchange.json(200, exchange.filter(page, filterHttpLog))
   }
   return [
     { method: 'GET', path: '/skep/v1/http/routes', handle: list },

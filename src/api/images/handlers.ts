@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { packageFormats } from '#model/engine-api/image-scan.js'
+import { filterImageNames, filterImages } from '../access/filters/resources.js'
 import { Filters } from '../filters.js'
 import type { Query } from '../query.js'
 import { registryAccess } from '../registry-auth.js'
@@ -62,7 +63,9 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: Ap
     })
     exchange.json(
       200,
-      found.map((image) => encodeSummary(identity ? withManifestIdentities(image) : image, version)),
+      exchange
+        .filter(found, filterImages)
+        .map((image) => encodeSummary(identity ? withManifestIdentities(image) : image, version)),
     )
   }
 
@@ -76,7 +79,10 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: Ap
       manifests,
       ...(platform !== undefined && { platform }),
     })
-    exchange.json(200, encodeInspect(withIdentity(found), version, exchange.writtenFor))
+    exchange.json(
+      200,
+      encodeInspect(withIdentity(exchange.filter(found, filterImageNames)), version, exchange.writtenFor),
+    )
   }
 
   const attestations: Handler = async (exchange) => {

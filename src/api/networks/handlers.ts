@@ -7,6 +7,7 @@ import type { Network } from '#model/engine-api/network.js'
 import { isPluginDriver, predefinedLabel } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import { httpNetworkName } from '#model/http-network.js'
+import { filterNetwork, filterNetworks } from '../access/filters/resources.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
@@ -42,7 +43,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
 
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(networkFilters)
-    const found = await everyNetwork()
+    const found = exchange.filter(await everyNetwork(), filterNetworks)
     exchange.json(
       200,
       found
@@ -60,7 +61,8 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const shown = rows
       ? { ...network, Peers: encodePeers(rows), ...(problems.length > 0 && { Problems: problems }) }
       : network
-    const answer = rows && verbose ? encodeVerbose(shown, rows, exchange.writtenFor) : shown
+    const whole = rows && verbose ? encodeVerbose(shown, rows, exchange.writtenFor) : shown
+    const answer = exchange.filter(whole, filterNetwork)
     const addresses = atLeast(exchange.version, '1.52') ? await addressesOf(network) : undefined
     if (!addresses) exchange.json(200, answer)
     else {
@@ -108,9 +110,12 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
         'a configuration network belongs to one host: leave out its scope, and create it on each node',
       )
     // The host and the managers each keep their names. Two requests at once would not see each other's network.
-    const created = await creations.run(name, async () =>
-      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(body, exchange.actor),
-    )
+    const created = await creations.run(name, async () => {
+      if (!body.ConfigOnly && (await isOfCluster(body))) return createInCluster(body, exchange.actor)
+      // The leader never sees such a network, and so cannot refuse it.
+      if (exchange.scope) throw exchange.scope.refusal('create a network of one host: use the driver overlay')
+      return createOnHost(name, body)
+    })
     exchange.json(201, created)
   }
 

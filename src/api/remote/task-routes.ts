@@ -1,6 +1,8 @@
 import { conflict, kindOf, messageOf, notFound } from '#base/errors.js'
+import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { isTerminal } from '#model/task-state.js'
 import { taskName } from '#model/task.js'
+import { filterContainer } from '../access/filters/containers.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { Route } from '../route.js'
@@ -46,7 +48,8 @@ class TaskRequests {
 
   async serveContainer(route: Route, exchange: Exchange): Promise<void> {
     const ref = exchange.param('id')
-    const located = exchange.isFromManager ? undefined : await this.deps.remote.locateTask(ref)
+    const located =
+      exchange.scope?.task ?? (exchange.isFromManager ? undefined : await this.deps.remote.locateTask(ref))
     if (!located) return route.handle(exchange)
     // `docker inspect TASK` asks for a container first, and prints the task only after a 404. Scripts rely on that.
     // `docker exec TASK` begins with the same request, so only a client that adds `task=1` gets the container.
@@ -73,7 +76,9 @@ class TaskRequests {
     const amend = (answer: WholeAnswer): string => {
       if (answer.status === 404 && answer.text.includes('No such container'))
         throw notFound(`No such container: ${exchange.param('id')}: ${located.describe()}`)
-      if (answer.status === 201 && route.path === createExecPath) this.rememberExec(answer.text, task.nodeId)
+      if (answer.status === 201 && route.path === createExecPath) this.rememberExec(exchange, answer.text, task.nodeId)
+      if (answer.status === 200 && route.path === inspectPath && exchange.scope)
+        return `${JSON.stringify(filterContainer(exchange.scope, JSON.parse(answer.text) as ContainerInspectResponse))}\n`
       return answer.text
     }
     try {
@@ -88,11 +93,12 @@ class TaskRequests {
     await forward(exchange, await this.deps.remote.connectNode(nodeId, exchange.user), forwarding)
   }
 
-  private rememberExec(answer: string, nodeId: string): void {
+  private rememberExec({ scope }: Exchange, answer: string, nodeId: string): void {
     const { Id: id } = JSON.parse(answer) as { Id: string }
     // A node must not take over the exec of another.
     if (!/^[0-9a-f]{64}$/.test(id) || this.execs.has(id)) throw conflict(`node ${nodeId} gave an invalid exec id`)
     this.execs.set(id, nodeId)
+    scope?.rememberExec(id)
     const [oldest = ''] = this.execs.keys()
     if (this.execs.size > execsMax) this.execs.delete(oldest)
   }

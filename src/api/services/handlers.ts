@@ -3,6 +3,7 @@ import { invalid } from '#base/errors.js'
 import { autoscaleWarningsOf } from '#model/autoscale-warnings.js'
 import { deepEqual } from '#model/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { filterObjects, filterService } from '../access/filters/services.js'
 import type { Exchange } from '../exchange.js'
 import type { Filters } from '../filters.js'
 import { takeLookUp } from '../images/look-ups.js'
@@ -58,21 +59,25 @@ function serviceHandlers(deps: Deps) {
       if (!Object.values(modeNames).some((one) => one === mode)) throw invalid(`invalid filter 'mode=${mode}'`)
     }
     const control = swarm.control()
-    const services = (await control.listServices()).filter((service) => passes(service, filters))
+    const services = exchange
+      .filter(await control.listServices(), filterObjects)
+      .filter((service) => passes(service, filters))
     const counts = exchange.query.flag('status')
       ? await control.serviceStatuses(services.map(({ id }) => id))
       : undefined
     const none = { running: 0, desired: 0, completed: 0 }
     exchange.json(
       200,
-      services.map((service) => encodeService(service, counts && (counts[service.id] ?? none))),
+      services.map((service) =>
+        exchange.filter(encodeService(service, counts && (counts[service.id] ?? none)), filterService),
+      ),
     )
   }
 
   const inspect: Handler = async (exchange) => {
     const service = await swarm.control().getService(exchange.param('id'))
     const filled = exchange.query.flag('insertDefaults') ? { ...service, spec: withDefaults(service.spec) } : service
-    exchange.json(200, encodeService(filled))
+    exchange.json(200, exchange.filter(encodeService(filled), filterService))
   }
 
   const create: Handler = async (exchange) => {

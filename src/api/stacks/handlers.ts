@@ -1,5 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { encodeRevisionDetails, encodeStack } from '#model/stack-history.js'
+import { filterStacks } from '../access/filters/services.js'
+import { filterTexts } from '../access/filters/values.js'
 import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
@@ -11,18 +13,19 @@ export function stackRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 
   const list: Handler = async (exchange) => {
     const stacks = await swarm.control().listStacks().catch(explain)
-    exchange.json(200, stacks.map(encodeStack))
+    exchange.json(200, exchange.filter(stacks.map(encodeStack), filterStacks))
   }
 
   const inspect: Handler = async (exchange) => {
-    exchange.json(200, encodeStack(await swarm.control().getStack(exchange.param('name')).catch(explain)))
+    const stack = await swarm.control().getStack(exchange.param('name')).catch(explain)
+    exchange.json(200, exchange.filter(encodeStack(stack), filterTexts))
   }
 
   const revision: Handler = async (exchange) => {
     const number = exchange.param('number')
     if (!/^\d{1,9}$/.test(number)) throw invalid(`invalid revision ${JSON.stringify(number)}: give its number`)
     const details = await swarm.control().getRevision(exchange.param('name'), Number(number)).catch(explain)
-    exchange.json(200, encodeRevisionDetails(details))
+    exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterTexts))
   }
 
   return [

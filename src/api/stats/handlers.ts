@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { usageScopes } from '#model/usage.js'
+import { filterUsage } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
@@ -11,7 +12,8 @@ export function statsRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
       const [services, nodes] = [query.all('service'), query.all('node')]
       if ((scope === 'services' && nodes.length > 0) || (scope === 'nodes' && services.length > 0))
         throw invalid(`${scope} are selected by their own names: ask /skep/v1/stats/tasks for a service on a node`)
-      exchange.json(200, await swarm.usage({ scope, services, nodes, history: query.flag('history') }))
+      const usage = await swarm.usage({ scope, services, nodes, history: query.flag('history') })
+      exchange.json(200, scope === 'nodes' ? usage : exchange.filter(usage, filterUsage))
     }
     return { method: 'GET', path: `/skep/v1/stats/${scope}`, handle }
   })

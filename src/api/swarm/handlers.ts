@@ -1,6 +1,8 @@
 import { invalid } from '#base/errors.js'
 import { clusterSpec } from '#model/cluster.js'
 import { defaultClusterSpec, defaults } from '#model/defaults.js'
+import { filterChanges } from '../access/filters/streams.js'
+import { filterSwarm } from '../access/filters/system.js'
 import type { Exchange } from '../exchange.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
@@ -24,7 +26,7 @@ export function swarmRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 }
 
 async function streamChanges(swarm: SwarmBackend, exchange: Exchange): Promise<void> {
-  const lines = swarm.watch(exchange.signal)
+  const lines = exchange.filter(swarm.watch(exchange.signal), filterChanges)
   exchange.startStream('application/x-ndjson')
   for await (const line of lines) await exchange.write(`${JSON.stringify(line)}\n`)
   exchange.end()
@@ -36,7 +38,7 @@ const dataPathPortMax = 49_151
 
 function swarmHandlers(swarm: SwarmBackend) {
   const inspect: Handler = async (exchange) => {
-    exchange.json(200, encodeSwarm(await swarm.control().getCluster()))
+    exchange.json(200, exchange.filter(encodeSwarm(await swarm.control().getCluster()), filterSwarm))
   }
 
   const init: Handler = async (exchange) => {

@@ -11,8 +11,8 @@ export interface SystemBackend {
   version(): Promise<SystemVersion>
   /** This daemon's metrics in the text format of Prometheus. */
   metrics(): Promise<{ contentType: string; text: string }>
-  /** Looks for faults of this host and, on a manager, of all others. */
-  examine(signal: AbortSignal): Promise<DoctorReport>
+  /** Looks for faults of this host and, on a manager, of all others. `seesService` selects the routes whose names it looks up. */
+  examine(signal: AbortSignal, seesService: (id: string) => boolean): Promise<DoctorReport>
   /** The swarm's problems, from this manager's copy of the store. Throws Docker's error on other hosts. */
   listProblems(): ProblemsJson
   /** The total size of all image layers, each counted once. */

@@ -1,6 +1,8 @@
 import { messageOf } from '#base/errors.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
+import { filterProblems, filterReport } from '../access/filters/problems.js'
+import { filterHostInfo, filterSwarm } from '../access/filters/system.js'
 import type { ApiDeps } from '../backends.js'
 import { authConfig, registryAccess, withPair } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
@@ -50,7 +52,9 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
 
   const info: Handler = async (exchange) => {
     const [host, cluster] = await Promise.all([system.info(), swarm.info()])
-    exchange.json(200, { ...encodeInfo(host, exchange.version), Swarm: await withCluster(cluster) })
+    const Swarm = { ...(await withCluster(cluster)) }
+    if (Swarm.Cluster) Swarm.Cluster = exchange.filter(Swarm.Cluster, filterSwarm)
+    exchange.json(200, { ...encodeInfo(exchange.filter(host, filterHostInfo), exchange.version), Swarm })
   }
 
   /** On a manager, adds the cluster and its counts, or the reason if there is no leader. */
@@ -82,9 +86,13 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
     exchange.text(200, text, { 'Content-Type': contentType })
   }
 
-  const doctor: Handler = async (exchange) => exchange.json(200, await system.examine(exchange.signal))
+  const doctor: Handler = async (exchange) => {
+    const report = await system.examine(exchange.signal, (id) => exchange.scope?.sees('service', id) ?? true)
+    exchange.json(200, exchange.filter(report, filterReport))
+  }
 
-  const problems: Handler = async (exchange) => exchange.json(200, system.listProblems())
+  const problems: Handler = async (exchange) =>
+    exchange.json(200, exchange.filter(system.listProblems(), filterProblems))
 
   return { ping, pong, version, info, auth, metrics, doctor, problems }
 }

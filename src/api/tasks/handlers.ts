@@ -2,6 +2,7 @@ import { invalid, kindOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import { filterObjects, filterTask } from '../access/filters/services.js'
 import type { Filters } from '../filters.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
@@ -46,13 +47,14 @@ function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
     const found = serviceIds ? matching : await withoutRemains(control, matching)
     const upToDate = filters.flag('_up-to-date')
     const kept = upToDate === undefined ? found : await keepUpToDate(control, found, upToDate)
-    exchange.json(200, kept.map(encodeTask))
+    const seen = exchange.filter(kept, filterObjects).map((task) => exchange.filter(encodeTask(task), filterTask))
+    exchange.json(200, seen)
   }
 
   const inspect: Handler = async (exchange) => {
     const ref = exchange.param('id')
     try {
-      exchange.json(200, encodeTask(await swarm.control().getTask(ref)))
+      exchange.json(200, exchange.filter(encodeTask(await swarm.control().getTask(ref)), filterTask))
     } catch (thrown) {
       const removed = kindOf(thrown) === 'notFound' && loggedTasks.describeRemoved(ref)
       if (!removed) throw thrown

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { filterProtection } from '../access/filters/resources.js'
 import type { CopiesBackend } from './copies-backend.js'
 import type { Handler, Route } from '../route.js'
 
@@ -16,7 +17,7 @@ export function volumeCopyRoutes(copies: CopiesBackend): Route[] {
   }
 
   const listProtection: Handler = async (exchange) =>
-    exchange.json(200, await copies.listProtection(exchange.query.text('service')))
+    exchange.json(200, exchange.filter(await copies.listProtection(exchange.query.text('service')), filterProtection))
 
   return [
     { method: 'GET', path: '/skep/v1/volumes/:name/copies', handle: list },

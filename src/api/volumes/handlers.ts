@@ -7,6 +7,7 @@ import { keptAsideLabel } from '#model/data/kept-volume.js'
 import { describeStandbyFault } from '#model/data/standby-status.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { respellLabels } from '#model/settings/settings.js'
+import { filterVolume, filterVolumes } from '../access/filters/resources.js'
 import type { Filters } from '../filters.js'
 import { mapOf, orNull, shape, text } from '#model/json-check.js'
 import type { VolumesBackend } from './backend.js'
@@ -99,13 +100,14 @@ function volumeHandlers(
     })
     const backupFaults = schedules.list().flatMap((one) => describeBackupFault(one) ?? [])
     const copyFaults = standbys.list().flatMap((one) => [describeStandbyFault(one) ?? [], one.notice || []].flat())
-    exchange.json(200, { Volumes: kept, Warnings: [...warnings, ...moves, ...backupFaults, ...copyFaults] })
+    const answer = { Volumes: kept, Warnings: [...warnings, ...moves, ...backupFaults, ...copyFaults] }
+    exchange.json(200, exchange.filter(answer, filterVolumes))
   }
 
   const inspect: Handler = async (exchange) => {
     const name = exchange.param('name')
     try {
-      exchange.json(200, withStatus(await volumes.inspect(name)))
+      exchange.json(200, exchange.filter(withStatus(await volumes.inspect(name)), filterVolume))
     } catch (thrown) {
       // As in Docker, this host's volumes come first.
       if (kindOf(thrown) !== 'notFound' || !knowsCluster(exchange)) throw thrown

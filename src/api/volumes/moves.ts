@@ -14,6 +14,7 @@ import {
 } from '#model/data/volume-move-json.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import { filterMoves } from '../access/filters/resources.js'
 import { planDrain } from './drain-plan.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
@@ -40,7 +41,7 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
   }
 
   const list: Handler = async (exchange) => {
-    exchange.json(200, await listMoves(swarm.control()))
+    exchange.json(200, exchange.filter(await listMoves(swarm.control()), filterMoves))
   }
 
   const inspect: Handler = async (exchange) => {

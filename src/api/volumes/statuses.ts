@@ -1,4 +1,5 @@
 import type { VolumeStatusJson } from '#model/data/volume-status.js'
+import { filterVolumeStatuses } from '../access/filters/resources.js'
 import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
 
@@ -9,7 +10,7 @@ export function volumeStatusRoute(deps: StatusDeps): Route {
   return {
     method: 'GET',
     path: '/skep/v1/volume-statuses',
-    handle: async (exchange) => exchange.json(200, listStatuses(deps)),
+    handle: async (exchange) => exchange.json(200, exchange.filter(listStatuses(deps), filterVolumeStatuses)),
   }
 }
 

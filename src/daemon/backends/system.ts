@@ -57,7 +57,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     },
     version: async () => systemVersion(deps.tools, deps.config['min-api-version'] ?? apiVersionMin),
     metrics: deps.metrics,
-    examine: (signal) => deps.doctor.examineAll(signal),
+    examine: (signal, seesService) => deps.doctor.examineAll(signal, seesService),
     listProblems: () => deps.doctor.listProblems(),
     layersBytes: async () => layersBytes(deps.parts),
     authenticate: async (auth, signal) => {

@@ -65,7 +65,7 @@ export class Doctor {
    * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
    * which would mislead a user who has just mended something, and beside an older manager there is none.
    */
-  async examineAll(signal: AbortSignal): Promise<DoctorReport> {
+  async examineAll(signal: AbortSignal, seesService?: (id: string) => boolean): Promise<DoctorReport> {
     const { swarm, clock } = this.deps
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
@@ -89,7 +89,8 @@ export class Doctor {
     const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, services }), clock, () =>
       store.nextTurn(),
     )
-    return swarmReport(tx, faults, answers, await nameFindings({ lookUp: resolveHostName, clock }, tx, signal))
+    const ofNames = await nameFindings({ lookUp: resolveHostName, clock }, tx, signal, seesService)
+    return swarmReport(tx, faults, answers, ofNames)
   }
 
   /** This host's answer comes first. */

@@ -27,8 +27,14 @@ function merge(all: readonly FindingOf[]): Finding[] {
 }
 
 /** Whether the names of routes lead to the swarm. The answer holds only for this host, so it is not in the set of problems. */
-export async function nameFindings(deps: ProbeDeps, view: ReadTx, signal: AbortSignal): Promise<Finding[]> {
-  const names = new Set(listRoutes(view).flatMap(({ route }) => (isWildcardName(route.name) ? [] : namesOf(route))))
+export async function nameFindings(
+  deps: ProbeDeps,
+  view: ReadTx,
+  signal: AbortSignal,
+  seesService: (id: string) => boolean = () => true,
+): Promise<Finding[]> {
+  const routes = listRoutes(view).filter(({ service }) => seesService(service.id))
+  const names = new Set(routes.flatMap(({ route }) => (isWildcardName(route.name) ? [] : namesOf(route))))
   const ownerOf = addressOwnersIn(view)
   const port = httpSettingsIn(view).httpsPort
   // Behind NAT or a load balancer, a proxy answers at an address that no node has. Each address is asked once.

@@ -33,6 +33,7 @@ function merge(logs: Record<string, number[]>, away: Set<string>, query: HttpLog
     onNode: apiOf,
     nodes: { list: async () => Object.keys(logs).map((ID) => ({ ID, Description: { Hostname: ID } })) },
     system: { info: async () => ({}) },
+    users: { whoami: async () => ({ Role: 'admin' }) },
     http: {
       async readLog({ from, tail = Infinity }: HttpLogQuery): Promise<HttpLogPage> {
         if (away.has(id)) throw unavailable(`node ${id} is down`)

@@ -11,7 +11,7 @@ import type { Context } from '../../context.js'
 import { escapeControls } from '../../terminal-text.js'
 
 export type NodeLogEntry = HttpLogEntry & { Node: string }
-type Member = Pick<SwarmMember, 'id' | 'name' | 'api'>
+type Member = Pick<SwarmMember, 'id' | 'name' | 'api' | 'isOwn'>
 
 const pollMs = 500
 const listNodesEveryMs = 5_000
@@ -27,8 +27,15 @@ export async function mergeNodeLogs(
   const { api, clock, globals, signal, stdout } = context
   const limit = limitRequests(context)
   const listNodes = async (): Promise<Member[]> =>
-    globals.node === undefined ? (await listMembers(context)).filter(hasProxy) : [{ id: '', name: globals.node, api }]
-  const createReader = (member: Member): NodeLogReader => new NodeLogReader({ context, limit, member, query })
+    globals.node === undefined
+      ? (await listMembers(context)).filter(hasProxy)
+      : [{ id: '', name: globals.node, api, isOwn: true }]
+  // Only admins may connect to other nodes. An older manager has no other roles.
+  const isAdmin = await api.users.whoami().then(
+    ({ Role }) => Role === 'admin',
+    () => true,
+  )
+  const createReader = (member: Member): NodeLogReader => new NodeLogReader({ context, limit, member, query, isAdmin })
   const printAll = async (entries: AsyncIterable<NodeLogEntry> | NodeLogEntry[]): Promise<void> => {
     for await (const entry of entries) {
       print(entry)
@@ -85,7 +92,15 @@ class NodeLogReader {
   /** Each reader listens to a signal of its own, because Node.js warns of more than 10 listeners. */
   private readonly signal: AbortSignal
 
-  constructor(private readonly deps: { context: Context; limit: Semaphore; member: Member; query: HttpLogQuery }) {
+  constructor(
+    private readonly deps: {
+      context: Context
+      limit: Semaphore
+      member: Member
+      query: HttpLogQuery
+      isAdmin: boolean
+    },
+  ) {
     this.signal = AbortSignal.any([deps.context.signal])
   }
 
@@ -121,16 +136,17 @@ class NodeLogReader {
   }
 
   private async fetch(query: HttpLogQuery): Promise<HttpLogPage> {
-    const { context, limit, member } = this.deps
+    const { context, limit, member, isAdmin } = this.deps
     const ended = new AbortController()
+    const read = (): Promise<HttpLogPage> =>
+      isAdmin || member.isOwn
+        ? member.api.http.readLog(query, ended.signal)
+        : context.api.http.readLog({ ...query, node: member.id }, ended.signal)
     const abort = (): void => ended.abort()
     this.signal.addEventListener('abort', abort)
     const timeout = (): Error => unavailable(`no answer within ${answerTimeoutMs / 1000} s`)
     try {
-      return await limit.run(
-        () => withTimeout(context.clock, answerTimeoutMs, member.api.http.readLog(query, ended.signal), timeout),
-        ended.signal,
-      )
+      return await limit.run(() => withTimeout(context.clock, answerTimeoutMs, read(), timeout), ended.signal)
     } catch (thrown) {
       abort()
       throw thrown

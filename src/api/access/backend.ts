@@ -1,0 +1,36 @@
+import type { Actor } from '#model/actor.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
+import type { Network } from '#model/network.js'
+import type { Config, Secret } from '#model/secret.js'
+import type { Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import type { LocatedTask } from '../remote/backend.js'
+
+export interface OwnedObjects {
+  service: Service
+  task: Task
+  network: Network
+  secret: Secret
+  config: Config
+}
+
+/** What an admin can share with a stack that does not own it. */
+export type SharedKind = 'network' | 'secret' | 'config' | 'volume'
+export type OwnedKind = keyof OwnedObjects | 'volume' | 'route'
+
+/** Owners and grants, from this manager's copy of the store. `stacks` are a user's patterns. */
+export interface AccessBackend {
+  /** Resolves a reference as the control API does. A follower catches up before it throws `notFound`. */
+  find<K extends keyof OwnedObjects>(kind: K, ref: string): Promise<OwnedObjects[K]>
+  /** As `RemoteBackend.locateTask`, but also for the containers of this host. */
+  locateTask(ref: string): Promise<LocatedTask | undefined>
+  ownerOf(object: OwnedObjects[keyof OwnedObjects]): string | undefined
+  /** The owner of the object with this full id or name. For a volume or route, the owners of the services that use it. */
+  listOwners(kind: OwnedKind, ref: string): string[]
+  isGranted(stacks: readonly string[], kind: SharedKind, name: string): boolean
+  imageAccess(stacks: readonly string[], name: string): 'own' | 'granted' | 'foreign' | 'open'
+  /** Throws `forbidden` if the task has more than its stack was granted. */
+  checkMayEnter(actor: Actor, task: Task): void
+  /** Throws `forbidden` without a grant for builds. */
+  buildLimitsOf(actor: Actor): BuildLimits | undefined
+}

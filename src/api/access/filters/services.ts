@@ -1,0 +1,70 @@
+import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import type { StackJson } from '#model/stack-history.js'
+import type { UsageJson } from '#model/usage.js'
+import type { OwnedObjects } from '../backend.js'
+import type { Scope } from '../scope.js'
+import { filterLabels, filterTexts, pick } from './values.js'
+
+type ServiceSpec = NonNullable<SwarmService['Spec']>
+type TaskSpec = NonNullable<SwarmTask['Spec']>
+
+export function filterObjects<T extends OwnedObjects['service' | 'task']>(scope: Scope, objects: T[]): T[] {
+  return objects.filter((object) => scope.seesObject(object))
+}
+
+export function filterStacks(scope: Scope, stacks: StackJson[]): StackJson[] {
+  return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterTexts(scope, stack))
+}
+
+/** For the usage of services or tasks. */
+export function filterUsage(scope: Scope, usage: UsageJson): UsageJson {
+  return { ...usage, Items: usage.Items.filter(({ ID, ServiceID = ID }) => scope.sees('service', ServiceID)) }
+}
+
+export function filterService(scope: Scope, service: SwarmService): SwarmService {
+  if (scope.seesValues) return service
+  const { Spec, PreviousSpec, ...state } = service
+  return {
+    ...filterTexts(scope, state),
+    ...(Spec && { Spec: serviceSpecForViewer(scope, Spec) }),
+    ...(PreviousSpec && { PreviousSpec: serviceSpecForViewer(scope, PreviousSpec) }),
+  }
+}
+
+export function filterTask(scope: Scope, task: SwarmTask): SwarmTask {
+  if (scope.seesValues) return task
+  const { Spec = {}, Labels, NetworksAttachments: networks = [], ...state } = task
+  return {
+    ...filterTexts(scope, state),
+    Labels: filterLabels(scope, Labels),
+    Spec: taskSpecForViewer(scope, Spec),
+    NetworksAttachments: networks.map(({ Network, ...attachment }) => ({
+      ...attachment,
+      Network: { ...pick(Network, 'ID'), Spec: pick(Network?.Spec, 'Name') },
+    })),
+  }
+}
+
+function serviceSpecForViewer(scope: Scope, spec: ServiceSpec): ServiceSpec {
+  return {
+    ...pick(spec, 'Name', 'Mode', 'UpdateConfig', 'RollbackConfig', 'EndpointSpec'),
+    Labels: filterLabels(scope, spec.Labels),
+    TaskTemplate: taskSpecForViewer(scope, spec.TaskTemplate ?? {}),
+    ...(spec.Skep && { Skep: pick(spec.Skep, 'DependsOn') }),
+  }
+}
+
+/** Compose files fill variables into commands, health checks, hooks and the options of drivers too. */
+function taskSpecForViewer(scope: Scope, spec: TaskSpec): TaskSpec {
+  const { ContainerSpec: container, Networks: networks } = spec
+  const mounts = container?.Mounts?.map((mount) => pick(mount, 'Type', 'Source', 'Target', 'ReadOnly'))
+  return {
+    ...pick(spec, 'Resources', 'RestartPolicy', 'Placement', 'ForceUpdate', 'Runtime'),
+    ...(networks && { Networks: networks.map((network) => pick(network, 'Target', 'Aliases')) }),
+    ContainerSpec: {
+      ...pick(container, 'Image', 'User', 'TTY', 'ReadOnly', 'Init', 'StopGracePeriod', 'Secrets', 'Configs'),
+      Labels: filterLabels(scope, container?.Labels),
+      ...(mounts && { Mounts: mounts }),
+    },
+  }
+}

@@ -1,0 +1,69 @@
+import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
+import type { EventMessage } from '#model/engine-api/system.js'
+import type { SubjectJson } from '#model/problem-json.js'
+import type { Scope } from '../scope.js'
+import { seesContainer } from './containers.js'
+import { describeInGeneral, filterFindings, visibilityOf } from './problems.js'
+import { filterService } from './services.js'
+import { filterLabels, filterTexts, pick } from './values.js'
+
+/** Undefined for an event that the user may not see. */
+export function filterEvent(scope: Scope, event: EventMessage): EventMessage | undefined {
+  if (event.scope !== 'swarm') return filterHostEvent(scope, event)
+  if (event.Action !== 'problem') return seesSwarmEvent(scope, event) ? filterTexts(scope, event) : undefined
+  const { ID = '', Attributes: attributes = {} } = event.Actor ?? {}
+  const { code = '', subject = '', name = '' } = attributes
+  const visibility = visibilityOf(scope, code, { Kind: subject as SubjectJson['Kind'], ID, Name: name })
+  if (visibility !== 'general') return visibility === 'whole' ? event : undefined
+  return { ...event, Actor: { ID, Attributes: { ...attributes, message: `${name}: ${describeInGeneral(code)}` } } }
+}
+
+function seesSwarmEvent(scope: Scope, { Type: type, Action: action, Actor: object = {} }: EventMessage): boolean {
+  switch (type) {
+    case 'node':
+      return true
+    case 'service':
+    case 'network':
+    case 'secret':
+    case 'config':
+      return scope.seesStack(object.Attributes?.['stack'])
+    case 'volume':
+      return scope.sees('volume', object.Attributes?.['name'])
+    default:
+      return action === 'deploy'
+        ? scope.seesStack(object.ID)
+        : action === 'certificate' && scope.sees('route', object.ID)
+  }
+}
+
+/** The action of an exec has its command line, which may be an admin's. */
+function filterHostEvent(scope: Scope, event: EventMessage): EventMessage | undefined {
+  const { ID = '', Attributes: all = {} } = event.Actor ?? {}
+  if (event.Type !== 'container' || !seesContainer(scope, all['name'] ?? '', all)) return undefined
+  const Attributes = { ...filterLabels(scope, all), ...pick(all, 'name', 'image', 'exitCode', 'signal') }
+  return { ...event, Action: (event.Action ?? '').replace(/^(exec_\w+):.*/s, '$1'), Actor: { ID, Attributes } }
+}
+
+/** An object that an admin moves to another stack is reported as removed. */
+export async function* filterChanges(scope: Scope, lines: AsyncIterable<SwarmChanges>): AsyncIterable<SwarmChanges> {
+  const sentIds = new Set<string>()
+  for await (const line of lines) {
+    const { Nodes, Services, Tasks, Findings } = line
+    const Removed = (line.Removed ?? []).filter((id) => sentIds.delete(id))
+    const admit = (isSeen: boolean, id = ''): boolean => {
+      if (isSeen) sentIds.add(id)
+      else if (sentIds.delete(id)) Removed.push(id)
+      return isSeen
+    }
+    for (const { ID } of Nodes ?? []) admit(true, ID)
+    const services = Services?.filter(({ ID }) => admit(scope.sees('service', ID), ID))
+    const tasks = Tasks?.filter(({ ID }) => admit(scope.sees('task', ID), ID))
+    yield {
+      ...pick(line, 'Nodes', 'HasProblemSet', 'HasLeader'),
+      ...(services && { Services: services.map((service) => filterService(scope, service)) }),
+      ...(tasks && { Tasks: filterTexts(scope, tasks) }),
+      ...(Findings && { Findings: filterFindings(scope, Findings) }),
+      ...(Removed.length > 0 && { Removed }),
+    }
+  }
+}

@@ -1,0 +1,46 @@
+import { BackupLabel } from '#model/data/backup-labels.js'
+import { httpLabel, httpRoutesOf } from '#model/http-route.js'
+import { splitHttpRoutes, splitWords } from '#model/http-route-text.js'
+import { withoutPrivateText } from '#model/problem-text.js'
+import { ownLabels } from '#model/settings/own-labels.js'
+import { findSetting } from '#model/settings/settings.js'
+import type { Labels, Scope } from '../scope.js'
+
+/** Filters name what they keep, so that a new field is hidden until somebody has decided about it. */
+export function pick<T extends object, K extends keyof T>(object: T | undefined, ...keys: K[]): Pick<T, K> {
+  const entries = keys.flatMap((key) => (object?.[key] === undefined ? [] : [[key, object[key]]]))
+  return Object.fromEntries(entries) as Pick<T, K>
+}
+
+/** Errors of tasks quote commands and the output of health checks. A viewer gets each text in the JSON without those. */
+export function filterTexts<T>(scope: Scope, json: T): T {
+  if (scope.seesValues) return json
+  const clean = (_key: string, value: unknown) => (typeof value === 'string' ? withoutPrivateText(value) : value)
+  return JSON.parse(JSON.stringify(json, clean)) as T
+}
+
+/** A viewer gets the labels of Docker and skep. Routes lose their options, because a header may hold a token. */
+export function filterLabels(scope: Scope, labels: Labels): Record<string, string> {
+  if (scope.seesValues || !labels) return { ...labels }
+  const routes = httpRoutesOf(labels).length === 0 ? [] : splitHttpRoutes(labels[httpLabel] ?? '').map(withoutOptions)
+  return {
+    ...Object.fromEntries(Object.entries(labels).filter(([key]) => isPublicLabel(key))),
+    ...(routes.length > 0 && { [httpLabel]: routes.join(', ') }),
+  }
+}
+
+/** Clients need `https` for the route's URL. */
+function withoutOptions(route: string): string {
+  return splitWords(route)
+    .filter((word, at) => at === 0 || word.startsWith('https='))
+    .join(' ')
+}
+
+function isPublicLabel(key: string): boolean {
+  if (key === httpLabel || key === BackupLabel.repository) return false
+  return (
+    /^com\.docker\.(stack|swarm)\./.test(key) ||
+    findSetting(key) !== undefined ||
+    ownLabels.some(({ label }) => label === key)
+  )
+}

@@ -1,0 +1,78 @@
+import { StatusError } from '#base/errors.js'
+import type { RecentMap } from '#base/recent-map.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
+import { httpNetworkName } from '#model/http-network.js'
+import { stackLabel } from '#model/stack.js'
+import { coversStack, type Rights } from '#model/user.js'
+import { isPredefined } from '../networks/new-network.js'
+import type { LocatedTask } from '../remote/backend.js'
+import type { AccessBackend, OwnedKind, OwnedObjects, SharedKind } from './backend.js'
+
+export type Labels = Readonly<Record<string, string>> | null | undefined
+/** The execs that viewers and deployers have created through this manager, by their ids. */
+export type UserExecs = RecentMap<string, { user: string; taskId: string }>
+
+/** What one request of a viewer or deployer may see, and what the gate has found out about it. */
+export class Scope {
+  /** The task whose container the request's path names. */
+  task: LocatedTask | undefined
+  buildLimits: BuildLimits | undefined
+
+  constructor(
+    readonly user: string,
+    readonly rights: Rights,
+    private readonly access: AccessBackend,
+    private readonly execs: UserExecs,
+  ) {}
+
+  /** Whether the user may read variables, commands, labels and configs, all of which may hold passwords. */
+  get seesValues(): boolean {
+    return this.rights.role === 'deployer'
+  }
+
+  get seesAllStacks(): boolean {
+    return this.seesStack(undefined)
+  }
+
+  seesStack(stack: string | undefined): boolean {
+    return coversStack(this.rights, stack)
+  }
+
+  seesObject(object: OwnedObjects[keyof OwnedObjects]): boolean {
+    return this.seesStack(this.access.ownerOf(object))
+  }
+
+  /** Takes a full id or name. Only users of all stacks see what no longer exists. */
+  sees(kind: OwnedKind, ref = ''): boolean {
+    return this.seesAllStacks || this.access.listOwners(kind, ref).some((stack) => this.seesStack(stack))
+  }
+
+  seesShared(kind: SharedKind, name: string, labels: Labels): boolean {
+    return this.seesStack(labels?.[stackLabel]) || this.access.isGranted(this.rights.stacks, kind, name)
+  }
+
+  /** The networks that every swarm has are no secret. */
+  seesNetwork({ name, labels, ingress }: { name: string; labels: Labels; ingress: boolean }): boolean {
+    return ingress || name === httpNetworkName || isPredefined(name) || this.seesShared('network', name, labels)
+  }
+
+  /** Viewers see none, because an image has variables. */
+  seesImage(name: string): boolean {
+    return this.seesValues && ['own', 'granted'].includes(this.access.imageAccess(this.rights.stacks, name))
+  }
+
+  rememberExec(id: string): void {
+    if (this.task) this.execs.set(id, { user: this.user, taskId: this.task.task.id })
+  }
+
+  /** Undefined unless this user has created the exec. */
+  findTaskOfExec(id: string): string | undefined {
+    const exec = this.execs.get(id)
+    return exec?.user === this.user ? exec.taskId : undefined
+  }
+
+  /** `what` continues the sentence "user NAME may not". */
+  refusal(what: string): StatusError {
+    return new StatusError('forbidden', `user ${this.user} may not ${what}`)
+  }
+}

@@ -1,0 +1,94 @@
+import { strict as assert } from 'node:assert'
+import { Readable } from 'node:stream'
+import { seesContainer } from '#api/access/filters/containers.js'
+import { filterFindings, filterProblems } from '#api/access/filters/problems.js'
+import { filterVolumeStatuses } from '#api/access/filters/resources.js'
+import { filterTask } from '#api/access/filters/services.js'
+import { filterChanges } from '#api/access/filters/streams.js'
+import { Scope } from '#api/access/scope.js'
+import { RecentMap } from '#base/recent-map.js'
+import type { Finding } from '#model/doctor-report.js'
+import { problemCodes } from '#model/problem-codes.js'
+import type { ProblemJson, SubjectJson } from '#model/problem-json.js'
+import { fakeDeps } from '../../support/fake-backends.js'
+
+/** A viewer of the stack `shop`, which owns these ids and names. */
+function viewerOf(owned: string[]): Scope {
+  const access = {
+    ...fakeDeps().access,
+    listOwners: (_: string, ref: string) => [owned.includes(ref) ? 'shop' : 'bank'],
+  }
+  return new Scope('ann', { role: 'viewer', stacks: ['shop'] }, access, new RecentMap(1))
+}
+
+function problemOf(Code: string, Kind: SubjectJson['Kind'], ID: string, more?: Partial<ProblemJson>): ProblemJson {
+  const empty = { Remedy: '', Since: '', NodeID: '', CauseID: '' }
+  return {
+    ID: `${Code}/${ID}`,
+    Code,
+    Subject: { Kind, ID, Name: ID },
+    Level: 'problem',
+    Message: ID,
+    ...empty,
+    ...more,
+  }
+}
+
+describe("the filters of users' answers", () => {
+  it('keep the problems of nodes, without what those say of other stacks', () => {
+    const Problems = [
+      problemOf('node-down', 'node', 'h1'),
+      problemOf('port-taken', 'node', 'h2', { ID: 'port-taken/bank', Message: 'bank', Remedy: 'bank' }),
+      problemOf('service-down', 'service', 'web', { CauseID: 'service-down/bank' }),
+      ...(['service', 'stack', 'volume', 'route', 'alert'] as const).map((kind) =>
+        problemOf('service-down', kind, 'bank'),
+      ),
+    ]
+    const seen = filterProblems(viewerOf(['web']), {
+      Problems,
+      Restarts: [{ ServiceID: 'bank', Total: 1, LastAt: '' }],
+    })
+    assert.deepEqual(
+      seen.Problems.map(({ Message }) => Message),
+      ['h1', `h2: ${problemCodes['port-taken'].meaning} An admin sees the details.`, 'web'],
+    )
+    assert.doesNotMatch(JSON.stringify(seen), /bank/)
+  })
+
+  it("leave other stacks' sleeping services out of doctor's report", () => {
+    const asleep: Finding = {
+      Check: 'tasks',
+      Level: 'ok',
+      Message: 'every service runs as it should, or is asleep: bank',
+    }
+    assert.deepEqual(filterFindings(viewerOf([]), [asleep]), [])
+  })
+
+  it('keep the backup of a removed service while the user owns its secret', () => {
+    const statuses = ['key', 'other'].map((LastBackupSecret) => ({ Name: 'data', NodeID: '', LastBackupSecret }))
+    assert.deepEqual(filterVolumeStatuses(viewerOf(['key']), statuses), statuses.slice(0, 1))
+  })
+
+  it('do not take a container for a task by its labels alone', () => {
+    const id = 't'.repeat(25)
+    const labels = { 'com.docker.swarm.task.id': id }
+    assert.equal(seesContainer(viewerOf([id]), `/web.1.${id}`, labels), true)
+    assert.equal(seesContainer(viewerOf([id]), '/debug', labels), false)
+  })
+
+  it("cut the command of a hook from a task's error", () => {
+    const { Status } = filterTask(viewerOf([]), { Status: { Err: 'post_start hook "login hunter2" ended with 1' } })
+    assert.equal(Status?.Err, 'post_start hook failed')
+  })
+
+  it("report a watched service as removed when it leaves the user's stacks, and no removal of others", async () => {
+    const owned = ['web']
+    const lines = [{ Services: [{ ID: 'web' }, { ID: 'db' }] }, { Services: [{ ID: 'web' }], Removed: ['db'] }]
+    const seen: unknown[] = []
+    for await (const line of filterChanges(viewerOf(owned), Readable.from(lines))) {
+      seen.push(line)
+      owned.pop()
+    }
+    assert.deepEqual(seen, [{ Services: [{ ID: 'web' }] }, { Services: [], Removed: ['web'] }])
+  })
+})
