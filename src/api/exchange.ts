@@ -272,7 +272,12 @@ export class Exchange {
     this.hijacked = true
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
     this.response.statusCode = isUpgrade ? 101 : 200
-    socket.write(`HTTP/1.1 ${isUpgrade ? '101 UPGRADED' : '200 OK'}\r\n${lines.join('')}\r\n`)
+    const head = `HTTP/1.1 ${isUpgrade ? '101 UPGRADED' : '200 OK'}\r\n${lines.join('')}\r\n`
+    if (upgrade?.toLowerCase() === 'h2c') {
+      // Node.js aborts the process if HTTP/2 takes over a TLS socket on which a write is under way.
+      await new Promise((resolve) => socket.write(head, resolve))
+      if (socket.destroyed) throw new StatusError('cancelled', 'the client has closed the connection')
+    } else socket.write(head)
     return {
       input: socket,
       socket,
