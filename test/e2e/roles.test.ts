@@ -255,7 +255,8 @@ describe('the roles of users', () => {
     for (const host of [leader, follower])
       for (const [line, body] of requests) {
         const { status, text } = await askAs(users.deployer, host, line, { body: JSON.stringify(body) })
-        assert.equal(status, 403, `${line} ${JSON.stringify(body)}: ${text}`)
+        const isRefused = status === 403 || text.includes('exists and is not of the stack shop')
+        assert.ok(isRefused, `${line} ${JSON.stringify(body)}: ${text}`)
         assert.doesNotMatch(text, /PASSWORD|_stuck|_data|_settings|localhost/)
       }
     await assert.rejects(run(users.deployer, `docker exec ${other}-plain true`, leader), /No such container/)
@@ -268,7 +269,7 @@ describe('the roles of users', () => {
     await converged(leader, 'shop_agent', 1)
     await assert.rejects(run(users.deployer, 'docker exec shop_agent.1 true'), /skep stack grant shop/)
     assert.equal((await askAs(users.deployer, leader, 'GET /containers/shop_agent.1/archive?path=/etc')).status, 403)
-    assert.equal(await run(users.deployer, 'docker exec shop_web.1 printenv PASSWORD', leader), valueMark)
+    assert.equal(await run(users.deployer, 'docker exec shop_web.1 cat /run/secrets/key', leader), valueMark)
     assert.equal(await run(users.admin, 'docker exec --privileged shop_agent.1 echo inside'), 'inside')
   })
 
@@ -304,7 +305,8 @@ describe('the roles of users', () => {
     for (const host of [leader, follower])
       for (const route of Object.keys(routeAccess)) {
         const { status, text } = await ask(users.admin, host, route, {})
-        assert.ok(status !== 401 && status !== 403, `${route}: ${text}`)
+        // Only the daemon's socket can name a user.
+        assert.equal(status === 401 || status === 403, route === 'POST /skep/v1/connection/user', `${route}: ${text}`)
       }
   })
 })

@@ -41,7 +41,11 @@ function filterHostEvent(scope: Scope, event: EventMessage): EventMessage | unde
   const { ID = '', Attributes: all = {} } = event.Actor ?? {}
   if (event.Type !== 'container' || !seesContainer(scope, all['name'] ?? '', all)) return undefined
   const Attributes = { ...filterLabels(scope, all), ...pick(all, 'name', 'image', 'exitCode', 'signal') }
-  return { ...event, Action: (event.Action ?? '').replace(/^(exec_\w+):.*/s, '$1'), Actor: { ID, Attributes } }
+  return {
+    ...pick(event, 'Type', 'scope', 'time', 'timeNano'),
+    Action: (event.Action ?? '').replace(/^(exec_\w+):.*/s, '$1'),
+    Actor: { ID, Attributes },
+  }
 }
 
 /** An object that an admin moves to another stack is reported as removed. */
