@@ -1,4 +1,4 @@
-import type { Duplex } from 'node:stream'
+import { Duplex } from 'node:stream'
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from '@grpc/grpc-js'
 import type { Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
@@ -60,7 +60,7 @@ export class BuildKitServer implements Disposable {
         connection.once('close', resolve)
         // The API's sockets stay open if the client only stops sending. For HTTP/2 that is the end.
         connection.once('end', () => connection.destroy())
-        server.createConnectionInjector(ServerCredentials.createInsecure()).injectConnection(connection)
+        server.createConnectionInjector(ServerCredentials.createInsecure()).injectConnection(withoutAlpn(connection))
       })
     } finally {
       this.connections.delete(connection)
@@ -108,4 +108,20 @@ export class BuildKitServer implements Disposable {
     }
     return server
   }
+}
+
+/** Node.js refuses HTTP/2 on a TLS socket that has not agreed on it, as after `POST /grpc`. It accepts a plain stream. */
+function withoutAlpn(connection: Duplex): Duplex {
+  if (!('alpnProtocol' in connection) || connection.alpnProtocol === 'h2') return connection
+  const plain = new Duplex({
+    read: () => void connection.resume(),
+    write: (chunk: Buffer, _encoding, done) => void connection.write(chunk, done),
+    final: (done) => void connection.end(done),
+  })
+  plain.on('error', () => undefined).once('close', () => connection.destroy())
+  connection.once('close', () => plain.destroy())
+  connection.on('data', (chunk: Buffer) => {
+    if (!plain.push(chunk)) connection.pause()
+  })
+  return plain
 }
