@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { checkApiConfig } from '#model/api-port.js'
+import type { Actor } from '#model/actor.js'
 import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
@@ -35,7 +36,7 @@ export class ClusterControl {
     return clusterOf(this.deps.store.view())
   }
 
-  async update(version: number, given: ClusterSpec, rotate: TokenRotation): Promise<Cluster> {
+  async update(version: number, given: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster> {
     const before = this.get()
     // A manager of an older release passes a spec on without the fields that it does not know.
     const { cleanup = before.spec.cleanup } = given
@@ -63,6 +64,7 @@ export class ClusterControl {
         ...(apiCa && { apiCa }),
         unlockKeys: this.unlockKeys(cluster, spec, rotate.managerUnlockKey),
       }
+      tx.actor = actor
       tx.update('cluster', madeFrom(changed, version))
       if (spec.http) useRelease(tx, httpRoutesSince, httpSettingsFeature)
       useNewerHttpSettings(tx, cluster.spec.http, spec.http)

@@ -47,12 +47,12 @@ export function createControl(deps: ControlDeps): Control {
   const isHeld = (digest: string): boolean => deps.images.holdersOf(digest).length > 0
   const control: Control = {
     getCluster: async () => clusters.get(),
-    updateCluster: async (version, spec, rotate) => clusters.update(version, spec, rotate),
+    updateCluster: async (version, spec, rotate, actor) => clusters.update(version, spec, rotate, actor),
 
     listNodes: async () => nodes.list(),
     getNode: async (ref) => nodes.get(ref),
-    updateNode: async (id, version, spec) => nodes.update(id, version, spec),
-    removeNode: async (ref, force) => nodes.remove(ref, force),
+    updateNode: async (id, version, spec, actor) => nodes.update(id, version, spec, actor),
+    removeNode: async (ref, force, actor) => nodes.remove(ref, force, actor),
 
     listServices: async () => services.list(),
     getService: async (ref) => services.get(ref),

@@ -27,7 +27,7 @@ export function withFeatureChecks(control: Control, store: Store): Control {
   }
   return {
     ...control,
-    async updateCluster(version, spec, rotate) {
+    async updateCluster(version, spec, rotate, actor) {
       if (spec.http) checkManagersHave(store.view(), httpRoutesSince, httpSettingsFeature)
       const httpSetting = newerSettingOf(spec.http)
       if (httpSetting) checkManagersHave(store.view(), httpOptionsSince, httpSetting)
@@ -37,7 +37,7 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       if (spec.stackHistoryLimit !== undefined) checkManagersHave(store.view(), stacksSince, stacksFeature)
       if (spec.cleanup && spec.cleanup !== store.view().list('cluster')[0]?.spec.cleanup)
         checkManagersHave(store.view(), cleanupSince, cleanupSetting)
-      return control.updateCluster(version, spec, rotate)
+      return control.updateCluster(version, spec, rotate, actor)
     },
     async createUser(user, actor) {
       checkManagersHave(store.view(), usersSince, usersFeature)

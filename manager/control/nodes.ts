@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { invalid, StatusError } from '#base/errors.js'
+import type { Actor } from '#model/actor.js'
 import type { Cluster } from '#model/cluster.js'
 import { defaults } from '#model/defaults.js'
 import { Availability, NodeRole, NodeState, type Node, type NodeSpec } from '#model/node.js'
@@ -32,7 +33,7 @@ export class NodeControl {
    * Managers write to nodes too: status, certificate, part in the Raft group. An update is out of sequence only if the
    * spec has changed since `version`.
    */
-  async update(ref: string, version: number, spec: NodeSpec): Promise<Node> {
+  async update(ref: string, version: number, spec: NodeSpec, actor?: Actor): Promise<Node> {
     validateChoice('Role', spec.role, NodeRole)
     validateChoice('Availability', spec.availability, Availability)
     const { store } = this.deps
@@ -45,6 +46,7 @@ export class NodeControl {
           throw new StatusError('outOfSequence', 'update out of sequence')
         if (node.spec.role === NodeRole.manager && spec.role === NodeRole.worker) this.checkDemotion(tx, node)
         if (node.spec.role === NodeRole.worker && spec.role === NodeRole.manager) checkNodeMayManage(tx, node)
+        tx.actor = actor
         tx.update('node', { ...node, spec, specChangedAfter: node.meta.version })
         followAvailability(tx, this.deps, node, { ...node, spec })
         return must(tx.get('node', node.id), 'an updated node is there')
@@ -53,7 +55,7 @@ export class NodeControl {
     }
   }
 
-  async remove(ref: string, force: boolean): Promise<void> {
+  async remove(ref: string, force: boolean, actor?: Actor): Promise<void> {
     await this.deps.store.update((tx) => {
       const node = resolve(tx, 'node', ref)
       const manager = node.spec.role === NodeRole.manager
@@ -68,6 +70,7 @@ export class NodeControl {
           `node ${node.id} is not down and can't be removed: shut it down or let it leave the swarm first, or use force`,
         )
       }
+      tx.actor = actor
       this.orphanTasks(tx, node)
       this.refuseCertificate(tx, node)
       tx.remove('node', node.id)

@@ -1,4 +1,5 @@
 import type { Actor } from '#model/actor.js'
+import type { Cluster } from '#model/cluster.js'
 import type { ClusterEvent } from '#model/control.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { backupEventsOf } from '#model/data/backup-status.js'
@@ -8,6 +9,7 @@ import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { certificateEventsOf, failureEventsOf } from '#model/http-status.js'
+import type { Network } from '#model/network.js'
 import type { Node } from '#model/node.js'
 import { isOneOff } from '#model/one-off.js'
 import { withoutPrivateText } from '#model/problem-text.js'
@@ -19,6 +21,7 @@ import { problemEvents } from './problem-events.js'
 import type { StoreEvent, TableName } from '../store/store.js'
 
 export const tablesWithEvents: readonly TableName[] = [
+  'cluster',
   'node',
   'service',
   'network',
@@ -33,8 +36,9 @@ export const tablesWithEvents: readonly TableName[] = [
   'problem',
 ]
 
-export function hasEvents({ table }: StoreEvent): boolean {
-  return table !== 'task' && (tablesWithEvents as readonly string[]).includes(table)
+export function hasEvents(change: StoreEvent): boolean {
+  if (change.table === 'cluster') return changedSwarmSettings(change.old, change.object).length > 0
+  return change.table !== 'task' && (tablesWithEvents as readonly string[]).includes(change.table)
 }
 
 /** A change of the store as Docker's event stream shows it. `actor` has asked for the transaction. */
@@ -69,6 +73,10 @@ export function eventsOf(event: StoreEvent, nowMs: number, actor?: Actor): Clust
 /** The event for a change of one of Docker's objects, if it has one. `nowMs` is the time of a removal. */
 function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefined {
   switch (event.table) {
+    case 'cluster': {
+      const changed = changedSwarmSettings(event.old, event.object).join(',')
+      return changed === '' ? undefined : eventOf(event, 'daemon', 'swarm', nowMs, { subject: 'swarm', changed })
+    }
     case 'node':
       return eventOf(
         event,
@@ -95,7 +103,13 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'network':
       // Leases change with each address from an IPAM plugin.
       if (event.old && !deepEqual(event.old.leases, event.object.leases)) return undefined
-      return eventOf(event, event.table, event.object.spec.name, nowMs, {})
+      return eventOf(
+        event,
+        event.table,
+        event.object.spec.name,
+        nowMs,
+        event.old ? networkChange(event.old, event.object) : {},
+      )
     default:
       return undefined
   }
@@ -181,6 +195,11 @@ function nodeChange(old: Node, next: Node): Record<string, string> {
   }
 }
 
+/** A network outlives its removal until its last task has ended, so only this event can name who removed it. */
+function networkChange(old: Network, next: Network): Record<string, string> {
+  return next.pendingDelete && !old.pendingDelete ? change('state', 'active', 'removing') : {}
+}
+
 function serviceChange(old: Service, next: Service): Record<string, string> {
   const replicas = ({ spec: { mode } }: Service) => (mode.kind === 'replicated' ? String(mode.replicas) : '')
   const image = ({ spec }: Service) => spec.task.container?.image ?? ''
@@ -203,6 +222,12 @@ function changedSettings(old: ServiceSpec, next: ServiceSpec): string[] {
   ])
   if (next.mode.kind === 'replicated') names.delete('mode')
   return [...names].sort()
+}
+
+/** Only names, such as `http` and `joinTokens`. */
+function changedSwarmSettings(old: Cluster | undefined, next: Cluster): string[] {
+  const settingsOf = ({ spec, rootCa: { joinTokens }, unlockKeys }: Cluster) => ({ ...spec, joinTokens, unlockKeys })
+  return old ? changedFields(settingsOf(old), settingsOf(next)).sort() : []
 }
 
 /** These are compared by themselves, or are not settings. */

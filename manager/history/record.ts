@@ -3,7 +3,7 @@ import { historySince } from '#model/history.js'
 import { oneOffServiceId } from '#model/one-off.js'
 import { runsAtLeast } from '#model/release.js'
 import { stackLabel } from '#model/stack.js'
-import { eventsOf, tablesWithEvents } from './events.js'
+import { eventsOf, hasEvents, tablesWithEvents } from './events.js'
 import { managersBefore, useRelease, usesRelease } from '../store/releases.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
@@ -17,7 +17,7 @@ const textLengthMax = 2_000
  * changes, so no failure loses or repeats one, and they need no commit of their own.
  */
 export function* recordEvents(tx: Transaction): Steps {
-  const changes = tx.changesIn(tablesWithEvents)
+  const changes = tx.changesIn(tablesWithEvents).filter(hasEvents)
   if (changes.length === 0 || !canStoreEvents(tx)) return
   useRelease(tx, historySince, 'the history of events')
   // With the time in it, the number also grows after all earlier events have expired.

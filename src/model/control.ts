@@ -35,12 +35,12 @@ export interface TaskSelection {
  */
 export interface Control {
   getCluster(): Promise<Cluster>
-  updateCluster(version: number, spec: ClusterSpec, rotate: TokenRotation): Promise<Cluster>
+  updateCluster(version: number, spec: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster>
 
   listNodes(): Promise<Node[]>
   getNode(ref: string): Promise<Node>
-  updateNode(id: string, version: number, spec: NodeSpec): Promise<Node>
-  removeNode(ref: string, force: boolean): Promise<void>
+  updateNode(id: string, version: number, spec: NodeSpec, actor?: Actor): Promise<Node>
+  removeNode(ref: string, force: boolean, actor?: Actor): Promise<void>
 
   listServices(): Promise<Service[]>
   getService(ref: string): Promise<Service>

@@ -20,7 +20,7 @@ export function categoryOf({ table, action, attributes }: ClusterEvent): EventCa
   if (action === 'problem' || action === 'certificate') return action
   if (table === 'volume') return 'volume'
   if (attributes['decision'] !== undefined) return 'decision'
-  const details = Object.keys(attributes).filter((key) => key !== 'name')
+  const details = Object.keys(attributes).filter((key) => key !== 'name' && key !== 'stack')
   if (action === 'update' && details.length === 0) return 'routine'
   if (table !== 'node') return 'deployment'
   // To a new leader, each node is unknown until it has connected.

@@ -42,12 +42,12 @@ function nodeHandlers(swarm: SwarmBackend) {
     const control = swarm.control()
     const spec = await exchange.readJson(nodeSpec.fromJson)
     const node = await control.getNode(exchange.param('id'))
-    await control.updateNode(node.id, version, spec)
+    await control.updateNode(node.id, version, spec, exchange.actor)
     exchange.empty(200)
   }
 
   const remove: Handler = async (exchange) => {
-    await swarm.control().removeNode(exchange.param('id'), exchange.query.flag('force'))
+    await swarm.control().removeNode(exchange.param('id'), exchange.query.flag('force'), exchange.actor)
     exchange.empty(200)
   }
 

@@ -94,11 +94,12 @@ function swarmHandlers(swarm: SwarmBackend) {
     const control = swarm.control()
     const { spec: current } = await control.getCluster()
     const spec = await exchange.readJson((value, path) => clusterSpec.fromJson(value, path, current), current)
-    await control.updateCluster(version, spec, {
+    const rotate = {
       workerToken: query.flag('rotateWorkerToken'),
       managerToken: query.flag('rotateManagerToken'),
       managerUnlockKey: query.flag('rotateManagerUnlockKey'),
-    })
+    }
+    await control.updateCluster(version, spec, rotate, exchange.actor)
     exchange.empty(200)
   }
 

@@ -42,7 +42,7 @@ export function timelineEntryOf({ Type, Action, Actor, timeNano = 0 }: EventMess
     label: label.replace(/[_-]/g, ' '),
     tone: tones.find(([, pattern]) => pattern.test(label))?.[0] ?? 'idle',
     text,
-    by: actor.startsWith('loop:') ? 'the leader' : actor.replace(/^tls:/, ''),
+    by: actor.startsWith('loop:') ? 'the leader' : actor.replace(/^(user|tls):/, ''),
     ...(revision !== undefined && { revision: Number(revision) }),
   }
 }

@@ -9,12 +9,12 @@ const askTimeoutMs = 70_000
 export function controlClient(client: Client<ControlMethods>): Control {
   return {
     getCluster: () => client.getCluster({}),
-    updateCluster: (version, spec, rotate) => client.updateCluster({ version, spec, rotate }),
+    updateCluster: (version, spec, rotate, actor) => client.updateCluster({ version, spec, rotate }, { actor }),
 
     listNodes: () => all(client.listNodes({})),
     getNode: (ref) => client.getNode({ ref }),
-    updateNode: (id, version, spec) => client.updateNode({ id, version, spec }),
-    removeNode: (ref, force) => done(client.removeNode({ ref, force })),
+    updateNode: (id, version, spec, actor) => client.updateNode({ id, version, spec }, { actor }),
+    removeNode: (ref, force, actor) => done(client.removeNode({ ref, force }, { actor })),
 
     listServices: () => all(client.listServices({})),
     getService: (ref) => client.getService({ ref }),

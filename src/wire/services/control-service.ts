@@ -240,12 +240,12 @@ const partItemsMax = 100
 export function controlHandlers(control: Control): Handlers<ControlMethods> {
   return {
     getCluster: () => control.getCluster(),
-    updateCluster: ({ version, spec, rotate }) => control.updateCluster(version, spec, rotate),
+    updateCluster: ({ version, spec, rotate }, { actor }) => control.updateCluster(version, spec, rotate, actor),
 
     listNodes: () => parts(control.listNodes()),
     getNode: ({ ref }) => control.getNode(ref),
-    updateNode: ({ id, version, spec }) => control.updateNode(id, version, spec),
-    removeNode: ({ ref, force }) => done(control.removeNode(ref, force)),
+    updateNode: ({ id, version, spec }, { actor }) => control.updateNode(id, version, spec, actor),
+    removeNode: ({ ref, force }, { actor }) => done(control.removeNode(ref, force, actor)),
 
     listServices: () => parts(control.listServices()),
     getService: ({ ref }) => control.getService(ref),
