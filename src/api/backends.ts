@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { AccessBackend } from './access/backend.js'
+import type { AuditBackend } from './audit/backend.js'
 import type { BuildBackend } from './build/backend.js'
 import type { ContainersBackend } from './containers/backend.js'
 import type { EventsBackend } from './events/backend.js'
@@ -23,6 +24,7 @@ import type { StandbysBackend } from './volumes/standbys-backend.js'
 /** Everything that the API needs. The daemon adapts its engine and manager to these interfaces. */
 export interface Backends {
   access: AccessBackend
+  audit: Pick<AuditBackend, 'read'>
   containers: ContainersBackend
   exec: ExecBackend
   images: ImagesBackend

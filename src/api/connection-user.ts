@@ -84,7 +84,10 @@ export function userOf(socket: Duplex): ApiUser {
     const name = claimed.name()
     return name === undefined ? {} : { user: name }
   }
-  if (!(socket instanceof TLSSocket)) return usersOfManagers.get(socket) ?? {}
+  if (!(socket instanceof TLSSocket)) {
+    const { client: _client, isAudited: _isAudited, ...user } = usersOfManagers.get(socket) ?? {}
+    return user
+  }
   const certificates: string[] = []
   const own = socket.getPeerCertificate(true)
   // The chain of a root ends in itself, and an unverified client has an empty one.

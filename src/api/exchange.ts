@@ -3,6 +3,7 @@ import { PassThrough, Readable, type Duplex } from 'node:stream'
 import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
 import { invalid, StatusError } from '#base/errors.js'
 import type { Scope } from './access/scope.js'
+import { auditedClientOf, type AuditedRequest } from './audit/audited-request.js'
 import { discardedBytesMax, readJson } from './body.js'
 import { actorOn, rightsOn, userOf, usersOfManagers } from './connection-user.js'
 import type { Actor } from '#model/actor.js'
@@ -42,6 +43,7 @@ export class Exchange {
   plainErrors = false
   /** The gate sets it for viewers and deployers. */
   scope: Scope | undefined
+  audited: AuditedRequest | undefined
   private hijacked = false
   /** The review of the answer. Settles before anything is sent. */
   private reviewed: Promise<void> | undefined
@@ -75,8 +77,10 @@ export class Exchange {
     return this.request.method ?? 'GET'
   }
 
+  /** The client, as a manager presents it to the node to which it passes this request on. */
   get user(): ApiUser {
-    return userOf(this.request.socket)
+    const { socket } = this.request
+    return { ...userOf(socket), ...(this.audited && { client: auditedClientOf(socket), isAudited: true }) }
   }
 
   get actor(): Actor {
@@ -144,8 +148,11 @@ export class Exchange {
   }
 
   /** See `readJson`. */
-  readJson<T>(check: Check<T>, whenEmpty?: T): Promise<T> {
-    return readJson(this.body, { headers: this.headers, isReviewed: this.review !== undefined }, check, whenEmpty)
+  async readJson<T>(check: Check<T>, whenEmpty?: T): Promise<T> {
+    const options = { headers: this.headers, isReviewed: this.review !== undefined }
+    const body = await readJson(this.body, options, check, whenEmpty)
+    this.audited?.noteBody(body)
+    return body
   }
 
   json(status: number, value: unknown): void {

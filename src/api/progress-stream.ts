@@ -38,6 +38,7 @@ export async function withProgress(
   if (failure !== undefined) {
     if ((exchange.open && !errorsInStream) || exchange.signal.aborted) throw failure
     if (exchange.open) exchange.startStream('application/json', headers)
+    exchange.audited?.fail(failure)
     const message = messageOf(failure)
     await write({ error: message, errorDetail: { message, code: httpStatusOf(failure) } })
   }

@@ -1,11 +1,13 @@
 import findMyWay from 'find-my-way'
 import { invalid } from '#base/errors.js'
+import { actionOf, type AuditedAction } from './audit/actions.js'
 import type { Handler, Method, Route } from './route.js'
 
 export interface Match {
   handle: Handler
   takesConnection: boolean
   asksForBody: boolean
+  action: AuditedAction
   params: Record<string, string | undefined>
 }
 
@@ -22,12 +24,12 @@ const slashedNames: readonly { prefix: string; suffixes: readonly string[] }[] =
 /** Finds the handler for a path without a version. */
 export class Router {
   private readonly tree = findMyWay({ maxParamLength: 4096, ignoreTrailingSlash: true })
-  private readonly routes = new Map<string, Route>()
+  private readonly routes = new Map<string, Route & Pick<Match, 'action'>>()
 
   constructor(routes: readonly Route[]) {
     for (const route of routes) {
       const { method, path } = route
-      this.routes.set(`${method} ${path}`, route)
+      this.routes.set(`${method} ${path}`, { ...route, action: actionOf(route) })
       this.tree.on(method, path, () => undefined, { method, path })
     }
   }
@@ -44,8 +46,8 @@ export class Router {
     const store = found.store as { method: Method; path: string }
     const route = this.routes.get(`${store.method} ${store.path}`)
     if (!route) return undefined
-    const { handle, takesConnection = false, asksForBody = false } = route
-    return { handle, takesConnection, asksForBody, params: found.params }
+    const { handle, action, takesConnection = false, asksForBody = false } = route
+    return { handle, action, takesConnection, asksForBody, params: found.params }
   }
 }
 

@@ -1,5 +1,6 @@
 import { withAccessChecks } from './access/gate.js'
 import { alertRoutes } from './alerts/handlers.js'
+import { auditRoutes } from './audit/handlers.js'
 import type { ApiDeps } from './backends.js'
 import { buildRoutes } from './build/handlers.js'
 import { changeRoutes } from './changes/handlers.js'
@@ -38,6 +39,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
   const routes = [
     ...systemRoutes(deps),
     ...eventRoutes(deps),
+    ...auditRoutes(deps),
     ...withTaskRoutes(
       withStartWaits([...containerRoutes(deps), ...execRoutes(deps), ...connectionRoutes(deps)], deps),
       deps,

@@ -14,6 +14,7 @@ import { StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.
 import type { Logger } from '#base/log.js'
 import type { ApiUser } from '#model/api-user.js'
 import { headErrorHeader } from '#model/engine-api/extensions.js'
+import { AuditedRequest, auditRefusedGrpc, type AuditDeps } from './audit/audited-request.js'
 import { isUserConnection, usersOfManagers } from './connection-user.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
@@ -55,6 +56,7 @@ interface ApiServerOptions {
   grpc?: (connection: Duplex) => Promise<void>
   /** Reviews requests and answers. */
   reviewer?: Reviewer
+  audit?: AuditDeps
 }
 
 /** How long a client may keep its side of a finished hijacked connection open. */
@@ -253,6 +255,7 @@ export class ApiServer {
       if (reviewer?.isActive) await reviewer.request(grpcRequest(socket))
       await serve(socket)
     } catch (err) {
+      if (this.options.audit) auditRefusedGrpc(this.options.audit, socket, err)
       this.options.logger.debug('cannot serve gRPC on a connection', { err })
     } finally {
       socket.destroy()
@@ -322,10 +325,17 @@ export class ApiServer {
     const [path, search] = splitQuery(request.url ?? '/')
     let exchange: Exchange | undefined
     let review: Review | undefined
+    let audited: AuditedRequest | undefined
     try {
-      if (admitted) await admitted
+      if (admitted)
+        await admitted.catch((thrown: unknown) => {
+          audited = this.follow(request, this.routeOf(request), search)
+          throw thrown
+        })
       const asked = splitVersion(path, this.options.apiVersionMin)
       const match = this.router.find(method, asked.path)
+      audited = this.follow(request, match, search)
+      audited?.begin()
       let transport = given
       if (reviewer?.isActive && match) ({ review, transport } = await Review.begin(reviewer, request, given))
       const make = (params: Record<string, string | undefined>) =>
@@ -342,18 +352,30 @@ export class ApiServer {
           review,
         )
       exchange = make(match?.params ?? {})
+      exchange.audited = audited
       if (!match) throw notFound('page not found')
       await match.handle(exchange)
       await exchange.waitForReview()
     } catch (thrown) {
+      audited?.fail(thrown)
       // After a refusal, nothing was sent.
       if (review?.refused) await exchange?.waitForReview().catch(() => undefined)
       await this.answerError(thrown, exchange, response, `${method} ${path}`, review)
     } finally {
       this.aborts.delete(abort)
+      audited?.end(response.statusCode)
       const elapsedMs = Math.round(this.options.clock.monotonicMs() - startedMs)
       this.options.logger.debug(`${method} ${path}`, { status: response.statusCode, elapsedMs })
     }
+  }
+
+  private follow({ socket }: IncomingMessage, match: Match | undefined, search: string): AuditedRequest | undefined {
+    const { audit } = this.options
+    return (
+      audit &&
+      match &&
+      new AuditedRequest(audit, { connection: socket, action: match.action, params: match.params, search })
+    )
   }
 
   private async answerError(

@@ -173,7 +173,7 @@ function requireSupported(request: buildkit.control.SolveRequest): void {
   requireCaches(request.cache?.exports ?? [])
 }
 
-function exportersOf({
+export function exportersOf({
   exporters,
   exporterDeprecated,
   exporterAttrsDeprecated,

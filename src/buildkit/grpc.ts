@@ -222,5 +222,5 @@ function failure(
   const metadata = new Metadata()
   const source = sourceDetails(thrown, code, details)
   if (source) metadata.set('grpc-status-details-bin', source)
-  return Object.assign(new Error(details), { code, details, metadata })
+  return Object.assign(new Error(details, { cause: thrown }), { code, details, metadata })
 }

@@ -5,6 +5,7 @@ import { StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
+import { withAudit, type BeginAudit, type BuildAction } from './audited-calls.js'
 import type { BuildKitBackend } from './backend.js'
 import { contentProcedures } from './content-service.js'
 import { controlProcedures } from './control.js'
@@ -31,6 +32,7 @@ export interface BuildKitDeps {
   version: string
   /** See `Admission`. */
   admit: (connection: Duplex, path: string) => Promise<BuildUser | undefined>
+  audit?: (connection: Duplex, action: BuildAction) => ReturnType<BeginAudit>
 }
 
 /**
@@ -93,7 +95,7 @@ export class BuildKitServer implements Disposable {
 
   /** The library does not tell a call its connection, and so its user. So each connection gets a server of its own. */
   private createServer(connection: Duplex): Server {
-    const { log, admit } = this.deps
+    const { log, admit, audit } = this.deps
     // Failures arrive as errors, so the library need not write to standard error.
     setLogVerbosity(logVerbosity.NONE)
     const server = new Server({
@@ -104,7 +106,8 @@ export class BuildKitServer implements Disposable {
     })
     for (const procedure of this.listProcedures()) {
       const handler = admitting(procedure, (path) => admit(connection, path), log)
-      server.register(procedure.path, handler, identity, identity, procedure.kind)
+      const audited = audit ? withAudit(procedure.path, handler, (action) => audit(connection, action)) : handler
+      server.register(procedure.path, audited, identity, identity, procedure.kind)
     }
     return server
   }

@@ -24,6 +24,7 @@ const nouns: Readonly<Record<string, () => Promise<Noun>>> = {
 
 /** Verbs with a module of their own. */
 const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
+  audit: async () => (await import('./commands/system/audit.js')).audit,
   dashboard: async () => (await import('./commands/system/dashboard.js')).dashboard,
   exec: async () => topLevelVerb('container', (await import('./commands/container/exec.js')).exec),
   images: async () => topLevelVerb('image', (await import('./commands/image/ls.js')).ls),

@@ -16,6 +16,7 @@ import { service } from './commands/service/noun.js'
 import { portForward } from './commands/service/port-forward.js'
 import { stack } from './commands/stack/noun.js'
 import { swarm } from './commands/swarm/noun.js'
+import { audit } from './commands/system/audit.js'
 import { dashboard } from './commands/system/dashboard.js'
 import { inspect } from './commands/system/inspect.js'
 import { system } from './commands/system/noun.js'
@@ -30,6 +31,7 @@ const management: Noun[] = [builder, compose, container, context, image, network
 const cluster: Noun[] = [alert, config, http, node, secret, service, stack, swarm, user]
 const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
+  audit,
   dashboard,
   inspect,
   login,

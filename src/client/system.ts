@@ -1,3 +1,4 @@
+import type { AuditLine, AuditQuery } from '#model/audit-json.js'
 import type { DoctorReport } from '#model/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { AuthConfig, BuildCache, ImageSummary } from '#model/engine-api/image.js'
@@ -74,6 +75,12 @@ export class SystemClient {
         ...(signal && { signal }),
       }),
     )
+  }
+
+  /** Not in Docker's API: the audit log of the daemon's own host, not sorted. */
+  async audit({ sinceMs, ...others }: AuditQuery = {}, signal?: AbortSignal): Promise<AsyncIterable<AuditLine>> {
+    const query = { ...others, since: sinceMs === undefined ? undefined : (sinceMs / 1000).toFixed(3) }
+    return jsonLines(await this.client.send('GET', '/skep/v1/audit', { query, ...(signal && { signal }) }))
   }
 
   login(credentials: AuthConfig): Promise<{ Status?: string; IdentityToken?: string }> {

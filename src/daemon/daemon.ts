@@ -6,6 +6,7 @@ import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
+import { beginBuildCall } from '#api/audit/audited-request.js'
 import type { Backends } from '#api/backends.js'
 import { admitBuildKitCall } from '#api/access/gate.js'
 import { apiRoutes } from '#api/routes.js'
@@ -28,6 +29,8 @@ import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { accessBackend } from './backends/access.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
+import { AuditLog } from './audit/audit-log.js'
+import { objectFinder } from './audit/find-object.js'
 import { AuthorizationPlugins } from './authorization.js'
 import { DaemonBackupSchedules } from './backends/backup-schedules.js'
 import { backupsBackend, openBackups } from './backends/backups.js'
@@ -259,7 +262,17 @@ export async function startDaemon(
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
       }),
     )
+    const audit = scope.use(
+      await AuditLog.open({ folder: join(dataRoot, 'audit'), clock, log: log.child({ part: 'audit' }) }),
+    )
+    const auditDeps = {
+      log: audit,
+      findObject: objectFinder(parts, swarm),
+      mintId: () => ids.hexId().slice(0, 16),
+      clock,
+    }
     const doctor = new Doctor({
+      audit,
       config,
       parts,
       tools,
@@ -288,6 +301,7 @@ export async function startDaemon(
     const buildkit = new BuildKitServer({
       admit: (connection, path) => admitBuildKitCall(access, connection, path),
       backend: builds,
+      audit: (connection, action) => beginBuildCall(auditDeps, connection, action),
       clock,
       ids,
       db: parts.db,
@@ -298,6 +312,7 @@ export async function startDaemon(
     parts.engine.context.isNeeded = isOfLiveTask
     const backends: Backends = {
       access,
+      audit,
       containers: parts.engine,
       exec: parts.engine.execs,
       images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
@@ -334,6 +349,7 @@ export async function startDaemon(
       remote: remoteBackend(swarm, parts.engine, clock),
     }
     const server = new ApiServer({
+      audit: auditDeps,
       reviewer: authorization,
       routes: apiRoutes({ ...backends, clock, randomName: () => generateName(rng, () => false) }),
       logger: log.child({ part: 'api' }),

@@ -222,6 +222,12 @@ export const problemCodes = {
     meaning: "The data directory's file system is read-only, or gives I/O errors.",
     remedy: '"dmesg" shows the cause: drain the node, then repair or replace its disk',
   },
+  'audit-failed': {
+    section: 'host',
+    check: 'audit log',
+    meaning: 'A node cannot write its audit log, and serves requests without recording them.',
+    remedy: 'free or repair the disk of the data directory',
+  },
   'program-missing': {
     section: 'host',
     check: 'programs',

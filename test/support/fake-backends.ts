@@ -572,6 +572,7 @@ export function fakeDeps(): FakeDeps {
       readLog: noState,
       trace: noState,
     },
+    audit: { read: async function* () {} },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
     users: { openSession: noState, listAddresses: () => [] },

@@ -104,6 +104,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
       // Before the first line, an error has a status, which has no place for an excerpt. Later it is the last line.
       if ((exchange.open && excerpt === undefined) || signal.aborted) throw thrown
       if (exchange.open) exchange.startStream('application/json')
+      exchange.audited?.fail(thrown)
       const message = trace ? solveMessageOf(thrown) : messageOf(thrown)
       if (trace) await sendAll(trace.end(message))
       const code = failedCommand(thrown)?.exitCode

@@ -10,7 +10,9 @@ import { joinStreams, type Framing } from './join-streams.js'
 export function connectionRoutes({ remote }: Pick<ApiDeps, 'remote'>): Route[] {
   const connectNode: Handler = async (exchange) => {
     if (exchange.isFromManager) throw invalid('a request that came through a manager cannot go on to another node')
-    await serveConnection(exchange, await remote.connectNode(exchange.param('id'), exchange.user), 'raw')
+    // This daemon does not see the requests on the connection, so the node has to record them.
+    const { isAudited: _, ...user } = exchange.user
+    await serveConnection(exchange, await remote.connectNode(exchange.param('id'), user), 'raw')
   }
 
   const connectPort: Handler = async (exchange) => {

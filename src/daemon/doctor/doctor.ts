@@ -14,6 +14,7 @@ import { examineNode, type NodeAnswer, type NodeAnswers } from '#manager/monitor
 import { runSteps } from '#manager/store/steps.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { resolveHostName } from '#sys/host-lookup.js'
+import type { AuditLog } from '../audit/audit-log.js'
 import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
@@ -37,6 +38,7 @@ interface DoctorDeps {
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
+  audit: Pick<AuditLog, 'problem'>
   proxy: Pick<NodeProxy, 'problem'>
   users: { readonly portFailure: string | undefined }
   clock: Clock
@@ -130,6 +132,8 @@ export class Doctor {
       ...backupFindings(this.deps.schedules.listHere(except)),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),
     ]
+    const auditProblem = this.deps.audit.problem
+    if (auditProblem !== undefined) findings.push(withCode('audit-failed', problem('audit log', auditProblem)))
     const proxyProblem = except ? undefined : this.deps.proxy.problem
     if (proxyProblem !== undefined)
       findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem, Code: 'proxy-failed' })

@@ -57,6 +57,7 @@ async function measureDisk(host: LabHost): Promise<Reading[]> {
   const snapshots = take(/\/raft\/snap/)
   const keptLogs = take(/\/task-logs\/[^/]+$/)
   const keptLogFiles = take(/\/task-logs\//)
+  const audit = take(/^\/data\/audit\//)
   const logs = take(/\.log(\.\d+)?$/)
   const data = take(/^\/data/)
   const run = take(/^\/exec/)
@@ -66,6 +67,7 @@ async function measureDisk(host: LabHost): Promise<Reading[]> {
     { name: 'Raft snapshots kB', value: snapshots.kb, tolerance: 0, max: snapshotsKbMax },
     { name: 'logs of removed tasks', value: keptLogs.count, tolerance: 0, max: keptLogsMax },
     { name: 'logs of removed tasks kB', value: keptLogFiles.kb, tolerance: 0, max: keptLogsMax * 16 },
+    { name: 'audit log MB', value: audit.kb / 1024, tolerance: 0, max: 42 },
     { name: 'container logs kB', value: logs.kb, tolerance: 128 },
     { name: 'data directory kB', value: data.kb, tolerance: 1024 },
     { name: 'data directory files', value: data.count, tolerance: 100 },

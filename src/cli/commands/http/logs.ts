@@ -1,12 +1,12 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { momentMs, parseMoment } from '#base/moment.js'
 import { shortId } from '#base/short-id.js'
 import type { HttpLogQuery } from '#model/http-log.js'
 import { parseRouteAddress, routeAddress } from '#model/http-route.js'
 import type { HttpRouteStatus } from '#model/http-status.js'
 import { verb } from '../../command.js'
 import { inspectFormatHelp, printOne } from '../../formatter.js'
+import { parseTime } from '../../options/time.js'
 import { logFlags } from '../../service-logs/flags.js'
 import { mergeNodeLogs, type NodeLogEntry } from './node-logs.js'
 
@@ -41,13 +41,6 @@ export const logs = verb({
     })
   },
 })
-
-function parseTime(name: string, text: string | undefined, nowMs: number): number | undefined {
-  if (text === undefined) return undefined
-  const moment = parseMoment(text, nowMs)
-  if (!moment) throw invalid(`invalid value for --${name}: "${text}" is neither a time nor a duration such as 42m`)
-  return momentMs(moment)
-}
 
 function parseTail(text = 'all'): number | undefined {
   if (text === 'all' || /^-\d+$/.test(text)) return undefined

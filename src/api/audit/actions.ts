@@ -1,0 +1,90 @@
+import type { Route } from '../route.js'
+
+/** How the audit log treats the requests of a route. */
+export interface AuditedAction {
+  /** Such as `service update`. Its first word is the kind of the object. */
+  name: string
+  /** If false, only refusals are recorded. */
+  isAlwaysRecorded: boolean
+}
+
+/** These change nothing, or are a step of a request that has its own entry. Any other POST, PUT or DELETE is recorded. */
+export const unrecordedWrites: ReadonlySet<string> = new Set([
+  'POST /auth',
+  'POST /session',
+  'POST /grpc',
+  'POST /containers/:id/wait',
+  'POST /containers/:id/resize',
+  'POST /exec/:id/start',
+  'POST /exec/:id/resize',
+  'POST /skep/v1/plan',
+  'POST /skep/v1/distribution',
+  'POST /skep/v1/images/:name/scan',
+  'POST /skep/v1/images/:name/verify',
+  'POST /skep/v1/swarm/backup/verify',
+  'POST /skep/v1/one-offs/:id/renew',
+  'POST /skep/v1/nodes/:id/connect',
+  'POST /skep/v1/connection/user',
+])
+
+/** These copy files or keys out, or reach into a container. */
+export const recordedReads: ReadonlySet<string> = new Set([
+  'GET /containers/:id/archive',
+  'GET /containers/:id/export',
+  'GET /containers/:id/attach/ws',
+  'GET /images/get',
+  'GET /images/:name/get',
+  'GET /swarm/unlockkey',
+  'GET /skep/v1/volumes/:name/export',
+])
+
+/** The routes whose paths do not give the words that users know from the commands. */
+export const actionNames: Readonly<Record<string, string>> = {
+  'GET /_ping': 'system ping',
+  'HEAD /_ping': 'system ping',
+  'HEAD /containers/:id/archive': 'container cp',
+  'GET /containers/:id/archive': 'container cp from',
+  'PUT /containers/:id/archive': 'container cp to',
+  'GET /containers/:id/attach/ws': 'container attach',
+  'POST /skep/v1/containers/:id/connect': 'container port-forward',
+  'POST /commit': 'container commit',
+  'POST /auth': 'registry login',
+  'POST /build': 'image build',
+  'POST /session': 'build session',
+  'POST /grpc': 'build connect',
+  'POST /images/create': 'image pull',
+  'GET /images/get': 'image save',
+  'GET /images/:name/get': 'image save',
+  'POST /skep/v1/images/:name/signatures': 'image sign',
+  'POST /skep/v1/grants': 'stack grant',
+  'POST /skep/v1/plan': 'stack plan',
+  'POST /skep/v1/apply': 'stack deploy',
+  'POST /skep/v1/services/:id/one-off': 'service run',
+  'POST /skep/v1/secrets/:id/content': 'secret update',
+  'POST /skep/v1/configs/:id/content': 'config update',
+  'POST /skep/v1/alerts/channels': 'alert add',
+  'DELETE /skep/v1/alerts/channels/:name': 'alert rm',
+  'POST /skep/v1/alerts/channels/:name/test': 'alert test',
+  'POST /skep/v1/alerts/silences': 'alert silence',
+  'POST /skep/v1/users/:name/invitations': 'user invite',
+}
+
+export function actionOf({ method, path }: Pick<Route, 'method' | 'path'>): AuditedAction {
+  const key = `${method} ${path}`
+  const isRead = method === 'GET' || method === 'HEAD'
+  return {
+    name: actionNames[key] ?? nameFromPath(method, path),
+    isAlwaysRecorded: isRead ? recordedReads.has(key) : !unrecordedWrites.has(key),
+  }
+}
+
+/** `POST /services/:id/update` is `service update`, and `DELETE /services/:id` is `service rm`. */
+function nameFromPath(method: string, path: string): string {
+  const parts = path.replace(/^(\/skep\/v1)?\//, '').split('/')
+  const [noun = '', ...verbs] = parts.filter((part) => !part.startsWith(':') && part !== 'json')
+  const isOfOne = path.includes(':') || !noun.endsWith('s')
+  if (method === 'DELETE') verbs.push('rm')
+  else if (verbs.length === 0 && method === 'GET') verbs.push(isOfOne ? 'inspect' : 'ls')
+  else if (verbs.length === 0) verbs.push(isOfOne ? 'update' : 'create')
+  return [noun.replace(/s$/, ''), ...verbs].join(' ')
+}

@@ -1,0 +1,142 @@
+import type { Duplex } from 'node:stream'
+import { TLSSocket } from 'node:tls'
+import type { Clock } from '#base/clock.js'
+import type { BuildAction } from '#buildkit/audited-calls.js'
+import type { Actor } from '#model/actor.js'
+import type { AuditedClient } from '#model/api-user.js'
+import type { AuditEntry } from '#model/audit-json.js'
+import { actorOn, originOf, usersOfManagers } from '../connection-user.js'
+import { httpStatusOf } from '../error-status.js'
+import { actionOf, type AuditedAction } from './actions.js'
+import type { AuditBackend, FindObject } from './backend.js'
+import { subjectOfUrl, withBody, type Subject } from './subject.js'
+
+export interface AuditDeps {
+  log: AuditBackend
+  findObject: FindObject
+  mintId(): string
+  clock: Clock
+}
+
+interface AuditedCall {
+  connection: Duplex
+  action: AuditedAction
+  params: Readonly<Record<string, string | undefined>>
+  /** The query of the URL. */
+  search: string
+}
+
+/** Clients choose the names. */
+const textLengthMax = 256
+
+/** Follows one request, and writes its entry if it deserves one. */
+export class AuditedRequest {
+  private entry: AuditEntry | undefined
+  private body: unknown
+  private errorStatus: number | undefined
+  private isAuthenticated = false
+  private readonly isAlwaysRecorded: boolean
+
+  constructor(
+    private readonly deps: AuditDeps,
+    private readonly call: AuditedCall,
+  ) {
+    this.isAlwaysRecorded = call.action.isAlwaysRecorded && !usersOfManagers.get(call.connection)?.isAudited
+  }
+
+  /** The client has been let in, so from now on the request can have an effect. */
+  begin(): void {
+    this.isAuthenticated = true
+    if (this.isAlwaysRecorded) this.deps.log.begin((this.entry = this.createEntry()))
+  }
+
+  noteBody(body: unknown): void {
+    this.body = body
+    if (this.entry) this.deps.log.begin((this.entry = { ...this.entry, ...shorten(withBody(this.entry, body)) }))
+  }
+
+  /** Also for an error that is the last line of a stream, whose status was 200. */
+  fail(thrown: unknown): void {
+    this.errorStatus ??= httpStatusOf(thrown)
+  }
+
+  end(answeredStatus = 200): void {
+    // Clients end `attach` and `port-forward` by closing their connection.
+    const isDetached = answeredStatus === 101 && this.errorStatus === 499
+    const status = isDetached ? answeredStatus : (this.errorStatus ?? answeredStatus)
+    // The rate limit for unknown keys, which answers 429, must spare the disk too.
+    if (!this.isAuthenticated && (status === 429 || isProbe(this.call))) return
+    const isRefused = !this.isAuthenticated || status === 401 || status === 403
+    if (!this.entry && (!isRefused || usersOfManagers.get(this.call.connection)?.isAudited)) return
+    const entry = { ...(this.entry ?? this.createEntry()), EndedAt: this.readTime() }
+    // A valid invitation proves who the client is.
+    if (entry.Action === 'invitation redeem' && status < 400) entry.User = entry.Object
+    if (status < 400) return this.deps.log.end({ ...entry, Result: 'ok' }, 'changes')
+    // A request that its client gave up (499), or that failed in the daemon, may have taken effect.
+    const mayHaveEffect = !isRefused && status >= 499 && entry.User !== 'unknown'
+    this.deps.log.end(
+      { ...entry, Result: isRefused ? 'refused' : 'failed', Status: status },
+      mayHaveEffect ? 'changes' : 'refusals',
+    )
+  }
+
+  private createEntry(): AuditEntry {
+    const { connection, action, params, search } = this.call
+    const { user, from } = auditedClientOf(connection)
+    return {
+      ID: this.deps.mintId(),
+      Time: this.readTime(),
+      User: cut(user),
+      From: cut(from),
+      ...shorten(
+        withBody(subjectOfUrl(action.name, params, new URLSearchParams(search), this.deps.findObject), this.body),
+      ),
+      Result: 'running',
+    }
+  }
+
+  private readTime(): string {
+    return new Date(this.deps.clock.nowMs()).toISOString()
+  }
+}
+
+/** Follows a call of BuildKit's API, on a connection that has been let in. */
+export function beginBuildCall(deps: AuditDeps, connection: Duplex, action: BuildAction): AuditedRequest {
+  const audited = new AuditedRequest(deps, { connection, action, params: { name: action.object }, search: '' })
+  audited.begin()
+  return audited
+}
+
+/** Records that a connection which began with HTTP/2 was not let in. */
+export function auditRefusedGrpc(deps: AuditDeps, connection: Duplex, thrown: unknown): void {
+  const action = actionOf({ method: 'POST', path: '/grpc' })
+  const audited = new AuditedRequest(deps, { connection, action, params: {}, search: '' })
+  audited.fail(thrown)
+  audited.end()
+}
+
+/** The client of a connection, also behind a manager that has opened it. */
+export function auditedClientOf(connection: Duplex): AuditedClient {
+  const behindManager = usersOfManagers.get(connection)
+  if (!behindManager) return { user: nameOf(actorOn(connection)), from: originOf(connection) }
+  // A manager of an older release tells only the name in a certificate.
+  const { client, user } = behindManager
+  return client ?? { user: user === undefined ? 'unknown' : `tls:${user}`, from: 'manager' }
+}
+
+/** Before it has a key, `skep context join` asks for `whoami` to find a manager that answers. */
+function isProbe({ action, connection }: AuditedCall): boolean {
+  return action.name === 'whoami inspect' && connection instanceof TLSSocket && !connection.getPeerX509Certificate()
+}
+
+function nameOf(actor: Actor): string {
+  if (actor.kind === 'user') return actor.name
+  return 'name' in actor ? `${actor.kind}:${actor.name}` : actor.kind
+}
+
+function shorten({ Action, Object: name, Stack }: Subject): Subject {
+  // By mistake, the name of an image can be a URL with a password.
+  return { Action, Object: cut(name.slice(0, 16 * textLengthMax).replace(/:\/\/[^/]*@/g, '://')), Stack: cut(Stack) }
+}
+
+const cut = (text: string): string => (text.length > textLengthMax ? `${text.slice(0, textLengthMax)}…` : text)

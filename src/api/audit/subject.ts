@@ -1,0 +1,77 @@
+/** All that the audit log takes from a request: the names of things, and never other values. */
+import type { AuditEntry } from '#model/audit-json.js'
+import { stackLabel } from '#model/stack.js'
+import type { FindObject } from './backend.js'
+
+export type Subject = Pick<AuditEntry, 'Action' | 'Object' | 'Stack'>
+
+/** The query parameters that name the object of a route without one in its path. */
+const namingParameters = ['container', 'name', 'names', 't', 'fromImage', 'repo', 'service']
+
+/** The query parameter that completes the object of an action. */
+const detailParameters: Readonly<Record<string, string>> = {
+  'container cp': 'path',
+  'container cp from': 'path',
+  'container cp to': 'path',
+  'container port-forward': 'port',
+  'image pull': 'tag',
+  'image push': 'tag',
+}
+
+/** Call it before the request is served, which may remove its object. */
+export function subjectOfUrl(
+  action: string,
+  params: Readonly<Record<string, string | undefined>>,
+  query: URLSearchParams,
+  findObject: FindObject,
+): Subject {
+  const [kind = '', verb] = action.split(' ')
+  const ref = Object.values(params)[0] ?? namingParameters.map((name) => query.getAll(name).join()).find(Boolean) ?? ''
+  const found = ref === '' || verb === 'create' ? undefined : findObject(kind, ref)
+  const detail = detailParameters[action]
+  const name = joinWithColon(found?.name ?? ref, detail && query.get(detail))
+  const subject = { Action: action, Object: name, Stack: kind === 'stack' ? ref : (found?.stack ?? '') }
+  if (action === 'service update' && query.get('rollback') === 'previous') subject.Action = 'service rollback'
+  if (action === 'image pull' && query.get('fromSrc')) subject.Action = 'image import'
+  if (action === 'image tag') subject.Object += ` as ${joinWithColon(query.get('repo') ?? '', query.get('tag'))}`
+  if (action === 'container rename') subject.Object += ` to ${query.get('name')}`
+  return subject
+}
+
+/** Adds what only the decoded body says. That is a spec of the model, or has the fields of the Engine API. */
+export function withBody(subject: Subject, body: unknown): Subject {
+  const { Action: action } = subject
+  if (action === 'stack deploy' || action === 'stack plan') {
+    const stack = textOf(fieldOf(body, 'stack'))
+    const isRollback = action === 'stack deploy' && fieldOf(body, 'rollbackTo') !== undefined
+    return { Action: isRollback ? 'stack rollback' : action, Object: stack || listChanged(body), Stack: stack }
+  }
+  if (action === 'stack grant') {
+    const stack = textOf(fieldOf(body, 'Stack'))
+    const isRevocation = fieldOf(body, 'Remove') !== undefined && !fieldOf(fieldOf(body, 'Add'), 'length')
+    return { Action: isRevocation ? 'stack revoke' : action, Object: stack, Stack: stack }
+  }
+  const labels = action.endsWith(' create') ? (fieldOf(body, 'labels') ?? fieldOf(body, 'Labels')) : undefined
+  const name = textOf(fieldOf(body, 'name') ?? fieldOf(body, 'Name'))
+  const image = textOf(fieldOf(body, 'Image'))
+  return {
+    Action: action,
+    Object: subject.Object || name || (image && `from ${image}`),
+    Stack: subject.Stack || textOf(fieldOf(labels, stackLabel)),
+  }
+}
+
+/** The objects of a deployment that names no stack. */
+function listChanged(body: unknown): string {
+  return ['services', 'removedServices', 'rolledBackServices', 'networks', 'secrets', 'configs']
+    .flatMap((list) => fieldOf(body, list) ?? [])
+    .map((item) => textOf(fieldOf(item, 'name') ?? fieldOf(item, 'Name') ?? item))
+    .join()
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
+const joinWithColon = (name: string, detail: string | null | undefined): string => (detail ? `${name}:${detail}` : name)

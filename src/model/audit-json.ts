@@ -1,0 +1,35 @@
+/** The first release whose nodes keep an audit log. */
+export const auditSince = '0.3.0'
+
+/** `interrupted`: the daemon stopped during the request, which may or may not have taken effect. */
+export type AuditResult = 'ok' | 'refused' | 'failed' | 'running' | 'interrupted'
+
+/** One request. It has no error message, because those can quote what was sent. */
+export interface AuditEntry {
+  ID: string
+  /** When the request arrived, in RFC 3339. */
+  Time: string
+  /** When it was answered, or its stream ended. */
+  EndedAt?: string
+  /** A user's name, `tls:NAME`, `socket` or `unknown`. */
+  User: string
+  /** The client's address, `ssh ADDRESS` or `socket`. */
+  From: string
+  /** Such as `service update`. */
+  Action: string
+  Object: string
+  Stack: string
+  Result: AuditResult
+  /** The HTTP status that stands for the error. */
+  Status?: number
+}
+
+export interface AuditQuery {
+  sinceMs?: number | undefined
+  user?: string | undefined
+  /** A name, or a pattern such as `pr-*`. */
+  stack?: string | undefined
+}
+
+/** A line of `GET /skep/v1/audit`. `Missing` tells of lost entries, and `Rotated` of old ones that made room. */
+export type AuditLine = { Entry: AuditEntry } | { Missing: string } | { Rotated: string }
