@@ -26,6 +26,7 @@ export interface Page {
   navigation?: string
   /** Whether it has nothing to show unless the daemon is a manager. */
   needsSwarm?: boolean
+  needsAdmin?: boolean
   /** Objects for the search that the live state does not have. Called each time that the search opens. */
   listSearchEntries?(): Promise<SearchEntry[]>
 }

@@ -3,6 +3,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { joinWords } from '#base/words.js'
 import { useCall } from '../live/hooks.js'
+import { isAdmin } from '../live/rights.js'
 
 interface PageHeaderProps {
   title: string
@@ -43,13 +44,13 @@ export function Section(props: { title: string; aside?: ComponentChildren; child
   )
 }
 
-/** Says that there is nothing, and what to do first. */
+/** Says that there is nothing, and what an admin can do first. */
 export function Empty(props: { title: string; command?: string; children?: ComponentChildren }): VNode {
   return (
     <div class="empty">
       <strong>{props.title}</strong>
       {props.children && <p class="muted">{props.children}</p>}
-      {props.command && <CommandLine command={props.command} />}
+      {props.command && isAdmin.value && <CommandLine command={props.command} />}
     </div>
   )
 }

@@ -2,10 +2,12 @@
 import { shortId } from '#base/short-id.js'
 import type { HostAnswer, Hosts } from '../../server/ask-hosts.js'
 import { nodeName } from './objects.js'
+import { isAdmin } from './rights.js'
 import { host, nodes } from './state.js'
 
 export function selectHosts(): Hosts {
   const ownId = host.value?.nodeId ?? ''
+  if (!isAdmin.value) return { ownId, otherIds: [] }
   const others = [...nodes.value].filter(([id, { Status }]) => id !== ownId && Status?.State !== 'down')
   return { ownId, otherIds: others.map(([id]) => id).sort() }
 }

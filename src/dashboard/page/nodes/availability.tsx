@@ -7,6 +7,7 @@ import { Dot } from '../components/status.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
 import { nodeName } from '../live/objects.js'
+import { isAdmin } from '../live/rights.js'
 import { hasLeader, nodes } from '../live/state.js'
 import { isReadOnly } from '../settings.js'
 import { describeActivation, describeDrain, describeProgress, formatCommand, type Step } from './availability-steps.js'
@@ -22,7 +23,7 @@ export function AvailabilityButtons({ node }: { node: Node }): VNode | null {
   const [asked, setAsked] = useState<'drain' | 'active'>()
   const availability = node.Spec?.Availability
   const onClose = (): void => setAsked(undefined)
-  if (isReadOnly) return null
+  if (isReadOnly || !isAdmin.value) return null
   return (
     <>
       {availability !== 'active' && (
@@ -84,7 +85,7 @@ function ActivateDialog({ node, onClose }: DialogProps): VNode {
 export function DrainProgress({ node }: { node: Node }): VNode | null {
   const options = { everyMs: progressEveryMs, skip: !hasLeader.value }
   const moves = useCall('volumes.moves', undefined, options)
-  const warnings = useCall('node.warnings', { id: node.ID ?? '' }, options)
+  const warnings = useCall('node.warnings', { id: node.ID ?? '' }, { ...options, skip: options.skip || !isAdmin.value })
   const steps = describeProgress(node, moves.value ?? [], warnings.value ?? [])
   return steps.length === 0 ? null : (
     <Section title="Volumes">

@@ -9,6 +9,7 @@ import { usageEveryMs } from '../components/usage-charts.js'
 import { compareNames, formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { isCurrent, nodeHealth, nodeName, nodeRole } from '../live/objects.js'
+import { isAdmin } from '../live/rights.js'
 import { nodes, tasksByNode } from '../live/state.js'
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
@@ -48,7 +49,7 @@ function Nodes(): VNode {
         summary={`${formatCount(managers, 'manager')} · ${formatCount(rows.length - managers, 'worker')}`}
       />
       <Table label="Nodes" columns={columns} rows={rows} keyOf={({ ID = '' }) => ID} />
-      {rows.length === 1 && (
+      {rows.length === 1 && isAdmin.value && (
         <Empty title="This swarm has one node" command="skep swarm join-token worker">
           This prints the command with which another host joins.
         </Empty>

@@ -103,7 +103,11 @@ function NoProblemRow({ doubt }: { doubt: string | undefined }): VNode {
     <li class="problem">
       <Dot tone={isSure ? 'good' : 'idle'} />
       <div>
-        <strong>{isSure ? 'Everything runs as it should' : 'No problem is known'}</strong>
+        <strong>
+          {isSure
+            ? `Everything ${host.value?.user?.stacks.length ? 'in your stacks ' : ''}runs as it should`
+            : 'No problem is known'}
+        </strong>
         {doubt && <div class="problem-remedy">{doubt}</div>}
       </div>
     </li>

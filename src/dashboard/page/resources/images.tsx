@@ -15,7 +15,7 @@ import { ResourceList } from './resource-list.js'
 /** Every node is asked, so the list is renewed rarely. */
 const listEveryMs = 60_000
 
-export const imagesPage: Page = { path: paths.resources('image'), component: Images }
+export const imagesPage: Page = { path: paths.resources('image'), needsAdmin: true, component: Images }
 
 interface ImageRow extends ImageFacts {
   name: string

@@ -8,6 +8,7 @@ import { Table, type Column } from '../components/table.js'
 import { compareNames, formatCount } from '../format.js'
 import type { CallState } from '../live/hooks.js'
 import { serviceName } from '../live/objects.js'
+import { isAdmin } from '../live/rights.js'
 import { host, services } from '../live/state.js'
 import { paths } from '../paths.js'
 import { currentUrl } from '../router.js'
@@ -42,11 +43,13 @@ export function ResourceList<Row extends { id: string; name: string }>(props: Re
   return (
     <>
       <div class="row resource-kinds" role="group" aria-label="Kinds of resources">
-        {kinds.map((one) => (
-          <a key={one} class="button" href={paths.resources(one)} aria-current={one === kind ? 'page' : undefined}>
-            {titles[one]}
-          </a>
-        ))}
+        {kinds
+          .filter((one) => one !== 'image' || isAdmin.value)
+          .map((one) => (
+            <a key={one} class="button" href={paths.resources(one)} aria-current={one === kind ? 'page' : undefined}>
+              {titles[one]}
+            </a>
+          ))}
       </div>
       <PageHeader title={titles[kind]} summary={all && formatCount(all.length, kind)}>
         <FilterField label={`Filter ${kind}s`} />

@@ -8,7 +8,7 @@ import { formatCount, formatImage } from '../format.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
 import { isCurrent, isJob, serviceName } from '../live/objects.js'
-import { isReadOnly } from '../settings.js'
+import { mayDeploy } from '../live/rights.js'
 import { commandOf } from './action-command.js'
 import { imageOf, replicasOf } from './service-facts.js'
 import type { ServiceProps } from './task-rows.js'
@@ -30,7 +30,7 @@ interface ActionButtonsProps {
 }
 
 export function ActionButtons({ service, place, onChoose }: ActionButtonsProps): VNode | null {
-  if (isReadOnly) return null
+  if (!mayDeploy.value) return null
   const kinds: (ActionKind | false)[] =
     place === 'header'
       ? [replicasOf(service) !== undefined && 'scale', service.Skep?.Schedule ? 'run' : 'restart', 'image']

@@ -7,6 +7,7 @@ import { LinkList } from '../components/link-list.js'
 import { Time } from '../components/time.js'
 import { formatBytes } from '../format.js'
 import { useCall } from '../live/hooks.js'
+import { isViewer } from '../live/rights.js'
 import { paths } from '../paths.js'
 import { imageOf, listFileNames, listNetworkIds, listPorts } from './service-facts.js'
 
@@ -51,7 +52,7 @@ function describeAmounts({ NanoCPUs, MemoryBytes }: { NanoCPUs?: number; MemoryB
 export function Variables({ service }: { service: SwarmService }): VNode | null {
   const [showsValues, setShowsValues] = useState(false)
   const names = service.Spec?.TaskTemplate?.ContainerSpec?.Env ?? []
-  if (names.length === 0) return null
+  if (names.length === 0 || isViewer.value) return null
   const toggle = (
     <button type="button" class="service-action" onClick={() => setShowsValues(!showsValues)}>
       {showsValues ? 'Hide values' : 'Show values'}

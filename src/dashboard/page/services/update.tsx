@@ -8,6 +8,7 @@ import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'
 import { formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
+import { isViewer } from '../live/rights.js'
 import type { ServiceProps } from './task-rows.js'
 import { countProgress, updateHealth } from './update-progress.js'
 
@@ -103,6 +104,7 @@ function Changes({ service }: { service: SwarmService }): VNode {
   const { value, error } = useCall('service.changes', service.ID ?? '', { version: service.Version?.Index })
   if (!value) return <ErrorNote error={error} />
   if (value.length > 0) return <Table label="Changes" columns={columns} rows={value} keyOf={({ field }) => field} />
-  const text = service.PreviousSpec ? 'It changed no setting.' : 'The version that was rolled back is not kept.'
+  const unchanged = isViewer.value ? 'It changed no setting that viewers can see.' : 'It changed no setting.'
+  const text = service.PreviousSpec ? unchanged : 'The version that was rolled back is not kept.'
   return <p class="card padded muted">{text}</p>
 }

@@ -4,6 +4,7 @@ import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
 import { messageOf } from '#base/errors.js'
 import { Empty, ErrorNote, PageHeader } from '../components/layout.js'
 import { Badge } from '../components/status.js'
+import { isAdmin } from '../live/rights.js'
 import { host } from '../live/state.js'
 import { pages } from '../pages.js'
 import { paths } from '../paths.js'
@@ -35,6 +36,7 @@ export function App(): VNode {
           <Navigation />
           <div class="top-tools">
             {isReadOnly && <Badge tone="idle" label="read-only" />}
+            <UserMark />
             <LiveMark />
             <Search />
             <button
@@ -59,6 +61,17 @@ export function App(): VNode {
   )
 }
 
+function UserMark(): VNode | null {
+  const user = host.value?.user
+  if (!user) return null
+  const { name, role, stacks } = user
+  return (
+    <span class="user-mark" title={`${name}, ${role} of ${stacks.join(', ') || 'all stacks'}`}>
+      {name} <span class="muted">{role}</span>
+    </span>
+  )
+}
+
 function Navigation(): VNode {
   const [, section] = currentUrl.value.pathname.split('/')
   const listed = pages.filter(({ navigation, needsSwarm }) => navigation && (!needsSwarm || host.value?.isManager))
@@ -77,9 +90,16 @@ function CurrentPage(): VNode {
   const [failure] = useErrorBoundary(reportError) as [unknown, unknown]
   const { pathname, searchParams } = currentUrl.value
   if (failure) return <ErrorNote error={`This page cannot be drawn: ${messageOf(failure)}`} />
-  for (const { path, component: Component, needsSwarm } of pages) {
+  for (const { path, component: Component, needsSwarm, needsAdmin } of pages) {
     const match = matchPath(path, pathname)
     if (!match) continue
+    if (needsAdmin && !isAdmin.value)
+      return (
+        <>
+          <PageHeader title="Not allowed" />
+          <Empty title="This page needs the role admin" />
+        </>
+      )
     if (!needsSwarm || host.value?.isManager) return <Component reference={match.ref} query={searchParams} />
     return (
       <>

@@ -6,11 +6,11 @@ import { Empty, ErrorNote, Facts, PageHeader, Section } from '../components/layo
 import { ActionWarnings } from '../components/plan.js'
 import { useCall } from '../live/hooks.js'
 import { stackOf } from '../live/objects.js'
+import { mayDeploy } from '../live/rights.js'
 import { services } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { ServiceTable, summarizeServices } from '../services/service-table.js'
-import { isReadOnly } from '../settings.js'
 import { History, Revision } from './history.js'
 import { RollbackDialog } from './rollback.js'
 
@@ -36,7 +36,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
         <a class="button" href={paths.logs({ stack: name })}>
           Logs
         </a>
-        {!isReadOnly && stack?.RollbackTo !== undefined && (
+        {mayDeploy.value && stack?.RollbackTo !== undefined && (
           <button type="button" class="service-action" onClick={() => setRollbackTo(stack.RollbackTo)}>
             Roll back
           </button>
@@ -56,7 +56,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
       </Section>
       {chosen && (
         <Revision stack={name} revision={chosen}>
-          {!isReadOnly && chosen !== newest && (
+          {mayDeploy.value && chosen !== newest && (
             <button type="button" class="service-action" onClick={() => setRollbackTo(chosen.Number)}>
               Roll back to this revision
             </button>

@@ -2,6 +2,7 @@ import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { messageOf } from '#base/errors.js'
 import { CommandLine, ErrorNote, Section } from '../components/layout.js'
+import { isViewer } from '../live/rights.js'
 import { isReadOnly } from '../settings.js'
 
 interface TerminalProps {
@@ -42,7 +43,7 @@ export function TerminalSection({ container, isRunning, command }: TerminalProps
       close?.()
     }
   }, [session?.number])
-  if (!session && !isRunning) return null
+  if (isViewer.value || (!session && !isRunning)) return null
   if (isReadOnly)
     return (
       <Section title="Terminal" aside="This dashboard is read-only, so it opens no shell.">

@@ -2,6 +2,7 @@ import type { VNode } from 'preact'
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
 import { describeMove } from '#model/data/volume-move-json.js'
+import { isAdmin } from '../live/rights.js'
 import { Protection } from './protection.js'
 import { isAnonymous, listVolumeRows, protectionHealth, type VolumeRow } from './volume-rows.js'
 import type { HostVolumes, VolumeFacts } from '../../server/operations/volumes.js'
@@ -35,7 +36,8 @@ const byHost = new Map<string, readonly VolumeFacts[]>()
 
 function keepAnswers(answers: readonly HostVolumes[]): void {
   for (const answer of answers) if ('volumes' in answer) byHost.set(answer.nodeId, answer.volumes)
-  for (const id of byHost.keys()) if (id !== host.value?.nodeId && !nodes.value.has(id)) byHost.delete(id)
+  for (const id of byHost.keys())
+    if (id !== host.value?.nodeId && !(isAdmin.value && nodes.value.has(id))) byHost.delete(id)
 }
 
 async function listSearchEntries(): Promise<SearchEntry[]> {
@@ -66,15 +68,20 @@ function Volumes({ query }: PageProps): VNode {
     ({ name, nodeId, services }) => `${name} ${nameHost(nodeId)} ${services.join(' ')}`,
   )
   const missing = listMissingHosts(list.value)
-  const measured = useCall('volumes.sizes', hosts, { everyMs: measureEveryMs })
+  const measured = useCall('volumes.sizes', hosts, { everyMs: measureEveryMs, skip: !isAdmin.value })
   const sizes = new Map<string, string>()
   for (const answer of measured.value ?? [])
     if ('sizes' in answer)
       for (const { name, bytes } of answer.sizes) sizes.set(`${answer.nodeId}/${name}`, formatBytes(bytes))
+  const sizeColumn: Column<VolumeRow> = {
+    title: 'Size',
+    render: ({ name, nodeId }) => sizes.get(`${nodeId}/${name}`) ?? <span class="muted">–</span>,
+  }
+  const isPartial = !isAdmin.value && nodes.value.size > 1
   const columns: Column<VolumeRow>[] = [
     { title: 'Volume', render: (row) => <VolumeName {...row} /> },
     ...(isManager ? [{ title: 'Node', render: (row: VolumeRow) => <Place {...row} /> }] : []),
-    { title: 'Size', render: ({ name, nodeId }) => sizes.get(`${nodeId}/${name}`) ?? <span class="muted">–</span> },
+    ...(isAdmin.value ? [sizeColumn] : []),
     { title: 'Used by', render: (row) => <Users {...row} /> },
     ...(isManager ? [{ title: 'Standby copy', render: (row: VolumeRow) => <Standby {...row} /> }] : []),
     { title: 'Last backup', render: (row) => <Backup {...row} /> },
@@ -90,6 +97,7 @@ function Volumes({ query }: PageProps): VNode {
           Volumes may be missing or out of date for {listSome(missing)}.
         </p>
       )}
+      {isPartial && <p class="muted">Only admins can list all volumes of nodes other than {nameHost(hosts.ownId)}.</p>}
       {rows.length > 0 && (
         <Table
           isStacked
@@ -103,7 +111,7 @@ function Volumes({ query }: PageProps): VNode {
       {!list.value && list.error === undefined && all.length === 0 && (
         <p class="muted">The volumes are being listed.</p>
       )}
-      {all.length === 0 && list.value && missing.length === 0 && (
+      {all.length === 0 && list.value && missing.length === 0 && !isPartial && (
         <Empty
           title="No volumes yet"
           command={

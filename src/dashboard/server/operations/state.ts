@@ -4,6 +4,8 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { LocalNodeState } from '#model/engine-api/swarm.js'
 import type { UsageQuery } from '#model/usage.js'
+import { deepEqual } from '#model/equality.js'
+import type { Rights } from '#model/user.js'
 import { defineCall, defineStream, type OperationContext } from '../operation.js'
 
 /** The daemon that the dashboard talks to. */
@@ -15,6 +17,8 @@ export interface HostFacts {
   swarmState: LocalNodeState
   /** The daemon's clock when it answered, in RFC 3339. */
   time: string
+  /** Absent for a client that is no user, and so has all rights. */
+  user?: (Rights & { name: string }) | undefined
 }
 
 /** `host` comes first. A manager goes on with `changes`, and any other host with all of its `containers`. */
@@ -23,14 +27,16 @@ export type StateItem = { host: HostFacts } | { changes: SwarmChanges } | { cont
 const roundMs = 200
 /** The containers are listed after this time even without an event, so that the page notices a silent daemon. */
 const quietMaxMs = 3_000
+const rightsEveryMs = 3_000
 
 export const stateOperations = {
-  /** Ends when the host's part in a swarm changes. */
+  /** Ends when the host's part in a swarm changes, or the user's rights do. */
   'state.watch': defineStream('read', async function* (context): AsyncGenerator<StateItem> {
     const { api, signal } = context
     const { swarm: role } = await api.system.ping(signal)
     const { Name = '', ServerVersion = '', SystemTime = '', Swarm = {} } = await api.system.info()
     const { NodeID = '', ControlAvailable = false, LocalNodeState = '' } = Swarm
+    const user = ControlAvailable ? await readUser(context) : undefined
     yield {
       host: {
         name: Name,
@@ -39,13 +45,31 @@ export const stateOperations = {
         isManager: ControlAvailable,
         swarmState: LocalNodeState,
         time: SystemTime,
+        ...(user && { user }),
       },
     }
-    if (ControlAvailable) for await (const changes of await api.swarm.watch(signal)) yield { changes }
+    if (ControlAvailable) yield* watchSwarm(context, user)
     else yield* watchContainers(context, role)
   }),
   'state.doctor': defineCall('read', ({ api, signal }) => api.system.doctor(signal)),
   'state.usage': defineCall('read', ({ api, signal }, query: UsageQuery) => api.swarm.usage(query, signal)),
+}
+
+async function readUser({ api }: OperationContext): Promise<HostFacts['user']> {
+  const { Name: name, Role: role, Stacks: stacks } = await api.users.whoami()
+  return name === '' ? undefined : { name, role, stacks }
+}
+
+/** The daemon ends the stream of a user who loses a right, but not of one who gains a right. */
+async function* watchSwarm(context: OperationContext, user: HostFacts['user']): AsyncGenerator<StateItem> {
+  const { api, clock, signal } = context
+  let checkedAtMs = clock.monotonicMs()
+  for await (const changes of await api.swarm.watch(signal)) {
+    yield { changes }
+    if (!user || clock.monotonicMs() - checkedAtMs < rightsEveryMs) continue
+    if (!deepEqual(user, await readUser(context))) return
+    checkedAtMs = clock.monotonicMs()
+  }
 }
 
 async function* watchContainers({ api, clock, signal }: OperationContext, role: string): AsyncGenerator<StateItem> {
