@@ -130,6 +130,20 @@ describe('builds, by a client of BuildKit', function () {
     assert.equal([...fresh.steps].find(([name]) => name.includes('RUN'))?.[1].cached, false)
   })
 
+  it('records builds and prunes in the audit log', async () => {
+    const since = new Date().toISOString()
+    await using buildx = await client({ folders: { dockerfile: { Dockerfile: 'FROM busybox\n' }, context: {} } })
+    await buildx.build(none, { type: 'moby', attrs: { name: 'audited:1' } })
+    await buildx.build({ target: 'missing' }, { type: 'moby', attrs: { name: 'audited:2' } })
+    const prune = buildkit.control.PruneRequest.encode({ filter: ['id==none'] }).finish()
+    await buildx.call('/moby.buildkit.v1.Control/Prune', prune)
+    assert.equal(
+      await host.skep('audit', '--since', since, '--format', '{{.Action}} {{.Object}} {{.Result}}'),
+      'image build audited:1 ok\nimage build audited:2 failed\nbuild prune  ok',
+    )
+    await host.docker('rmi', 'audited:1')
+  })
+
   it('checks a Dockerfile, and warns about it when it builds', async () => {
     const dockerfile = 'FROM busybox AS One\nENV A=$PATH:$NONE\nCOPY left-out /\n'
     await using buildx = await client({
