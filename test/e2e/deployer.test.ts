@@ -252,8 +252,10 @@ describe('a deployer', function () {
     assert.match(await errorOf({ 'context:busybox': 'docker-image://web:1' }), /--image web/)
     assert.match(await errorOf({ 'force-network-mode': 'host' }), /only admins may build with the network/)
     assert.equal(await errorOf({}), '')
-    await buildx.solve(buildx.definition ?? assert.fail('the build has a result'), named('app-y'))
+    const buildOn = async (base: ReturnType<typeof resultDefinition>): Promise<string> =>
+      (await buildx.build({ 'context:busybox': 'input:base' }, named('app-y'), { base })).error?.message ?? ''
+    assert.equal(await buildOn(buildx.definition ?? assert.fail('the build has a result')), '')
     const id = await admin.docker('image', 'inspect', '-f', '{{.Id}}', 'web:1')
-    await assert.rejects(buildx.solve(resultDefinition(id), named('app-z')), /only admins may use ids|--image/)
+    assert.match(await buildOn(resultDefinition(id)), /only admins may use ids/)
   })
 })
