@@ -11,6 +11,7 @@ import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
+import { checkConfinement, type LocalOwners } from './confinement.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
@@ -49,6 +50,8 @@ export interface ContainerDeps extends LocalDataDeps {
   volumes?: ClusterVolumes
   /** Why this node has no space for a new task. Undefined if it has. */
   spaceProblem?: () => Promise<string | undefined>
+  /** Without it, the tasks of deployers are rejected. */
+  owners?: LocalOwners
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -112,6 +115,7 @@ export class ContainerController implements Controller {
     // The managers may have chosen this node before they heard of it.
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
+    checkConfinement(this.task, this.deps.node(), this.deps.owners)
     await this.data.checkBeforeCreate(this.task)
     const network = await attach(this.task, this.deps.networks)
     await this.ensureImage(spec, signal, (text) => {
@@ -139,7 +143,11 @@ export class ContainerController implements Controller {
     const isNew = !hasRun(container)
     // The task names its container by now, but the start may have to wait for its turn.
     using pendingStart = isNew ? this.deps.engine.announceStart(id) : undefined
-    if (isNew) await this.data.checkBeforeStart(this.task)
+    if (isNew) {
+      // Another stack may have created a volume in the same moment as this task's container.
+      checkConfinement(this.task, this.deps.node(), this.deps.owners)
+      await this.data.checkBeforeStart(this.task)
+    }
     // The host may have restarted since the container was created. Then its files and mounts are gone.
     if (isNew && !this.hasFiles) {
       await mountVolumes(this.task, this.deps.volumes, signal)

@@ -1,5 +1,7 @@
 import { must } from '#base/assert.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { checkApiConfig } from '#model/api-port.js'
+import type { Actor } from '#model/actor.js'
 import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
@@ -9,6 +11,7 @@ import { parseCertificate, splitPem } from '#pki/root-ca.js'
 import { useRelease } from '../store/releases.js'
 import { rebalanceSince } from '#model/rebalance.js'
 import { stacksFeature, stacksSince } from '#model/stack-record.js'
+import { nextApiCa, useApiPort } from './api-port.js'
 import type { ControlDeps } from './deps.js'
 import { httpSettingsFeature } from './features.js'
 import { checkProxyPorts, useNewerHttpSettings } from './http-routes.js'
@@ -33,7 +36,7 @@ export class ClusterControl {
     return clusterOf(this.deps.store.view())
   }
 
-  async update(version: number, given: ClusterSpec, rotate: TokenRotation): Promise<Cluster> {
+  async update(version: number, given: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster> {
     const before = this.get()
     // A manager of an older release passes a spec on without the fields that it does not know.
     const { cleanup = before.spec.cleanup } = given
@@ -41,6 +44,7 @@ export class ClusterControl {
     validateCluster(before.spec, spec)
     // Creating keys takes time, so the transaction begins afterwards.
     const rootCa = await nextRootCa(before, spec, this.deps.clock.nowMs())
+    const apiCa = await nextApiCa(this.deps.store.view(), before, spec, this.deps.clock.nowMs())
     return this.deps.store.update((tx) => {
       const cluster = clusterOf(tx)
       if (cluster.meta.version !== before.meta.version) throw new StatusError('outOfSequence', 'update out of sequence')
@@ -57,14 +61,17 @@ export class ClusterControl {
             manager: rotate.managerToken ? mint() : joinTokens.manager,
           },
         },
+        ...(apiCa && { apiCa }),
         unlockKeys: this.unlockKeys(cluster, spec, rotate.managerUnlockKey),
       }
+      tx.actor = actor
       tx.update('cluster', madeFrom(changed, version))
       if (spec.http) useRelease(tx, httpRoutesSince, httpSettingsFeature)
       useNewerHttpSettings(tx, cluster.spec.http, spec.http)
       if (spec.rebalance === 'auto') useRelease(tx, rebalanceSince, rebalanceSetting)
       if (spec.stackHistoryLimit !== undefined) useRelease(tx, stacksSince, stacksFeature)
       if (spec.cleanup !== cluster.spec.cleanup) useRelease(tx, cleanupSince, cleanupSetting)
+      useApiPort(tx, cluster.spec, spec)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')
     })
@@ -103,6 +110,7 @@ function validateCluster(current: ClusterSpec, spec: ClusterSpec): void {
     )
   }
   if (spec.http) checkHttpConfig(spec.http)
+  checkApiConfig(spec)
   for (const pem of splitPem(spec.http?.acmeRootPem ?? '')) parseCertificate(pem)
   for (const { protocol, url, caCertPem } of spec.ca.externalCas) {
     if (protocol !== 'cfssl') throw invalid(`external CA ${url}: unknown protocol "${protocol}": use cfssl`)

@@ -6,6 +6,7 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import type { VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
+import type { StackGrants } from '#model/grant.js'
 import type { StoredEvent } from '#model/history.js'
 import type { AcmeAccount, HttpAuthority, HttpCertificate } from '#model/http-certificate.js'
 import { addressesOf, httpLabel, httpRoutesOf, secretsOf as routeSecretsOf, type HttpRoute } from '#model/http-route.js'
@@ -18,6 +19,7 @@ import type { Service, TaskSpec } from '#model/service.js'
 import type { Stack, StackEntry } from '#model/stack-record.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
+import type { User } from '#model/user.js'
 import type { Volume } from '#model/volume.js'
 import type { skep } from '#wire/gen/skep.js'
 import { storedTask } from './stored-task.js'
@@ -195,11 +197,13 @@ const tables = {
   httpAuthority: table<HttpAuthority>(),
   stack: table<Stack>(),
   stackEntry: table<StackEntry>(),
+  stackGrants: table<StackGrants>(),
   problem: table<Problem>(),
   serviceRestarts: table<ServiceRestarts>(),
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),
   alertSilence: table<AlertSilence>(),
   alert: table<Alert>(),
+  user: table<User>(),
   event: table<StoredEvent>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 

@@ -1,4 +1,6 @@
 import type { Clock } from '#base/clock.js'
+import type { AccessBackend } from './access/backend.js'
+import type { AuditBackend } from './audit/backend.js'
 import type { BuildBackend } from './build/backend.js'
 import type { ContainersBackend } from './containers/backend.js'
 import type { EventsBackend } from './events/backend.js'
@@ -12,6 +14,7 @@ import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SwarmBackupsBackend } from './swarm/backups.js'
 import type { SystemBackend } from './system/backend.js'
+import type { UsersBackend } from './users/backend.js'
 import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
 import type { BackupsBackend } from './volumes/backups-backend.js'
@@ -20,6 +23,8 @@ import type { StandbysBackend } from './volumes/standbys-backend.js'
 
 /** Everything that the API needs. The daemon adapts its engine and manager to these interfaces. */
 export interface Backends {
+  access: AccessBackend
+  audit: Pick<AuditBackend, 'read'>
   containers: ContainersBackend
   exec: ExecBackend
   images: ImagesBackend
@@ -38,6 +43,7 @@ export interface Backends {
   system: SystemBackend
   events: EventsBackend
   remote: RemoteBackend
+  users: UsersBackend
 }
 
 /** Other needs of the handlers, such as time and randomness. */

@@ -1,12 +1,15 @@
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
-import { PassThrough, type Duplex, type Readable } from 'node:stream'
+import { PassThrough, Readable, type Duplex } from 'node:stream'
 import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
 import { invalid, StatusError } from '#base/errors.js'
+import type { Scope } from './access/scope.js'
+import { auditedClientOf, type AuditedRequest } from './audit/audited-request.js'
 import { discardedBytesMax, readJson } from './body.js'
-import { userOf, usersOfManagers } from './connection-user.js'
+import { actorOn, rightsOn, userOf, usersOfManagers } from './connection-user.js'
 import type { Actor } from '#model/actor.js'
 import type { ApiUser } from '#model/api-user.js'
 import type { Check } from '#model/json-check.js'
+import type { Rights } from '#model/user.js'
 import { Query } from './query.js'
 import type { Review } from './review.js'
 import { splitVersion, type ApiVersion } from './versions.js'
@@ -38,6 +41,9 @@ export class Exchange {
   readonly headers: IncomingHttpHeaders
   /** Send errors as plain text instead of JSON. */
   plainErrors = false
+  /** The gate sets it for viewers and deployers. */
+  scope: Scope | undefined
+  audited: AuditedRequest | undefined
   private hijacked = false
   /** The review of the answer. Settles before anything is sent. */
   private reviewed: Promise<void> | undefined
@@ -71,13 +77,19 @@ export class Exchange {
     return this.request.method ?? 'GET'
   }
 
+  /** The client, as a manager presents it to the node to which it passes this request on. */
   get user(): ApiUser {
-    return userOf(this.request.socket)
+    const { socket } = this.request
+    return { ...userOf(socket), ...(this.audited && { client: auditedClientOf(socket), isAudited: true }) }
   }
 
   get actor(): Actor {
-    const { user } = this.user
-    return user === undefined ? { kind: 'socket' } : { kind: 'tls', name: user }
+    return actorOn(this.request.socket)
+  }
+
+  /** See `rightsOn`. */
+  get rights(): Rights {
+    return rightsOn(this.request.socket)
   }
 
   /** The same object for all requests of a connection. */
@@ -103,6 +115,19 @@ export class Exchange {
     this.params = { ...this.params, [name]: value }
   }
 
+  /** Makes handlers, and the node that the request is forwarded to, read this JSON in place of a body that was read. */
+  replaceBody(value: unknown): void {
+    const data = Buffer.from(JSON.stringify(value))
+    this.detachedBody = Readable.from([data])
+    this.headers['content-length'] = String(data.length)
+    delete this.headers['transfer-encoding']
+  }
+
+  /** The part of a value that the client may see. An admin sees all of it. */
+  filter<T, Shown>(value: T, filter: (scope: Scope, value: T) => Shown): T | Shown {
+    return this.scope ? filter(this.scope, value) : value
+  }
+
   /** A parameter in the route's path. */
   param(name: string): string {
     return this.params[name] ?? ''
@@ -123,8 +148,11 @@ export class Exchange {
   }
 
   /** See `readJson`. */
-  readJson<T>(check: Check<T>, whenEmpty?: T): Promise<T> {
-    return readJson(this.body, { headers: this.headers, isReviewed: this.review !== undefined }, check, whenEmpty)
+  async readJson<T>(check: Check<T>, whenEmpty?: T): Promise<T> {
+    const options = { headers: this.headers, isReviewed: this.review !== undefined }
+    const body = await readJson(this.body, options, check, whenEmpty)
+    this.audited?.noteBody(body)
+    return body
   }
 
   json(status: number, value: unknown): void {
@@ -251,7 +279,12 @@ export class Exchange {
     this.hijacked = true
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
     this.response.statusCode = isUpgrade ? 101 : 200
-    socket.write(`HTTP/1.1 ${isUpgrade ? '101 UPGRADED' : '200 OK'}\r\n${lines.join('')}\r\n`)
+    const head = `HTTP/1.1 ${isUpgrade ? '101 UPGRADED' : '200 OK'}\r\n${lines.join('')}\r\n`
+    if (upgrade?.toLowerCase() === 'h2c') {
+      // Node.js aborts the process if HTTP/2 takes over a TLS socket on which a write is under way.
+      await new Promise((resolve) => socket.write(head, resolve))
+      if (socket.destroyed) throw new StatusError('cancelled', 'the client has closed the connection')
+    } else socket.write(head)
     return {
       input: socket,
       socket,

@@ -1,4 +1,6 @@
+import { withAccessChecks } from './access/gate.js'
 import { alertRoutes } from './alerts/handlers.js'
+import { auditRoutes } from './audit/handlers.js'
 import type { ApiDeps } from './backends.js'
 import { buildRoutes } from './build/handlers.js'
 import { changeRoutes } from './changes/handlers.js'
@@ -26,6 +28,7 @@ import { systemRoutes } from './system/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
 import { LoggedTasks } from './tasks/logged-tasks.js'
 import { traceRoutes } from './trace/handlers.js'
+import { userRoutes } from './users/handlers.js'
 import { volumeArchiveRoutes } from './volumes/archives.js'
 import { volumeBackupRoutes } from './volumes/backups.js'
 import { volumeRoutes } from './volumes/handlers.js'
@@ -33,9 +36,10 @@ import { volumeRoutes } from './volumes/handlers.js'
 /** All operations of the Engine API. */
 export function apiRoutes(deps: ApiDeps): Route[] {
   const loggedTasks = new LoggedTasks(deps.clock)
-  return [
+  const routes = [
     ...systemRoutes(deps),
     ...eventRoutes(deps),
+    ...auditRoutes(deps),
     ...withTaskRoutes(
       withStartWaits([...containerRoutes(deps), ...execRoutes(deps), ...connectionRoutes(deps)], deps),
       deps,
@@ -50,6 +54,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...swarmRoutes(deps),
     ...rebalanceRoutes(deps),
     ...alertRoutes(deps),
+    ...userRoutes(deps),
     ...swarmBackupRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps, loggedTasks),
@@ -62,4 +67,5 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...httpRoutes(deps),
     ...statsRoutes(deps),
   ]
+  return withAccessChecks(routes, { access: deps.access, volumes: deps.volumes, loggedTasks })
 }

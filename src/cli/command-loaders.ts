@@ -18,11 +18,13 @@ const nouns: Readonly<Record<string, () => Promise<Noun>>> = {
   stack: async () => (await import('./commands/stack/noun.js')).stack,
   swarm: async () => (await import('./commands/swarm/noun.js')).swarm,
   system: async () => (await import('./commands/system/noun.js')).system,
+  user: async () => (await import('./commands/user/noun.js')).user,
   volume: async () => (await import('./commands/volume/noun.js')).volume,
 }
 
 /** Verbs with a module of their own. */
 const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
+  audit: async () => (await import('./commands/system/audit.js')).audit,
   dashboard: async () => (await import('./commands/system/dashboard.js')).dashboard,
   exec: async () => topLevelVerb('container', (await import('./commands/container/exec.js')).exec),
   images: async () => topLevelVerb('image', (await import('./commands/image/ls.js')).ls),
@@ -31,6 +33,7 @@ const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
   ps: async () => topLevelVerb('container', (await import('./commands/container/ls.js')).ls),
   run: async () => topLevelVerb('container', (await import('./commands/container/run.js')).run),
   version: async () => (await import('./commands/system/version.js')).version,
+  whoami: async () => (await import('./commands/user/whoami.js')).whoami,
 }
 
 /** The nouns of other verbs that can be called without them. */

@@ -16,18 +16,22 @@ import { service } from './commands/service/noun.js'
 import { portForward } from './commands/service/port-forward.js'
 import { stack } from './commands/stack/noun.js'
 import { swarm } from './commands/swarm/noun.js'
+import { audit } from './commands/system/audit.js'
 import { dashboard } from './commands/system/dashboard.js'
 import { inspect } from './commands/system/inspect.js'
 import { system } from './commands/system/noun.js'
 import { version } from './commands/system/version.js'
+import { user } from './commands/user/noun.js'
+import { whoami } from './commands/user/whoami.js'
 import { volume } from './commands/volume/noun.js'
 import { completion } from './completion/entries.js'
 import type { Section } from './program.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
-const cluster: Noun[] = [alert, config, http, node, secret, service, stack, swarm]
+const cluster: Noun[] = [alert, config, http, node, secret, service, stack, swarm, user]
 const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
+  audit,
   dashboard,
   inspect,
   login,
@@ -35,6 +39,7 @@ const shorthands: Verb[] = [
   portForward,
   search,
   version,
+  whoami,
 ]
 /** The first commands that people need, in that order. */
 const commonNames = [

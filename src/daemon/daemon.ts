@@ -6,7 +6,9 @@ import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
+import { beginBuildCall } from '#api/audit/audited-request.js'
 import type { Backends } from '#api/backends.js'
+import { admitBuildKitCall } from '#api/access/gate.js'
 import { apiRoutes } from '#api/routes.js'
 import { ApiServer, type TlsFiles } from '#api/server.js'
 import { ErrorBoundary } from '#base/error-boundary.js'
@@ -25,7 +27,10 @@ import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AdjustableLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
+import { accessBackend } from './backends/access.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
+import { AuditLog } from './audit/audit-log.js'
+import { objectFinder } from './audit/find-object.js'
 import { AuthorizationPlugins } from './authorization.js'
 import { DaemonBackupSchedules } from './backends/backup-schedules.js'
 import { backupsBackend, openBackups } from './backends/backups.js'
@@ -58,6 +63,7 @@ import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
+import { DaemonUsers } from './users/daemon-users.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { EventReader } from '#manager/history/event-reader.js'
@@ -148,13 +154,22 @@ export async function startDaemon(
     const agent = scope.use(new LocalAgent({ parts, moments, config, clock, rng, log }))
     const clusterEvents = new EventReader(clock)
     const id = await engineId(config['data-root'], () => ids.hexId())
-    const swarm = new SwarmNode({
+    const users = new DaemonUsers({
+      swarm: () => swarm,
+      outside: parts.outside,
+      clock,
+      log: log.child({ part: 'api' }),
+    })
+    const swarm: SwarmNode = new SwarmNode({
       dataRoot: config['data-root'],
       engineId: id,
       agent,
       tunnelServices: () => tunnelServices(config, opened.server),
       defaultAdvertiseAddress: config['swarm-default-advertise-addr'] ?? '',
-      onManager: (manager, signal) => clusterEvents.follow(manager, signal),
+      onManager: (manager, signal) => {
+        clusterEvents.follow(manager, signal)
+        users.follow(manager, signal)
+      },
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
@@ -247,7 +262,17 @@ export async function startDaemon(
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
       }),
     )
+    const audit = scope.use(
+      await AuditLog.open({ folder: join(dataRoot, 'audit'), clock, log: log.child({ part: 'audit' }) }),
+    )
+    const auditDeps = {
+      log: audit,
+      findObject: objectFinder(parts, swarm),
+      mintId: () => ids.hexId().slice(0, 16),
+      clock,
+    }
     const doctor = new Doctor({
+      audit,
       config,
       parts,
       tools,
@@ -255,6 +280,7 @@ export async function startDaemon(
       schedules,
       swarmSchedule,
       proxy: agent.proxy,
+      users,
       clock,
     })
     const selfCheck = scope.use(
@@ -271,8 +297,11 @@ export async function startDaemon(
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))
     await authorization.use(config['authorization-plugin'])
     const builds = buildKitBackend(parts.builder, parts.images, parts.registries)
+    const access = accessBackend(swarm, clock)
     const buildkit = new BuildKitServer({
+      admit: (connection, path) => admitBuildKitCall(access, connection, path),
       backend: builds,
+      audit: (connection, action) => beginBuildCall(auditDeps, connection, action),
       clock,
       ids,
       db: parts.db,
@@ -282,6 +311,8 @@ export async function startDaemon(
     scope.use(buildkit)
     parts.engine.context.isNeeded = isOfLiveTask
     const backends: Backends = {
+      access,
+      audit,
       containers: parts.engine,
       exec: parts.engine.execs,
       images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
@@ -296,6 +327,7 @@ export async function startDaemon(
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock),
       swarmBackups,
+      users,
       serviceImages: new ImagePinner({
         manager: () => localManager(swarm),
         findHere: (name) => findNamedImage(parts.images.store, name),
@@ -317,6 +349,7 @@ export async function startDaemon(
       remote: remoteBackend(swarm, parts.engine, clock),
     }
     const server = new ApiServer({
+      audit: auditDeps,
       reviewer: authorization,
       routes: apiRoutes({ ...backends, clock, randomName: () => generateName(rng, () => false) }),
       logger: log.child({ part: 'api' }),
@@ -329,6 +362,7 @@ export async function startDaemon(
     opened.server = server
     const tls = await tlsFiles(config)
     for (const address of addresses) await server.listen(address, tls)
+    users.serveWith(server)
     if (config['metrics-addr'] !== undefined) {
       const served = scope.use(await serveMetrics(parseMetricsAddress(config['metrics-addr']), () => metrics.read()))
       log.info('metrics are served', { port: served.port })

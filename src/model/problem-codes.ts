@@ -222,6 +222,12 @@ export const problemCodes = {
     meaning: "The data directory's file system is read-only, or gives I/O errors.",
     remedy: '"dmesg" shows the cause: drain the node, then repair or replace its disk',
   },
+  'audit-failed': {
+    section: 'host',
+    check: 'audit log',
+    meaning: 'A node cannot write its audit log, and serves requests without recording them.',
+    remedy: 'free or repair the disk of the data directory',
+  },
   'program-missing': {
     section: 'host',
     check: 'programs',
@@ -323,6 +329,12 @@ export const problemCodes = {
     check: 'volume kept aside',
     meaning: 'A volume is kept aside, because another node went on with a copy.',
     remedy: 'take from it what you need, then remove it with "skep volume rm"',
+  },
+  'api-port-failed': {
+    section: 'host',
+    check: 'API port',
+    meaning: 'A manager cannot open the port on which it serves users.',
+    remedy: 'stop the program that has the port, or choose another with "skep swarm update --api-port PORT"',
   },
   'membership-broken': {
     section: 'host',

@@ -529,8 +529,21 @@ export function fakeDeps(): FakeDeps {
   const noState = (): never => {
     throw new StatusError('unavailable', 'this swarm has no state to back up')
   }
+  const noUsers = (): never => {
+    throw new Error('this swarm has no viewers or deployers')
+  }
   const containers = new FakeContainers()
   return {
+    access: {
+      find: noUsers,
+      locateTask: noUsers,
+      ownerOf: noUsers,
+      listOwners: noUsers,
+      isGranted: noUsers,
+      imageAccess: noUsers,
+      checkMayEnter: noUsers,
+      buildLimitsOf: noUsers,
+    },
     containers,
     exec: new FakeExec(containers),
     images: new FakeImages(),
@@ -559,8 +572,10 @@ export function fakeDeps(): FakeDeps {
       readLog: noState,
       trace: noState,
     },
+    audit: { read: async function* () {} },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
+    users: { openSession: noState, listAddresses: () => [] },
     swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
       hasOwn: () => false,

@@ -1,11 +1,13 @@
 import { StatusError, conflict, invalid, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { untilFilterMs } from '#base/moment.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { Actor } from '#model/actor.js'
 import { bridgeWarnings } from '#model/bridge-warnings.js'
 import type { Network } from '#model/engine-api/network.js'
 import { isPluginDriver, predefinedLabel } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import { httpNetworkName } from '#model/http-network.js'
+import { filterNetwork, filterNetworks } from '../access/filters/resources.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
@@ -41,7 +43,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
 
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(networkFilters)
-    const found = await everyNetwork()
+    const found = exchange.filter(await everyNetwork(), filterNetworks)
     exchange.json(
       200,
       found
@@ -59,7 +61,8 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const shown = rows
       ? { ...network, Peers: encodePeers(rows), ...(problems.length > 0 && { Problems: problems }) }
       : network
-    const answer = rows && verbose ? encodeVerbose(shown, rows, exchange.writtenFor) : shown
+    const whole = rows && verbose ? encodeVerbose(shown, rows, exchange.writtenFor) : shown
+    const answer = exchange.filter(whole, filterNetwork)
     const addresses = atLeast(exchange.version, '1.52') ? await addressesOf(network) : undefined
     if (!addresses) exchange.json(200, answer)
     else {
@@ -107,9 +110,12 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
         'a configuration network belongs to one host: leave out its scope, and create it on each node',
       )
     // The host and the managers each keep their names. Two requests at once would not see each other's network.
-    const created = await creations.run(name, async () =>
-      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(body),
-    )
+    const created = await creations.run(name, async () => {
+      if (!body.ConfigOnly && (await isOfCluster(body))) return createInCluster(body, exchange.actor)
+      // The leader never sees such a network, and so cannot refuse it.
+      if (exchange.scope) throw exchange.scope.refusal('create a network of one host: use the driver overlay')
+      return createOnHost(name, body)
+    })
     exchange.json(201, created)
   }
 
@@ -120,12 +126,12 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     return { Id: created.Id ?? '', Warning: created.Warning ?? '' }
   }
 
-  const createInCluster = async (body: NetworkCreateBody): Promise<CreateAnswer> => {
+  const createInCluster = async (body: NetworkCreateBody, actor: Actor): Promise<CreateAnswer> => {
     const control = swarm.control()
     const spec = decodeNetworkSpec(body)
     await checkClusterNetwork(networks, body)
     const warnings = bridgeWarnings({ ...spec, driver: spec.driver.name, options: spec.driver.options })
-    return { Id: (await control.createNetwork(spec)).id, Warning: warnings.join('; ') }
+    return { Id: (await control.createNetwork(spec, actor)).id, Warning: warnings.join('; ') }
   }
 
   /** In a swarm, plugins with a global scope have their networks on all nodes, without a request for that. */
@@ -144,7 +150,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
 
   const remove: Handler = async (exchange) => {
     const network = await find(exchange.param('id'))
-    if (network.Scope === 'swarm') await swarm.control().removeNetwork(network.Id ?? '')
+    if (network.Scope === 'swarm') await swarm.control().removeNetwork(network.Id ?? '', exchange.actor)
     else await networks.remove(network.Id ?? '')
     exchange.empty(204)
   }
@@ -197,16 +203,16 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
         !labelled
       )
         continue
-      if (await removeUnused(Id ?? '', Scope === 'swarm')) deleted.push(Name ?? '')
+      if (await removeUnused(Id ?? '', Scope === 'swarm', exchange.actor)) deleted.push(Name ?? '')
     }
     networks.publishPruneEvent()
     exchange.json(200, { NetworksDeleted: deleted })
   }
 
   /** False if it is in use after all. */
-  const removeUnused = async (id: string, ofCluster: boolean): Promise<boolean> => {
+  const removeUnused = async (id: string, ofCluster: boolean, actor: Actor): Promise<boolean> => {
     try {
-      await (ofCluster ? swarm.control().removeNetwork(id) : networks.remove(id))
+      await (ofCluster ? swarm.control().removeNetwork(id, actor) : networks.remove(id))
       return true
     } catch (thrown) {
       const kind = kindOf(thrown)

@@ -14,6 +14,7 @@ import { examineNode, type NodeAnswer, type NodeAnswers } from '#manager/monitor
 import { runSteps } from '#manager/store/steps.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { resolveHostName } from '#sys/host-lookup.js'
+import type { AuditLog } from '../audit/audit-log.js'
 import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
@@ -38,7 +39,9 @@ interface DoctorDeps {
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
+  audit: Pick<AuditLog, 'problem'>
   proxy: Pick<NodeProxy, 'problem'>
+  users: { readonly portFailure: string | undefined }
   clock: Clock
 }
 
@@ -65,7 +68,7 @@ export class Doctor {
    * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
    * which would mislead a user who has just mended something, and beside an older manager there is none.
    */
-  async examineAll(signal: AbortSignal): Promise<DoctorReport> {
+  async examineAll(signal: AbortSignal, seesService?: (id: string) => boolean): Promise<DoctorReport> {
     const { swarm, clock } = this.deps
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
@@ -89,7 +92,8 @@ export class Doctor {
     const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, services }), clock, () =>
       store.nextTurn(),
     )
-    return swarmReport(tx, faults, answers, await nameFindings({ lookUp: resolveHostName, clock }, tx, signal))
+    const ofNames = await nameFindings({ lookUp: resolveHostName, clock }, tx, signal, seesService)
+    return swarmReport(tx, faults, answers, ofNames)
   }
 
   /** This host's answer comes first. */
@@ -131,9 +135,13 @@ export class Doctor {
       ...backupFindings(this.deps.schedules.listHere(except)),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),
     ]
+    const auditProblem = this.deps.audit.problem
+    if (auditProblem !== undefined) findings.push(withCode('audit-failed', problem('audit log', auditProblem)))
     const proxyProblem = except ? undefined : this.deps.proxy.problem
     if (proxyProblem !== undefined)
       findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem, Code: 'proxy-failed' })
+    const { portFailure } = this.deps.users
+    if (portFailure !== undefined) findings.push(withCode('api-port-failed', problem('API port', portFailure)))
     const { membership } = swarm
     if (swarm.locked) findings.push(membershipProblem('this manager is locked after its restart', 'skep swarm unlock'))
     else if (swarm.error !== '')

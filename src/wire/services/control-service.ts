@@ -20,6 +20,7 @@ import type {
   PromotionRequest,
   VolumeMove,
 } from '#model/data/volume-move.js'
+import type { GrantChange, StackGrants } from '#model/grant.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
 import type { OneOff, OneOffRequest } from '#model/one-off.js'
@@ -28,6 +29,7 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { RevisionDetails, StackDetails } from '#model/stack-history.js'
 import type { Task } from '#model/task.js'
+import type { InvitationRequest, NewUser, Redemption, User, UserChange } from '#model/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -66,6 +68,7 @@ const readOnly = { readOnly: true }
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const actOnRef = unary(refCodec, emptyCodec, managers)
+const invitationCodec = codec<{ invitation: string }>(skep.v1.InvitationResponse)
 
 const warningsCodec = codec<{ warnings: string[] }>(skep.v1.ServiceWarnings)
 /** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
@@ -147,6 +150,8 @@ export const controlService = service('Control', {
     managers,
     readOnly,
   ),
+  listGrants: unary(emptyCodec, codec<{ records: StackGrants[] }>(skep.v1.GrantList), managers, readOnly),
+  changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(
     codec<{ serviceId?: string; nodeId?: string; onlyWaits?: boolean }>(skep.v1.VolumeWarningsRequest),
@@ -171,6 +176,17 @@ export const controlService = service('Control', {
   ),
   promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
+
+  listUsers: serverStream(emptyCodec, codec<ListPart<User>>(skep.v1.UsersPart), managers, readOnly),
+  createUser: unary(codec<NewUser>(skep.v1.NewUser), invitationCodec, managers),
+  inviteUser: unary(codec<InvitationRequest>(skep.v1.InvitationRequest), invitationCodec, managers),
+  updateUser: unary(codec<UserChange>(skep.v1.UserChange), emptyCodec, managers),
+  removeUser: actOnRef,
+  redeemInvitation: unary(
+    codec<Redemption>(skep.v1.Redemption),
+    codec<{ certPem: string }>(skep.v1.RedemptionResponse),
+    managers,
+  ),
 
   getAlerts: unary(emptyCodec, codec<AlertOverview>(skep.v1.AlertOverview), managers, readOnly),
   addAlertChannel: unary(codec<AlertChannelSpec>(skep.v1.AlertChannelSpec), emptyCodec, managers),
@@ -230,22 +246,22 @@ const partItemsMax = 100
 export function controlHandlers(control: Control): Handlers<ControlMethods> {
   return {
     getCluster: () => control.getCluster(),
-    updateCluster: ({ version, spec, rotate }) => control.updateCluster(version, spec, rotate),
+    updateCluster: ({ version, spec, rotate }, { actor }) => control.updateCluster(version, spec, rotate, actor),
 
     listNodes: () => parts(control.listNodes()),
     getNode: ({ ref }) => control.getNode(ref),
-    updateNode: ({ id, version, spec }) => control.updateNode(id, version, spec),
-    removeNode: ({ ref, force }) => done(control.removeNode(ref, force)),
+    updateNode: ({ id, version, spec }, { actor }) => control.updateNode(id, version, spec, actor),
+    removeNode: ({ ref, force }, { actor }) => done(control.removeNode(ref, force, actor)),
 
     listServices: () => parts(control.listServices()),
     getService: ({ ref }) => control.getService(ref),
     createService: ({ spec, deployed }, { actor }) => control.createService(spec, actor, deployed),
     updateService: ({ id, version, spec, rollback, deployed }, { actor }) =>
       control.updateService(id, version, spec, rollback, actor, deployed),
-    runService: ({ ref }) => control.runService(ref),
+    runService: ({ ref }, { actor }) => control.runService(ref, actor),
     createOneOff: (request, { actor }) => control.createOneOff(request, actor),
-    renewOneOff: ({ id, start }) => done(control.renewOneOff(id, start)),
-    promoteService: ({ ref }) => done(control.promoteService(ref)),
+    renewOneOff: ({ id, start }, { actor }) => done(control.renewOneOff(id, start, actor)),
+    promoteService: ({ ref }, { actor }) => done(control.promoteService(ref, actor)),
     removeService: ({ ref }, { actor }) => done(control.removeService(ref, actor)),
     serviceStatuses: async function* ({ ids }) {
       const entries = Object.entries(await control.serviceStatuses(ids))
@@ -259,11 +275,13 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getTask: ({ ref }) => control.getTask(ref),
     removeTask: ({ ref }) => done(control.removeTask(ref)),
 
-    plan: (changes) => control.plan(changes),
+    plan: (changes, { actor }) => control.plan(changes, actor),
     apply: ({ changes, planId }, { actor }) => control.apply(changes, planId, actor),
     listStacks: () => parts(control.listStacks()),
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
+    listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
+    changeGrants: (change, { actor }) => done(control.changeGrants(change, actor)),
     volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
 
     moveVolume: (request) => control.moveVolume(request),
@@ -278,6 +296,13 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     promoteVolume: (request) => control.promoteVolume(request),
     planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
 
+    listUsers: () => parts(control.listUsers()),
+    createUser: async (user, { actor }) => ({ invitation: await control.createUser(user, actor) }),
+    inviteUser: async (request, { actor }) => ({ invitation: await control.inviteUser(request, actor) }),
+    updateUser: (change, { actor }) => done(control.updateUser(change, actor)),
+    removeUser: ({ ref }, { actor }) => done(control.removeUser(ref, actor)),
+    redeemInvitation: async (redemption) => ({ certPem: await control.redeemInvitation(redemption) }),
+
     getAlerts: () => control.getAlerts(),
     addAlertChannel: (spec) => done(control.addAlertChannel(spec)),
     removeAlertChannel: ({ ref }) => done(control.removeAlertChannel(ref)),
@@ -286,22 +311,22 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),
-    createNetwork: ({ spec }) => control.createNetwork(spec),
-    removeNetwork: ({ ref }) => done(control.removeNetwork(ref)),
+    createNetwork: ({ spec }, { actor }) => control.createNetwork(spec, actor),
+    removeNetwork: ({ ref }, { actor }) => done(control.removeNetwork(ref, actor)),
 
     listSecrets: () => parts(control.listSecrets()),
     getSecret: ({ ref }) => control.getSecret(ref),
-    createSecret: ({ spec }) => control.createSecret(spec),
+    createSecret: ({ spec }, { actor }) => control.createSecret(spec, actor),
     updateSecret: ({ id, version, spec, content }, { actor }) =>
       control.updateSecret(id, version, spec, content, actor),
-    removeSecret: ({ ref }) => done(control.removeSecret(ref)),
+    removeSecret: ({ ref }, { actor }) => done(control.removeSecret(ref, actor)),
 
     listConfigs: () => parts(control.listConfigs(), (config) => config.spec.data.length),
     getConfig: ({ ref }) => control.getConfig(ref),
-    createConfig: ({ spec }) => control.createConfig(spec),
+    createConfig: ({ spec }, { actor }) => control.createConfig(spec, actor),
     updateConfig: ({ id, version, spec, content }, { actor }) =>
       control.updateConfig(id, version, spec, content, actor),
-    removeConfig: ({ ref }) => done(control.removeConfig(ref)),
+    removeConfig: ({ ref }, { actor }) => done(control.removeConfig(ref, actor)),
 
     listVolumes: () => parts(control.listVolumes()),
     getVolume: ({ ref }) => control.getVolume(ref),
