@@ -37,6 +37,10 @@ const peakLifeMs = 3_600_000
 /** Lock files, sockets and logs come and go. Where a user has asked for copies, little data counts too. */
 const lostBytesMin = { copied: 16 * 1024, other: 1024 * 1024 }
 
+export function hasShrunk(bytesBefore: number, bytes: number, isCopied: boolean): boolean {
+  return bytes < bytesBefore / 2 && bytesBefore - bytes >= lostBytesMin[isCopied ? 'copied' : 'other']
+}
+
 /** The history after a new sample, and the loss that the sample shows, if any. */
 export function addSample(
   old: ContentHistory | undefined,
@@ -48,8 +52,7 @@ export function addSample(
   const history = { ...sample, peak: { bytes, atMs }, fullMs: atMs, isCopied }
   if (!old) return { history }
   const { peak, fullMs } = old
-  const hasShrunk = bytes < peak.bytes / 2 && peak.bytes - bytes >= lostBytesMin[isCopied ? 'copied' : 'other']
-  if (hasShrunk || (isCopied && isEmpty && !old.isEmpty))
+  if (hasShrunk(peak.bytes, bytes, isCopied) || (isCopied && isEmpty && !old.isEmpty))
     return { history, loss: { beforeMs: fullMs, noticedMs: atMs, bytesBefore: peak.bytes, bytesAfter: bytes } }
   if (bytes >= peak.bytes || Math.abs(atMs - peak.atMs) > peakLifeMs) return { history }
   return { history: { ...history, peak, fullMs: bytes >= 0.9 * peak.bytes ? atMs : fullMs } }

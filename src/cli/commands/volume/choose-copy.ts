@@ -1,3 +1,4 @@
+import { humanSize } from '#base/byte-size.js'
 import { invalid, kindOf, messageOf } from '#base/errors.js'
 import type { BackupOptions } from '#client/volume-backups.js'
 import {
@@ -8,6 +9,7 @@ import {
   type VolumeCopies,
   type VolumeCopy,
 } from '#model/data/volume-copy.js'
+import { hasShrunk } from '#model/data/volume-loss.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
 import { askYesNo } from '../../prune.js'
@@ -44,6 +46,7 @@ export async function chooseBackup(context: Context, volume: string, options: Ba
   if (id !== undefined) return repository === undefined ? withRepositoryOf(context, volume, id, options) : options
   if (at !== undefined || as !== undefined) return options
   const copies = await listCopies(context, volume, repository)
+  warnOfShrunkBackup(context, copies, repository)
   // The user wants the live data replaced, and the standby copy has the same.
   const liveIds = copies
     .filter(({ Kind, InReach, Bytes }) => Kind === 'live' && InReach && Bytes !== 0)
@@ -62,6 +65,19 @@ export async function chooseBackup(context: Context, volume: string, options: Ba
   if (newer.length === 0 || !context.stdin.isTTY || !context.stdout.isTTY) return options
   if (await askYesNo(context, escapeInLines(`Restore the older backup of ${backup.Time}?`))) return options
   throw new ExitError(1, escapeInLines(`${volume} was not restored. Answer "y", or give --id ${backup.ID.slice(0, 8)}`))
+}
+
+/** Whoever restores a volume that was emptied rarely wants the backup that was made afterwards. */
+function warnOfShrunkBackup(context: Context, copies: readonly VolumeCopy[], repository: string | undefined): void {
+  const [last, ...earlier] = copies.filter(
+    ({ Kind, Foreign, Repository }) => Kind === 'backup' && !Foreign && (repository ?? Repository) === Repository,
+  )
+  const bytes = last?.Bytes
+  if (bytes === undefined) return
+  const whole = earlier.find(({ HomeID, Bytes = 0 }) => HomeID === last?.HomeID && hasShrunk(Bytes, bytes, true))
+  if (!whole) return
+  const sizes = `the last backup has only ${humanSize(bytes, 3)}, but there are ${humanSize(whole.Bytes ?? 0, 3)}`
+  warn(context, `${sizes} in ${describeCopy(whole)}. ${commandForCopy(whole)} goes on with that`)
 }
 
 /** The backup may be in another repository than the usual one. */
