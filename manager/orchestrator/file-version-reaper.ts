@@ -1,6 +1,7 @@
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import { isOver } from './slots.js'
+import { listBackupSecretIds } from '../data/rules/former-passwords.js'
 import { keptFileIds } from '../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
@@ -34,7 +35,7 @@ class FileVersionReaper implements LoopHandler {
       if (change.action !== 'remove' && isEarlierVersion(spec.name)) this.versions.set(id, change.table)
       else this.versions.delete(id)
       this.due = true
-    } else if (change.table === 'service' || change.table === 'stackEntry') {
+    } else if (change.table === 'service' || change.table === 'stackEntry' || change.table === 'volumeBackup') {
       this.due = true
     } else if (change.table === 'task') {
       const { action, object } = change
@@ -60,7 +61,10 @@ class FileVersionReaper implements LoopHandler {
   }
 }
 
-/** Ids of the secrets and configs that services use now or after a rollback, also of a stack, and of the secrets of cluster volumes. */
+/**
+ * Ids of the secrets and configs that services use now or after a rollback, also of a stack, and of the secrets of
+ * cluster volumes and backups.
+ */
 function wantedFiles(tx: ReadTx): Set<string> {
   const ids = ({ spec, previousSpec }: Service): string[] =>
     [spec.task, ...(previousSpec ? [previousSpec.task] : [])].flatMap((task) => [
@@ -68,7 +72,7 @@ function wantedFiles(tx: ReadTx): Set<string> {
       ...filesOf.config(task),
     ])
   const ofVolumes = tx.list('volume').flatMap(({ spec }) => spec.secrets.map(({ secret }) => secret))
-  return new Set([...tx.list('service').flatMap(ids), ...ofVolumes, ...keptFileIds(tx)])
+  return new Set([...tx.list('service').flatMap(ids), ...ofVolumes, ...keptFileIds(tx), ...listBackupSecretIds(tx)])
 }
 
 /** Whether a task that uses the secret or config has not ended. Its node may start it again. */

@@ -94,6 +94,25 @@ describe('the backup of a running service with a standby copy', function () {
     await waitForCopy(sinceMs)
   })
 
+  it('is named by the restore of a later one that is nearly empty', async () => {
+    for (const content of ['rows'.repeat(25_000), '']) {
+      writeFileSync(fileOf('data'), content)
+      await manager.skep('volume', 'backup', 'data')
+    }
+    const { stderr } = await manager.trySkep('volume', 'restore', 'data')
+    assert.match(stderr, /WARNING: the last backup has only .*, but there are 10\dkB in backup (\w{8}) .* --id \1/)
+  })
+
+  it('can still be opened after its secret has got another password', async () => {
+    writeFileSync(join(lab.folder, 'other'), 'RESTIC_PASSWORD=other')
+    await manager.skep('secret', 'update', 'restic', join(lab.folder, 'other'))
+    const overview = await manager.skep('volume', 'copies')
+    const [, id = ''] = /has another password now \(--secret (\w+)/.exec(overview) ?? assert.fail(overview)
+    assert.match(await manager.skep('volume', 'backups', '-q', '--secret', id, 'data'), /^\w{8}/)
+    await manager.skep('secret', 'update', 'restic', join(lab.folder, 'credentials'))
+    assert.doesNotMatch(await manager.skep('volume', 'copies'), /another password/)
+  })
+
   it('keeps its secret when the stack is removed', async () => {
     const { stderr } = await manager.trySkep('stack', 'rm', 'shop')
     assert.match(stderr, /secret restic is kept, because it opens the backups of volume data/)

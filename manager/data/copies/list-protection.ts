@@ -9,6 +9,7 @@ import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
 import type { ReadTx } from '../../store/store.js'
 import { listBackupStatuses } from '../rules/backup-statuses.js'
+import { findFormerPassword } from '../rules/former-passwords.js'
 import { dataOnNode, type NodeData } from '../rules/node-data.js'
 import { backupRecordsOf } from '../rules/promotion-hint.js'
 import { listProtectionGaps } from '../rules/protection-gaps.js'
@@ -117,6 +118,11 @@ class BackupJudge {
     if (this.damaged.has(repository)) return { text: `${text}, which is damaged` }
     if (secret !== '' && !this.tx.byName('secret', secret))
       return { text: `${text}, whose secret ${secret} was removed` }
+    const former = findFormerPassword(this.tx, backup)
+    if (former)
+      return {
+        text: `${text}, but secret ${secret} has another password now (--secret ${former.id} has the former one)`,
+      }
     const key = `${nodeId} ${homeId} ${repository}`
     if (repository.startsWith('/') && !this.doubts.has(key))
       this.doubts.set(key, this.findDoubt(nodeId, homeId, repository))

@@ -20,7 +20,6 @@ import { usesRelease } from '#manager/store/releases.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { volumeCopiesSince } from '#model/data/volume-copy.js'
-import { currentNameOf } from '#model/file-version.js'
 import { NodeState, nodeName } from '#model/node.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
@@ -99,7 +98,7 @@ export function backupsBackend(
       return {
         ownNodeId: identity.nodeId,
         readSecret: (ref) => readSecretText(store.view(), ref),
-        nameSecret: (ref) => currentNameOf(resolve(store.view(), 'secret', ref).spec.name),
+        nameSecret: (ref) => resolve(store.view(), 'secret', ref).spec.name,
         recordsWithoutSecret: () => usesRelease(store.view(), volumeCopiesSince),
         findRepositories: (volume) => findRepositories(store.view(), volume),
         listLastBackups: () =>
