@@ -6,12 +6,9 @@ import { oneOffServiceId } from '#model/one-off.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
-import { coversStack } from '#model/user.js'
-import { ownerOf } from '../specs/access/owners.js'
-import { refuse } from '../specs/access/refusal.js'
+import { checkNewContent } from '../specs/access/objects.js'
 import { writeSpec, type Origin } from '../specs/write-spec.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
-import { rightsOf } from '../users/rules/rights.js'
 
 export type FileTable = 'secret' | 'config'
 export type FileSpec = SecretSpec | ConfigSpec
@@ -75,13 +72,13 @@ export function updateUsers(
 ): Service[] {
   const updates = new Map<string, { service: Service; task: TaskSpec }>()
   for (const { table, name } of files) {
-    const { id } = must(tx.byName(table, name), 'the new version is there')
-    const replaced = new Set<string>(versionsOf(tx, table, name).map((version) => version.id))
+    const current = must(tx.byName(table, name), 'the new version is there')
+    const versions = versionsOf(tx, table, name)
+    checkNewContent(tx, origin.actor, table, current, versions)
+    const replaced = new Set<string>(versions.map((version) => version.id))
     for (const service of usersOf(tx, table, replaced)) {
       if (exceptServices.includes(service.spec.name)) continue
-      if (!coversStack(rightsOf(tx, origin.actor), ownerOf(tx, service)))
-        throw refuse(table, name, 'a service of another stack uses it, so only admins may change its content')
-      const task = withFile(updates.get(service.id)?.task ?? service.spec.task, table, replaced, id)
+      const task = withFile(updates.get(service.id)?.task ?? service.spec.task, table, replaced, current.id)
       updates.set(service.id, { service, task })
     }
   }

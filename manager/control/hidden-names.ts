@@ -1,17 +1,41 @@
 import { StatusError } from '#base/errors.js'
 import type { Actor } from '#model/actor.js'
 import type { Control } from '#model/control.js'
-import { coversStack } from '#model/user.js'
-import { ownerOf } from '../specs/access/owners.js'
-import type { Store } from '../store/store.js'
+import { coversStack, type Rights } from '#model/user.js'
+import { ownerOf, seesNetwork } from '../specs/access/owners.js'
+import type { ReadTx, Store } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
 type Hide = (text: string) => string
 
 const hidden = '[hidden]'
 
-/** Ids, names in stacks, and whatever follows the word for its kind. A service may be named after any ordinary word. */
-const namePattern = /(?<=\b(?:services?:?|network) '?)[\w-]+|(?<![\w-])(?:[a-z0-9]{25}\b|[a-zA-Z0-9-]+_[\w-]+)/g
+const wordPattern = /[\w-]+(?:\.[\w-]+)*/g
+/** Ids, and the names of objects in stacks. */
+const unmistakableName = /^[a-z0-9]{25}$|_/
+/** A service may be named after any ordinary word, so other words count as names only after or before these texts. */
+const beforeName = /(?:\b(?:service|service rm|network|task|job) '?|-> |services?: (?:\S+, )*)$/
+const afterName = /^ run the same program/
+const beforeStack = /\bstacks \S+ and $/
+
+function hideNames(tx: ReadTx, rights: Rights, text: string): string {
+  const isForeign = (ref: string): boolean => {
+    const service = tx.get('service', ref) ?? tx.byName('service', ref)
+    if (service) return !coversStack(rights, ownerOf(tx, service))
+    const network = tx.byName('network', ref)
+    return network !== undefined && !seesNetwork(tx, rights, network)
+  }
+  return text.replace(wordPattern, (word: string, at: number) => {
+    // A task is named SERVICE.SLOT or SERVICE.SLOT.ID, and a service's name can have dots too.
+    const refs = [word, word.replace(/\.[^.]+$/, ''), word.replace(/(\.[^.]+){2}$/, '')]
+    const before = text.slice(0, at)
+    if (before.endsWith(' and ') && beforeStack.test(before)) return coversStack(rights, word) ? word : hidden
+    if (!isForeign(refs.find((ref) => tx.byName('service', ref)) ?? word)) return word
+    const isName =
+      unmistakableName.test(word) || beforeName.test(before) || afterName.test(text.slice(at + word.length))
+    return isName ? hidden : word
+  })
+}
 
 /**
  * Takes the services and networks of other stacks out of the errors and warnings that a deployer gets, as in "port 80 is
@@ -24,14 +48,7 @@ export function withHiddenNames(control: Control, store: Store): Control {
     clean?: (result: T, hide: Hide) => T,
   ): Promise<T> {
     if (actor?.kind !== 'user') return work
-    const hide: Hide = (text) => {
-      const view = store.view()
-      const rights = rightsOf(view, actor)
-      return text.replace(namePattern, (word) => {
-        const found = view.get('service', word) ?? view.byName('service', word) ?? view.byName('network', word)
-        return found && !coversStack(rights, ownerOf(view, found)) ? hidden : word
-      })
-    }
+    const hide: Hide = (text) => hideNames(store.view(), rightsOf(store.view(), actor), text)
     const result = await work.catch((thrown: unknown) => {
       // A refusal names what the deployer has asked for, and other kinds decide whether a call is repeated.
       if (!(thrown instanceof StatusError) || !['invalid', 'conflict'].includes(thrown.kind)) throw thrown
@@ -57,6 +74,9 @@ export function withHiddenNames(control: Control, store: Store): Control {
     removeNetwork: (ref, actor) => answer(actor, control.removeNetwork(ref, actor)),
     updateSecret: (id, version, spec, content, actor) =>
       answer(actor, control.updateSecret(id, version, spec, content, actor)),
+    updateConfig: (id, version, spec, content, actor) =>
+      answer(actor, control.updateConfig(id, version, spec, content, actor)),
+    volumeWarnings: (about, actor) => answer(actor, control.volumeWarnings(about), (texts, hide) => texts.map(hide)),
     removeSecret: (ref, actor) => answer(actor, control.removeSecret(ref, actor)),
     removeConfig: (ref, actor) => answer(actor, control.removeConfig(ref, actor)),
   }

@@ -5,7 +5,7 @@ import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import type { ReadTx } from '../store/store.js'
-import { checkServiceAccess } from './access/services.js'
+import { checkNetworkPrefixes, checkServiceAccess } from './access/services.js'
 import { checkAutoscale } from './autoscale.js'
 import { checkBackupLabels, checkBackupSecrets } from './backups.js'
 import { checkCanary } from './canaries.js'
@@ -90,6 +90,7 @@ export interface Admitted {
 export function admit(tx: ReadTx, { spec: given, owner, actor, isFromFile, ...rest }: Candidate): Admitted {
   const context = { tx, ...rest }
   const old = rest.present?.spec
+  checkNetworkPrefixes(tx, actor, given)
   const spec = withNetworkIds(tx, given)
   // A derived job has nothing that its service lacks, except labels that only skep may set.
   checkServiceAccess(tx, actor, owner?.spec ?? spec, owner ?? rest.present)

@@ -6,6 +6,7 @@ import { splitReference } from '#model/image-reference.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { stackLabel } from '#model/stack.js'
+import { coversStack, type Rights } from '#model/user.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
 import { guardedDataOf, isSameData, sharesVolumesLabel, writesAlone } from '../data/rules/rival-writers.js'
 import { hasStarted } from '../data/rules/volume-homes.js'
@@ -29,7 +30,7 @@ export function fileOfDeployed({ labels }: ServiceSpec, deployed: readonly strin
 /** The file has this service after all, so its other services have not replaced it. */
 export function releaseSuccessors(tx: WriteTx, name: string, file: StackFile): void {
   for (const { replaces, ...service } of tx.servicesReplacing(name)) {
-    if (!file.services.has(service.spec.name)) continue
+    if (service.spec.labels[stackLabel] !== file.stack || !file.services.has(service.spec.name)) continue
     const names = replaces?.names.filter((one) => one !== name) ?? []
     tx.update('service', { ...service, ...(names.length > 0 && { replaces: { names } }) })
   }
@@ -40,16 +41,27 @@ type Written = Pick<Service, 'id' | 'spec'>
 /**
  * Finds the services whose place a service takes when it begins to write to their data. Services of one stack file share
  * their data on purpose. Without the file, or across stacks, only the same program at the same path shows a
- * rename. Outside stacks the user has named the volume by hand, and gets a warning.
+ * rename. Outside stacks the user has named the volume by hand, and gets a warning. So does a deployer who may not
+ * deploy the other service, whose new tasks would have to wait for this one.
  */
 export function findReplacedServices(
   tx: WriteTx,
   service: Written,
   present: Service | undefined,
-  { file, nowMs, isRollback }: { file: StackFile | undefined; nowMs: number; isRollback: boolean },
+  {
+    file,
+    rights,
+    nowMs,
+    isRollback,
+  }: { file: StackFile | undefined; rights: Rights; nowMs: number; isRollback: boolean },
 ): { names: string[]; warnings: string[] } {
   const { spec } = service
-  const names = (present?.replaces?.names ?? []).filter((name) => !file?.services.has(name))
+  // A client can put any name into its file, also that of another stack's service.
+  const isInFile = (name: string): boolean => {
+    const other = tx.byName('service', name)
+    return file?.services.has(name) === true && (!other || other.spec.labels[stackLabel] === file.stack)
+  }
+  const names = (present?.replaces?.names ?? []).filter((name) => !isInFile(name))
   const warnings: string[] = []
   const known = present ? dataOfService(present) : []
   const added = dataOfService(service).filter((data) => !known.some((old) => isSameData(old, data)))
@@ -57,7 +69,7 @@ export function findReplacedServices(
   // The transaction may have removed a service whose tasks still run.
   for (const other of new Set([...tx.base.list('service'), ...tx.list('service')])) {
     const { name, labels } = other.spec
-    if (name === spec.name || file?.services.has(name) || !writesAlone(other.spec)) continue
+    if (name === spec.name || isInFile(name) || !writesAlone(other.spec)) continue
     for (const theirs of dataOfService(other)) {
       const data = added.find((one) => isSameData(one, theirs))
       if (!data || !mayMeet(tx, data, spec, other.spec)) continue
@@ -65,9 +77,10 @@ export function findReplacedServices(
       // Unrelated programs bind the same files of the host.
       if (data.kind === 'path' && !isSameImage && directoryRecordsOf(tx, data.source, name).length === 0) continue
       const isLeftOut = !tx.get('service', other.id) || (file !== undefined && labels[stackLabel] === file.stack)
+      const isRenamed = coversStack(rights, labels[stackLabel]) && isRenamedTwin(spec, other.spec)
       if (isLeftOut && (isSameImage || isSamePath)) names.push(name)
       else if (!isSameImage || !isSamePath || !deepEqual(commandOf(spec), commandOf(other.spec))) continue
-      else if (isRenamedTwin(spec, other.spec) && (isRollback || !isJustCreated(tx, other, nowMs))) names.push(name)
+      else if (isRenamed && (isRollback || !isJustCreated(tx, other, nowMs))) names.push(name)
       else
         warnings.push(
           `${spec.name} and ${name} run the same program on ${describeData(data)}, which damages most databases: remove one of them, or set the label ${sharesVolumesLabel}=true if that is meant`,

@@ -16,6 +16,7 @@ import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { rightsOf } from '../users/rules/rights.js'
 
 /** A spec to write, and why. `service` is as the transaction has it, with the caller's changes to other fields. */
 export type SpecChange =
@@ -75,6 +76,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
   })
   const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {
     file,
+    rights: rightsOf(tx, actor),
     nowMs,
     isRollback,
   })

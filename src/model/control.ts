@@ -138,7 +138,7 @@ export interface Control {
    * Sentences about the local volumes of a service, or about those that a node holds: data that is at risk, and tasks
    * that wait. A leader of 0.1.0 throws `unsupported`.
    */
-  volumeWarnings(about: { serviceId?: string; nodeId?: string; onlyWaits?: boolean }): Promise<string[]>
+  volumeWarnings(about: { serviceId?: string; nodeId?: string; onlyWaits?: boolean }, actor?: Actor): Promise<string[]>
 
   /**
    * Starts to move a local volume, with all that its tasks use beside it. Throws `conflict` if services or nodes rule it

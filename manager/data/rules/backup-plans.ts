@@ -43,10 +43,16 @@ function backupSettingsOf(
   return { ...settings, credentialsFrom: backupSecretName(tx, stack, settings.credentialsFrom) }
 }
 
-/** The secret that a name in a stack's label means. */
+/**
+ * The secret that a name in a stack's label means. The stack's prefix comes first, but an `app_eu_key` of the stack `app`
+ * must not replace the `key` with which `app_eu` encrypts its backups.
+ */
 export function backupSecretName(tx: ReadTx, stack: string, name: string): string {
-  const ofStack = `${stack}_${name}`
-  return tx.byName('secret', ofStack) ? ofStack : name
+  const prefixed = `${stack}_${name}`
+  const secret = tx.byName('secret', prefixed)
+  if (!secret) return name
+  const isForeign = (secret.spec.labels[stackLabel] ?? stack) !== stack
+  return isForeign && tx.byName('secret', name) ? name : prefixed
 }
 
 /** The current version of the secret. Throws `invalid` unless it has credentials for the repository. */

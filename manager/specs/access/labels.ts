@@ -3,9 +3,9 @@ import { httpLabel, httpRoutesOf } from '#model/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
 import { stackLabel } from '#model/stack.js'
-import { backupSecretName } from '../../data/rules/backup-plans.js'
-import { routes, secretByName } from './references.js'
-import { allow, closed, open, quoted, type Rule } from './rules.js'
+import { backupSecret } from './references.js'
+import { routesRule } from './route-rules.js'
+import { allow, checkedAbove, closed, open, quoted, type Rule } from './rules.js'
 
 /** What a deployer needs for each setting. One that is missing here is refused. */
 export const settingRules: Readonly<Record<string, Rule<string>>> = {
@@ -13,16 +13,16 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.backup.credentials-file': closed('only admins may set skep.backup.credentials-file: use skep.backup.secret'),
   'skep.backup.keep': open,
   'skep.backup.schedule': open,
-  'skep.backup.secret': (name, context) => secretByName(backupSecretName(context.tx, context.stack, name), context),
+  'skep.backup.secret': backupSecret,
   'skep.backup.to': (repository) =>
     /\.\.|%|\{\{/.test(repository)
       ? ['only admins may use "..", "%" or a template in skep.backup.to']
       : [allow('skep.backup.to', repository)],
   'skep.canary': open,
-  'skep.copies': open,
+  'skep.copies': checkedAbove,
   'skep.copy-every': open,
   'skep.dns.starting-tasks': open,
-  'skep.http': (text, context) => routes(httpRoutesOf({ [httpLabel]: text }), context),
+  'skep.http': (text, context) => routesRule(httpRoutesOf({ [httpLabel]: text }), context),
   'skep.ingress.proxy-protocol.': open,
   'skep.lb.prefer': open,
   'skep.max-pause-seconds': open,
@@ -39,7 +39,7 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.vulnerability-limit': open,
 }
 
-/** The daemon and the clients act on labels with these beginnings. */
+/** The daemon and the clients act on labels with these prefixes. */
 const reserved = /^(skep[._-]|com\.docker\.(swarm|volume|network|compose)\.)/i
 
 /** The rule for the labels of an object. Networks, secrets and configs carry no settings. */

@@ -2,12 +2,14 @@ import type { Actor } from '#model/actor.js'
 import { currentNameOf } from '#model/file-version.js'
 import { builtInIpam, type NetworkSpec } from '#model/network.js'
 import type { SecretSpec } from '#model/secret.js'
+import type { Service } from '#model/service.js'
 import { coversStack } from '#model/user.js'
 import { labelsOn } from './labels.js'
 import { ownerOf } from './owners.js'
 import { hasStackPrefix } from './references.js'
-import { checkNeeds, checkOwns, contextOfWrite, refuse } from './refusal.js'
+import { checkNeeds, checkOwns, contextOfWrite, deployerRights, refuse } from './refusal.js'
 import { allow, checkedAbove, closed, each, fields, only, onlyKeys, open } from './rules.js'
+import { scheduledMountsOf } from '../../data/rules/backup-plans.js'
 import type { ReadTx, Tables } from '../../store/store.js'
 
 type FileKind = 'secret' | 'config'
@@ -69,7 +71,37 @@ export function checkNotOccupied(tx: ReadTx, kind: FileKind, present: Tables[Fil
   if (tx.list('user').some((user) => user.role === 'deployer' && coversStack(user, owner) && !coversStack(user, stack)))
     throw refuse(
       kind,
-      present.spec.name,
-      'it is of another stack, whose deployers could read it: write "external: true", or another name',
+      currentNameOf(present.spec.name),
+      'it belongs to another stack, whose deployers could read it: write "external: true", or another name',
     )
+}
+
+/** Throws `forbidden` if new content of a secret or config would cross from one stack into another. */
+export function checkNewContent(
+  tx: ReadTx,
+  actor: Actor,
+  kind: FileKind,
+  current: Tables[FileKind],
+  earlierVersions: readonly Tables[FileKind][],
+): void {
+  const stack = ownerOf(tx, current)
+  const used = earlierVersions.filter(({ id }) => tx.servicesUsing(kind, id).length > 0)
+  if (stack !== undefined) for (const version of used) checkNotOccupied(tx, kind, version, stack)
+  const rights = deployerRights(tx, actor)
+  if (!rights) return
+  const { name } = current.spec
+  const services = [
+    ...used.flatMap(({ id }) => tx.servicesUsing(kind, id)),
+    ...(kind === 'secret' ? findServicesNaming(tx, name) : []),
+  ]
+  if (services.some((service) => !coversStack(rights, ownerOf(tx, service))))
+    throw refuse(kind, name, 'a service of another stack uses it, so only admins may change its content')
+}
+
+/** Routes and backups find their secret by its name, and so get new content without an update. */
+function findServicesNaming(tx: ReadTx, secret: string): Service[] {
+  const key = secret.toLowerCase()
+  const backsUpWithIt = (service: Service): boolean =>
+    scheduledMountsOf(tx, service).some(({ settings }) => settings.credentialsFrom.toLowerCase() === key)
+  return [...tx.servicesWithRoute('secret', key), ...tx.list('service').filter(backsUpWithIt)]
 }

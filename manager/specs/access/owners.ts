@@ -1,18 +1,20 @@
 import { covers, imageRepositoryOf, patternOfTemplate, type Grant, type StackGrants } from '#model/grant.js'
+import { isHttpNetwork } from '#model/http-network.js'
+import { isPredefinedNetwork, type Network } from '#model/network.js'
 import type { Annotations } from '#model/object.js'
 import { oneOffServiceId } from '#model/one-off.js'
 import { ownVolumesOf, stackLabel } from '#model/stack.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import { matchesStack as matches } from '#model/user.js'
+import { coversStack, matchesStack as matches, type Rights } from '#model/user.js'
 import type { ReadTx } from '../../store/store.js'
 
 /*
  * An object belongs to the stack in its stored label, which only admins and that stack's deployers can write. Its name
- * proves nothing: `app_eu_data` may be of `app` or of `app_eu`.
+ * proves nothing: `app_eu_data` may belong to `app` or to `app_eu`.
  */
 
-/** The stack of a service, network, secret or config. The job of a one-off command has that of its service. */
+/** The stack of a service, network, secret or config. The job of a one-off command belongs to its service's stack. */
 export function ownerOf(tx: ReadTx, { spec }: { spec: Annotations }): string | undefined {
   const serviceId = 'task' in spec ? oneOffServiceId(spec) : undefined
   return (serviceId === undefined ? spec : tx.get('service', serviceId)?.spec)?.labels[stackLabel]
@@ -33,12 +35,6 @@ export function stacksWithVolume(tx: ReadTx, name: string): string[] {
   return [...new Set(tx.list('service').flatMap(({ spec }) => (defines(spec) && spec.labels[stackLabel]) || []))]
 }
 
-/** Undefined unless the services of exactly one stack define the volume. */
-export function ownerOfVolume(tx: ReadTx, name: string): string | undefined {
-  const [stack, ...others] = stacksWithVolume(tx, name)
-  return others.length === 0 ? stack : undefined
-}
-
 /** Whether the record is for one of these stacks or patterns. */
 export function isRecordFor({ id }: Pick<StackGrants, 'id'>, stacks: readonly string[]): boolean {
   return stacks.some((stack) => matches(id, stack) || matches(stack, id))
@@ -52,27 +48,40 @@ export function isGranted(tx: ReadTx, stacks: readonly string[], kind: Grant['ki
   return grantsOf(tx, stacks).some((grant) => covers(grant, { kind, value }))
 }
 
+/** Whether the user may learn the network's name. */
+export function seesNetwork(tx: ReadTx, rights: Rights, network: Network): boolean {
+  if (network.spec.ingress || isPredefinedNetwork(network) || isHttpNetwork(network.spec)) return true
+  return coversStack(rights, ownerOf(tx, network)) || isGranted(tx, rights.stacks, 'network', network.spec.name)
+}
+
 /**
  * `own`: the stacks may build it. `granted`: they may use it. `foreign`: it is an id, or another stack's. `open`: they may
  * use it if it comes from a registry.
  */
 export type ImageAccess = 'own' | 'granted' | 'foreign' | 'open'
 
+/** Nodes also take a name such as `db1` for the start of an id, so no pattern covers it. */
+export function mayBeImageId(name: string): boolean {
+  return /^[0-9a-f]+$/.test(name)
+}
+
 export function imageAccess(tx: ReadTx, stacks: readonly string[], image: string): ImageAccess {
   const name = imageRepositoryOf(image)
   if (name === undefined) return 'foreign'
+  const isCovered = (grant: Grant, kind: Grant['kind']): boolean =>
+    covers(grant, { kind, value: name }) && (grant.value === name || !mayBeImageId(name))
   const claims = tx
     .list('stackGrants')
     .flatMap(({ id, grants }) =>
       grants
-        .filter((grant) => covers(grant, { kind: 'build', value: name }))
+        .filter((grant) => isCovered(grant, 'build'))
         .map(({ value }) => ({ id, weight: value === name ? Infinity : value.length })),
     )
   // Of `app-*` and `app-eu-*`, the longer pattern has `app-eu-web`.
   const best = claims.filter(({ weight }) => claims.every((other) => other.weight <= weight))
   const claim = best.find((one) => isRecordFor(one, stacks))
   if (claim && (claim.weight === Infinity || !isRunWithoutGrant(tx, name))) return 'own'
-  if (isGranted(tx, stacks, 'image', name)) return 'granted'
+  if (grantsOf(tx, stacks).some((grant) => isCovered(grant, 'image'))) return 'granted'
   return claims.length > 0 ? 'foreign' : 'open'
 }
 

@@ -1,15 +1,16 @@
 import type { MountSpec } from '#model/container-spec.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
+import { mountsWithCopies } from '#model/data/copy-labels.js'
 import { currentNameOf } from '#model/file-version.js'
 import { imageRepositoryOf, patternOfTemplate, readOnlySuffix } from '#model/grant.js'
-import { httpRoutesOf, namesOf, secretsOf, type HttpRoute } from '#model/http-route.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import type { TaskSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
-import { imageAccess, ownerOf, stacksWithVolume } from './owners.js'
+import { backupSecretName } from '../../data/rules/backup-plans.js'
+import { imageAccess, mayBeImageId, ownerOf, stacksWithVolume } from './owners.js'
 import { allow, quoted, type Need, type Rule, type RuleContext } from './rules.js'
 
-/* The rules of fields that name something outside the spec. Other checks refuse an id that nothing has. */
+/* The rules of fields that name something outside the spec. Other checks refuse unknown ids. */
 
 /** A prefix proves no ownership. New names need it all the same, so that a stack cannot occupy those of others. */
 export function hasStackPrefix(name: string, { stack }: RuleContext): boolean {
@@ -26,6 +27,13 @@ export function fileById(kind: 'secret' | 'config'): Rule<string> {
 export const secretByName: Rule<string> = (name, context) =>
   isOwnName('secret', name, context) ? [] : [{ kind: 'secret', value: name }]
 
+/** The secret must exist: a missing one may be only a warning, and another stack could create it later. */
+export const backupSecret: Rule<string> = (given, { tx, stack }) => {
+  const name = backupSecretName(tx, stack, given)
+  const secret = tx.byName('secret', name)
+  return secret && ownerOf(tx, secret) === stack ? [] : [{ kind: 'secret', value: name }]
+}
+
 export const dependency: Rule<string> = (name, context) =>
   isOwnName('service', name, context) ? [] : [allow('DependsOn', name)]
 
@@ -40,7 +48,9 @@ export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned =
   const name = imageRepositoryOf(image)
   if (name === undefined) return [`${quoted(image)} is not the name of an image: only admins may use ids and templates`]
   const access = imageAccess(tx, [stack], image)
-  return access === 'foreign' || (access === 'open' && isPinned) ? [{ kind: 'image', value: name }] : []
+  return access === 'foreign' || (access === 'open' && isPinned)
+    ? [{ kind: 'image', value: name, isExact: mayBeImageId(name) }]
+    : []
 }
 
 export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume }, context) => {
@@ -62,6 +72,15 @@ export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume },
   return isOwn ? [] : [{ kind: 'volume', value }]
 }
 
+/** A standby copy reads all volumes of the task without starting it, so no node would check their owner. */
+export const copiedVolumes: Rule<TaskSpec> = (task, { name }) =>
+  mountsWithCopies(task).length === 0
+    ? []
+    : (task.container?.mounts ?? []).flatMap(({ type, source }): Need[] => {
+        const value = type === 'volume' && patternOfTemplate(source, name)
+        return value ? [{ kind: 'volume', value }] : []
+      })
+
 /** On a shared network, a name or an address could draw the traffic of another stack. */
 export const sharedNetworks: Rule<TaskSpec> = ({ networks, container }, { tx, stack, name }) =>
   networks.flatMap(({ target, aliases, addresses, macAddress }): Need[] => {
@@ -80,17 +99,6 @@ export const sharedNetworks: Rule<TaskSpec> = ({ networks, container }, { tx, st
       ...[...addresses, ...(macAddress ? [macAddress] : [])].map((address) => allow('FixedAddress', address)),
     ]
   })
-
-/** A pattern does not cover a name that another stack serves: a path there gets its cookies, and can get its certificate. */
-export const routes: Rule<readonly HttpRoute[]> = (wanted, context) => {
-  const { tx, stack } = context
-  const others = tx.servicesWithRoute('any', '').filter((service) => ownerOf(tx, service) !== stack)
-  const taken = new Set(others.flatMap(({ spec }) => httpRoutesOf(spec.labels).flatMap(namesOf)))
-  return wanted.flatMap((route) => [
-    ...namesOf(route).map((name): Need => ({ kind: 'route', value: name + route.path, isExact: taken.has(name) })),
-    ...secretsOf(route).flatMap((name) => secretByName(name, context)),
-  ])
-}
 
 function describeTemplate(text: string): string {
   return `the template ${quoted(text)} could name anything: use only names, ids and {{.Task.Slot}} in it`

@@ -41,16 +41,16 @@ function describeLacks(lacks: readonly Lack[]): string {
   }
   const commands = [...byStack].map(
     ([stack, flags]) =>
-      `An admin can grant that with: ${grantCommand(stack, [])}${fitting([...flags], flagsLengthMax).join(' ')}`,
+      `An admin can grant that with: ${grantCommand(stack, [])}${takeFitting([...flags], flagsLengthMax).join(' ')}`,
   )
-  const remedies = fitting(commands, lengthMax)
-  const shown = fitting([...lines], lengthMax - remedies.join().length)
+  const remedies = takeFitting(commands, lengthMax)
+  const shown = takeFitting([...lines], lengthMax - remedies.join().length)
   const rest = lines.size > shown.length ? [`and ${lines.size - shown.length} more`] : []
   return [...shown, ...rest, ...remedies].join('\n')
 }
 
 /** The first texts that fit into a length. A command that was cut in the middle of a path would grant another one. */
-function fitting(texts: readonly string[], room: number): string[] {
+function takeFitting(texts: readonly string[], room: number): string[] {
   let length = 0
   return texts.filter((text) => (length += text.length + 1) <= room)
 }
@@ -101,7 +101,7 @@ export function checkOwns(
 ): void {
   const rights = deployerRights(tx, actor)
   if (rights && !coversStack(rights, ownerOf(tx, object)))
-    throw refuse(kind, ref, `it is not of a stack that ${describeActor(actor)} may deploy`)
+    throw refuse(kind, ref, `it does not belong to a stack that ${describeActor(actor)} may deploy`)
 }
 
 /** The context for the rules of a spec that a deployer writes, or undefined for an admin. Throws unless the stack is theirs. */

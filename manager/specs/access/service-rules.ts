@@ -2,7 +2,7 @@ import { chosenPort } from '#model/grant.js'
 import type { PortConfig, ServiceSpec, TaskSpec, UpdateConfig } from '#model/service.js'
 import { containerRule, hookRules } from './container-rules.js'
 import { labelsOn } from './labels.js'
-import { dependency, imageNeeds, sharedNetworks } from './references.js'
+import { copiedVolumes, dependency, imageNeeds, sharedNetworks } from './references.js'
 import { allow, checkedAbove, closed, each, fields, only, onlyKeys, open } from './rules.js'
 
 /** These name no address and no file of the host. */
@@ -45,7 +45,7 @@ export const taskRule = fields<TaskSpec>(
     }),
     forceUpdate: open,
   },
-  sharedNetworks,
+  (task, context) => [...sharedNetworks(task, context), ...copiedVolumes(task, context)],
 )
 
 const updateRule = fields<UpdateConfig>({

@@ -1,18 +1,18 @@
-import { StatusError } from '#base/errors.js'
+import { notFound, StatusError } from '#base/errors.js'
 import { describeActor, type Actor } from '#model/actor.js'
 import { patternOfTemplate, type Confinement } from '#model/grant.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
 import type { Task } from '#model/task.js'
 import { coversStack } from '#model/user.js'
-import { imageAccess, isGranted, ownerOfTask } from './owners.js'
+import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
 import { serviceRule, taskRule } from './service-rules.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
- * Throws `forbidden` unless the actor may run the spec. What the stored spec has too is no exception: whoever changes the
+ * Throws `forbidden` unless the actor may run the spec. Unchanged fields need their grants too: whoever changes the
  * image of a privileged service is root.
  */
 export function checkServiceAccess(tx: ReadTx, actor: Actor, spec: ServiceSpec, present: Service | undefined): void {
@@ -22,13 +22,24 @@ export function checkServiceAccess(tx: ReadTx, actor: Actor, spec: ServiceSpec, 
   checkNeeds(context, 'service', [...ofName, ...serviceRule(spec, context)])
 }
 
+/** Throws `notFound` if the start of an id leads a deployer to another stack's network, whose name a refusal would tell. */
+export function checkNetworkPrefixes(tx: ReadTx, actor: Actor, spec: ServiceSpec): void {
+  const rights = deployerRights(tx, actor)
+  if (!rights) return
+  for (const { target } of [...spec.task.networks, ...spec.networks]) {
+    if (tx.get('network', target) || tx.byName('network', target)) continue
+    const [network] = tx.byIdPrefix('network', target, 1)
+    if (network && !seesNetwork(tx, rights, network)) throw notFound(`network ${target} not found`)
+  }
+}
+
 /** Throws `forbidden` unless the actor could have started the task. A shell in it has all that the task has. */
 export function checkMayEnter(tx: ReadTx, actor: Actor, task: Task): void {
   const rights = deployerRights(tx, actor)
   if (!rights) return
   const stack = ownerOfTask(tx, task)
   if (stack === undefined || !coversStack(rights, stack))
-    throw new StatusError('forbidden', `the task is not of a stack that ${describeActor(actor)} may deploy`)
+    throw new StatusError('forbidden', `the task does not belong to a stack that ${describeActor(actor)} may deploy`)
   const context = { tx, stack, name: task.serviceAnnotations.name }
   checkNeeds(context, 'service', taskRule(task.spec, context))
 }

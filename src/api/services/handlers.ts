@@ -91,7 +91,7 @@ function serviceHandlers(deps: Deps) {
     const created = await control.createService(spec, exchange.actor, noteDeployedService(exchange, spec))
     warnings.push(...(created.warnings ?? []))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
-    warnings.push(...(await volumeWarningsOf(control, created)))
+    warnings.push(...(await volumeWarningsOf(control, exchange.actor, created)))
     exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
   }
 
@@ -131,7 +131,7 @@ function serviceHandlers(deps: Deps) {
     )
     warnings.push(...(updated.warnings ?? []))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
-    warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))
+    warnings.push(...(await volumeWarningsOf(control, exchange.actor, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings })
   }
 

@@ -1,4 +1,5 @@
 import { kindOf } from '#base/errors.js'
+import type { Actor } from '#model/actor.js'
 import type { Control } from '#model/control.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, isOnNode } from '#model/data/task-data.js'
@@ -11,13 +12,14 @@ import type { Service } from '#model/service.js'
  */
 export async function volumeWarningsOf(
   control: Control,
+  actor: Actor,
   { id, spec }: Service,
   isUnchanged = false,
 ): Promise<string[]> {
   const data = dataOf(volumeUserOf({ id, spec }, 1))
   if (data.length === 0) return []
   try {
-    return await control.volumeWarnings({ serviceId: id, onlyWaits: isUnchanged })
+    return await control.volumeWarnings({ serviceId: id, onlyWaits: isUnchanged }, actor)
   } catch (thrown) {
     if (isUnchanged || !data.some(isOnNode)) return []
     if (kindOf(thrown) !== 'unsupported')

@@ -86,7 +86,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     updateVolume: (id, version, spec) => client.updateVolume({ id, version, spec }),
     removeVolume: (ref, force) => done(client.removeVolume({ ref, force })),
 
-    volumeWarnings: async (about) => (await client.volumeWarnings(about)).warnings,
+    volumeWarnings: async (about, actor) => (await client.volumeWarnings(about, { actor })).warnings,
 
     moveVolume: (request) => client.moveVolume(request),
     listVolumeMoves: () => all(client.listVolumeMoves({})),

@@ -282,7 +282,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
     listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
     changeGrants: (change, { actor }) => done(control.changeGrants(change, actor)),
-    volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
+    volumeWarnings: async (about, { actor }) => ({ warnings: await control.volumeWarnings(about, actor) }),
 
     moveVolume: (request) => control.moveVolume(request),
     listVolumeMoves: () => parts(control.listVolumeMoves()),

@@ -111,6 +111,12 @@ const rows: [string, Parts, string | RegExp][] = [
     volumeLabels({ 'skep.backup.schedule': '@daily', 'skep.backup.to': '/b', 'skep.backup.secret': 'eu_key' }),
     '--volume app_data --allow skep.backup.to=/b --secret app_eu_key',
   ],
+  [
+    'a backup secret that is yet to be made',
+    volumeLabels({ 'skep.backup.secret': 'app_eu_new' }),
+    /--secret app_eu_new$/,
+  ],
+  ['a standby copy', volumeLabels({ 'skep.copies': '2' }), '--volume app_data'],
   ['a file with credentials', volumeLabels({ 'skep.backup.credentials-file': '/etc/x' }), /credentials-file/],
   [
     'a log address',
@@ -120,6 +126,9 @@ const rows: [string, Parts, string | RegExp][] = [
   ['a port', port({ PublishedPort: 53, Protocol: 'udp' }), '--port 53/udp'],
   ['a chosen port of the host', port({ PublishMode: 'host' }), '--port auto'],
   ['a route', route('a.test/x=80 redirect-from=b.test'), '--route a.test/x --route b.test/x'],
+  ['a redirect', route('a.test=80 redirect-to=b.test'), '--route a.test'],
+  ['a certificate, which serves all paths', route('a.test/x=80 cert=app_cert'), /app --route a.test$/],
+  ["another stack's passwords in a route", route('a.test=80 basic-auth=app_eu_key'), /--secret app_eu_key/],
   ["another stack's image", container({ Image: 'docker.io/library/app-eu-db:1' }), '--image app-eu-db'],
   ["another stack's image as a mount", mount({ Type: 'image', Source: 'app-eu-db' }), '--image app-eu-db'],
   [
