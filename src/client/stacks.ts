@@ -1,6 +1,6 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { GrantChangeJson, StackGrantJson } from '#model/grant.js'
-import type { RevisionDetailsJson, StackJson } from '#model/stack-history.js'
+import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stack-history.js'
 import type { Client } from './client.js'
 import type { Changes } from './plans.js'
 
@@ -24,12 +24,19 @@ export class StacksClient {
     return { Stack: name, RollbackTo: number }
   }
 
+  /** Deletes the volumes of a stack without services, on all nodes. */
+  removeVolumes(name: string): Promise<RemovedVolumesJson> {
+    return this.client
+      .json<RemovedVolumesJson>('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/volumes`)
+      .catch(explainMissing("cannot remove a stack's volumes"))
+  }
+
   listGrants(): Promise<StackGrantJson[]> {
-    return this.client.json<StackGrantJson[]>('GET', '/skep/v1/grants').catch(explainMissingGrants)
+    return this.client.json<StackGrantJson[]>('GET', '/skep/v1/grants').catch(explainMissing('has no grants'))
   }
 
   async changeGrants(body: GrantChangeJson): Promise<void> {
-    await this.client.json('POST', '/skep/v1/grants', { body }).catch(explainMissingGrants)
+    await this.client.json('POST', '/skep/v1/grants', { body }).catch(explainMissing('has no grants'))
   }
 
   private async get<T>(name: string, rest: string): Promise<T> {
@@ -47,11 +54,12 @@ export class StacksClient {
   }
 }
 
-function explainMissingGrants(cause: unknown): never {
-  if (messageOf(cause) !== 'page not found') throw cause
-  throw new StatusError('unsupported', 'this daemon has no grants: upgrade the managers to skep 0.3.0 or later', {
-    cause,
-  })
+/** `lack` continues the sentence "this daemon". */
+function explainMissing(lack: string): (cause: unknown) => never {
+  return (cause) => {
+    if (messageOf(cause) !== 'page not found') throw cause
+    throw new StatusError('unsupported', `this daemon ${lack}: upgrade the managers to skep 0.3.0 or later`, { cause })
+  }
 }
 
 /** Throws `invalid` unless the text is the number of a revision. */

@@ -22,6 +22,7 @@ import { returnFreeMemory } from '#engine/kernel/malloc.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { listFilledVolumes } from '#node/filled-volumes.js'
+import { removeStackVolumes } from '#node/stack-volumes.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AdjustableLogger } from '#sys/logger.js'
@@ -257,6 +258,13 @@ export async function startDaemon(
     )
     const stopping = new AbortController()
     scope.defer(() => stopping.abort(unavailable('the daemon is stopping')))
+    agent.answers.set(questions.removeStackVolumes, (stack) =>
+      removeStackVolumes(
+        { volumes: parts.volumes, listNeeds: (names) => keptImages.listNeeds(names), clock },
+        stack,
+        stopping.signal,
+      ),
+    )
     agent.answers.set(questions.keepImage, (request) =>
       keptImages.keep(request, async (imageId, name) => {
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)

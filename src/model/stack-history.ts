@@ -142,3 +142,10 @@ function encodeRevision(revision: Revision): RevisionJson {
     Summary: revision.summary,
   }
 }
+
+/** The answer to the removal of a stack's volumes. */
+export interface RemovedVolumesJson {
+  Removed: { Name: string; Node: string }[]
+  /** The volumes that stay, and the nodes that did not answer. */
+  Errors: string[]
+}

@@ -45,3 +45,10 @@ export function describeForeignObject(kind: 'network' | 'service', name: string,
       : 'remove it, or give the stack another name'
   return `${kind} ${name} exists and is not of the stack ${stack}: ${remedy}`
 }
+
+/** What became of one volume of a removed stack on a node. */
+export interface VolumeRemoval {
+  name: string
+  /** Why it stays. Empty if it was removed. */
+  error: string
+}

@@ -31,6 +31,14 @@ const rows = [
     '--allow VolumeOptions',
   ],
   ['--mount src=blog_{{.Task.Slot}},dst=/c', '--mount-add', "--volume 'blog_*'"],
+  ['--mount type=cluster,src=app_disk,dst=/d', '--mount-add', '--volume app_disk'],
+  ['--mount type=npipe,src=/pipe,dst=/e', '--mount-add', 'with the type npipe'],
+  ['--mount dst=/f,volume-driver=nfs', '--mount-add', '--allow VolumeDriver=nfs'],
+  ['--mount type=image,src=blog-web,dst=/g', '--mount-add', '--image blog-web'],
+  [`--mount type=image,src=${'a'.repeat(64)},dst=/h`, '--mount-add', 'only admins may use ids'],
+  ['--oom-score-adj -1', '--oom-score-adj', '--allow OomScoreAdj'],
+  ['--label skep.future=1', '--label-add', 'only admins may set the label "skep.future"'],
+  ['--log-opt syslog-address=udp://127.0.0.1:514', '--log-opt', '--allow LogOptions=syslog-address'],
   ['--log-driver syslog', '--log-driver', '--allow LogDriver=syslog'],
   ['--publish 8080:80', '--publish-add', '--port 8080'],
   ['--label skep.http=blog.test=80', '--label-add', '--route blog.test'],
@@ -85,6 +93,7 @@ describe('a deployer', function () {
     await asAdmin('network create -d overlay shared')
     await asAdmin(`secret create blog_key ${write('key', 'RESTIC_PASSWORD=x')}`)
     await asAdmin("stack grant 'ap*' --image busybox --network shared")
+    await asAdmin("stack grant blog --build 'blog-*'")
     user = await addLabUser(admin, 'ci', 'deployer', ['app'])
   })
   afterEach(async function () {
@@ -133,6 +142,16 @@ describe('a deployer', function () {
       image: 'web:1',
       privileged: true,
       pid: 'host',
+      ipc: 'host',
+      uts: 'host',
+      userns_mode: 'host',
+      cgroup: 'host',
+      cgroup_parent: 'other',
+      runtime: 'other',
+      security_opt: ['seccomp=unconfined'],
+      device_cgroup_rules: ['c 1:3 r'],
+      gpus: 'all',
+      oom_kill_disable: true,
       devices: ['/dev/null:/dev/x'],
       annotations: { a: 'b' },
       secrets: ['blog_key'],
@@ -140,7 +159,13 @@ describe('a deployer', function () {
     const file = write('wide.yml', { services: { web }, secrets: { blog_key: { external: true } } })
     const grants = [
       'Privileged',
-      'PidMode=host',
+      ...['PidMode', 'IpcMode', 'UTSMode', 'UsernsMode', 'CgroupnsMode'].map((field) => `${field}=host`),
+      'CgroupParent=other',
+      'Runtime=other',
+      'SecurityOpt=seccomp',
+      'DeviceCgroupRules',
+      'DeviceRequests',
+      'OomKillDisable',
       'Devices=/dev/null',
       'Annotations=a=b',
       '--image web',
@@ -153,6 +178,9 @@ describe('a deployer', function () {
     assert.match(await allowed('skep', 'stack grants app'), /ap\* +image +busybox[^]*app +allow +Privileged/)
     await refused('skep', 'stack grant app --port 1', ['admin'])
     await asAdmin('stack revoke app --all')
+    await refused('skep', 'service scale -d app_web=0', grants)
+    // Docker's client drops the fields that it does not know.
+    await refused('docker', 'service scale -d app_web=0', ['--image web', '--secret blog_key'])
     await allowed('skep', `${deploy} ${write('plain.yml', { services: { web: plain } })}`)
     await refused('skep', `${deploy} ${file}`, grants)
     await refused('skep', 'stack rollback --to 1 app', grants)
@@ -166,6 +194,7 @@ describe('a deployer', function () {
         'NetworkOptions=',
       ])
       await refused(client, `secret create ${label} -d vault app_s`, ['SecretDriver'])
+      await refused(client, 'service update -d --secret-add blog_key app_web', ['blog_key'])
       await refused(client, 'service update -d --label-add com.docker.stack.namespace=blog app_web', [
         'change the label',
       ])
@@ -209,6 +238,41 @@ describe('a deployer', function () {
     )
     assert.match(await rejectionOf('app_m'), /skep stack grant app --image web/)
     await allowed('docker', 'service rm app_m app_db')
+  })
+
+  it("removes its stack's volumes on all nodes, and keeps those of others and the secret of a backup", async () => {
+    const db = {
+      image: 'busybox',
+      command: 'sleep 1000',
+      stop_signal: 'SIGKILL',
+      volumes: ['own:/own'],
+      deploy: { mode: 'global' },
+    }
+    await allowed(
+      'skep',
+      `stack deploy -d --resolve-image never -c ${write('all.yml', { services: { db }, volumes: { own: {} } })} app`,
+    )
+    await converged(admin, 'app_db', 2)
+    await allowed('docker', `secret create ${label} app_key ${folder}/key`)
+    await asAdmin(`volume create ${label} app_lent`)
+    await admin.docker('run', '--rm', '--network=none', '-v', 'app_lent:/v', 'busybox', 'cp', '/etc/passwd', '/v')
+    await asAdmin(`volume backup app_lent --to ${lab.folder}/backups --secret app_key`)
+    await asAdmin(
+      'service create -d --no-resolve-image --replicas 0 --name borrower --mount src=app_lent,dst=/v busybox',
+    )
+    await refused('skep', 'stack rm --volumes app_eu', ["outside the user's stacks"])
+    await refused('skep', 'stack rm --volumes app', [
+      'secret app_key is kept',
+      'Removed volume app_own on h1',
+      'Removed volume app_own on h2',
+      'volume app_lent stays on h1: a service mounts it',
+    ])
+    await refused('docker', 'stack rm app', ['secret app_key is kept'])
+    await allowed('docker', 'secret rm app_key')
+    await asAdmin('service rm borrower')
+    await allowed('skep', 'stack rm --volumes app')
+    assert.equal(await admin.docker('volume', 'ls', '-q'), 'app_eu_data')
+    assert.equal(await lab.host(2).docker('volume', 'ls', '-q'), '')
   })
 
   const build = (lines: string, flags = '-t app-web'): string =>

@@ -224,7 +224,7 @@ describe('the roles of users', () => {
             (check === 'volume' && host !== leader) || (check === 'image' && (host !== leader || name !== 'deployer'))
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
-          else await expect(check === 'push' ? own : {}, /400|404/)
+          else await expect(check === 'push' || check === 'stack' ? own : {}, /400|404/)
           if (kind in foreign)
             await expect(foreign, isMissing || check === 'image' ? /404/ : name === 'viewerOfAll' ? /200/ : /403/)
         }

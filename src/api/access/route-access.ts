@@ -86,6 +86,9 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/configs/:id/content': { role: 'deployer', check: 'config' },
   'DELETE /configs/:id': { role: 'deployer', check: 'config' },
 
+  // Each node checks which of its volumes belong to the stack.
+  'DELETE /skep/v1/stacks/:name/volumes': { role: 'deployer', check: 'stack' },
+
   // These work in the container of a task.
   'POST /containers/:id/wait': { role: 'deployer', check: 'container' },
   'GET /containers/:id/changes': { role: 'deployer', check: 'entry' },

@@ -6,9 +6,10 @@ import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
+import { volumeRemovalRoute } from './volume-removal.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
-export function stackRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+export function stackRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route[] {
   const explain = explainOldLeader('keeps no history of stacks')
 
   const list: Handler = async (exchange) => {
@@ -32,6 +33,7 @@ export function stackRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
+    volumeRemovalRoute({ swarm, clock }),
     ...grantRoutes({ swarm }),
   ]
 }

@@ -1,7 +1,7 @@
 import { delay } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
+import { conflict, kindOf, messageOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
-import { describeKeptSecret } from '#model/data/volume-backup.js'
+import { describeKeptSecret, isAboutKeptSecret } from '#model/data/volume-backup.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
 import { ofStack } from './names.js'
@@ -43,6 +43,8 @@ export async function removeObject({ api, stderr }: Context, { kind, id, name }:
   try {
     await api[`${kind}s`].remove(id)
   } catch (thrown) {
+    // A deployer does not see the backups of a removed service, and hears of them only from the leader.
+    if (isAboutKeptSecret(messageOf(thrown))) return void stderr.write(`${messageOf(thrown)}\n`)
     // A network is removed with its last task. Its removal may have begun already.
     if (kindOf(thrown) !== 'notFound') throw thrown
   }
@@ -80,6 +82,13 @@ export async function removeStack(context: Context, stack: string, wait: boolean
   // Networks are removed with the last task. The services are gone, so their tasks are found by the label only.
   while (wait && removed.size > 0 && (await api.tasks.list(ofStack(stack))).some(isUnfinished))
     await delay(clock, pollPeriodMs, signal)
+}
+
+/** Deletes the volumes of a removed stack, and prints them. Throws if any may be left. */
+export async function removeVolumes({ api, stderr }: Context, stack: string): Promise<void> {
+  const { Removed: removed, Errors: errors } = await api.stacks.removeVolumes(stack)
+  for (const { Name: name, Node: node } of removed) stderr.write(`Removed volume ${name} on ${node}\n`)
+  if (errors.length > 0) throw conflict(errors.join('\n'))
 }
 
 /** The secret may be the only copy of the repository's password. Docker and skep 0.1.0 lack the route, and backups. */

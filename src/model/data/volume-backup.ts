@@ -125,6 +125,11 @@ export function describeKeptSecret(secret: string, volume: string): string {
   return `secret ${secret} is kept, because it opens the backups of volume ${volume}: "skep secret rm ${secret}" removes it`
 }
 
+/** Whether an error has the text of `describeKeptSecret`. */
+export function isAboutKeptSecret(message: string): boolean {
+  return /^secret \S+ is kept, /.test(message)
+}
+
 /** What a node advises when a task is in the way of a restore. A manager replaces it with the exact command. */
 export const generalStopCommand = 'skep service scale SERVICE=0'
 

@@ -7,6 +7,7 @@ import { volumeStandbysSince } from '../data/volume-standby.js'
 import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../json-check.js'
 import { pinnedImagesSince, type KeepImageRequest } from '../pinned-image.js'
 import { firstRelease } from '../release.js'
+import type { VolumeRemoval } from '../stack.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
@@ -81,6 +82,13 @@ export const questions = {
     timeoutMs: 3_000,
     body: nothing,
     answer: json(listOf(text), 512 * 1024),
+  }),
+  /** Has the node remove the volumes of the stack with this name. */
+  removeStackVolumes: question({
+    kind: 'remove-stack-volumes',
+    since: '0.3.0',
+    body: json(text),
+    answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text })), 512 * 1024),
   }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
   volumeDriver: question({

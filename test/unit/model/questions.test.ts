@@ -46,6 +46,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '{"call":"delete","driver":"d","secrets":{"Key":"v"},"volumeId":"v"}',
     '{"info":{"capacityBytes":0,"volumeContext":{},"volumeId":"v","accessibleTopology":[{"segments":{"zone":"a"}}]}}',
   ],
+  removeStackVolumes: ['remove-stack-volumes', '"shop"', '[{"name":"shop_data","error":""}]'],
   filledVolumes: ['filled-volumes', '', '["a","b"]'],
   volumeDriver: ['volume-driver', 'data', 'null'],
   volumeContents: [

@@ -9,7 +9,7 @@ import { printMergedLogs } from '../../service-logs/merged.js'
 import { serviceSource } from '../../service-logs/sources.js'
 import { naturalOrder } from '../../table.js'
 import { ofStack } from '../../stack/names.js'
-import { removeStack } from '../../stack/remove.js'
+import { removeStack, removeVolumes } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
@@ -109,10 +109,16 @@ const rm = verb({
   usage: 'STACK [STACK...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { detach: flag.bool('Do not wait for stack removal', { short: 'd', default: true }) },
+  flags: {
+    detach: flag.bool('Do not wait for stack removal', { short: 'd', default: true }),
+    volumes: flag.bool("Wait, and then delete the stack's volumes with their data on all nodes"),
+  },
   run({ context, args, flags }) {
     args.forEach(checkStackName)
-    return forEachArgument(context, args, (stack) => removeStack(context, stack, !flags.detach))
+    return forEachArgument(context, args, async (stack) => {
+      await removeStack(context, stack, !flags.detach || flags.volumes)
+      if (flags.volumes) await removeVolumes(context, stack)
+    })
   },
 })
 

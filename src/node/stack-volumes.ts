@@ -1,0 +1,46 @@
+import { delay, type Clock } from '#base/clock.js'
+import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { keptAsideLabel } from '#model/data/kept-volume.js'
+import type { PruneLimits } from '#model/service-needs.js'
+import { stackLabel, type VolumeRemoval } from '#model/stack.js'
+import type { AgentHost } from './agent-host.js'
+
+/** The containers of a removed service are deleted a moment after its tasks have ended. */
+const inUseWaitMaxMs = 30_000
+const retryPeriodMs = 250
+
+export interface StackVolumeDeps {
+  volumes: AgentHost['volumes']
+  listNeeds: (volumes: string[]) => Promise<PruneLimits>
+  clock: Clock
+}
+
+/** Removes this host's volumes with the stack's label, except old copies and those that a service still mounts. */
+export async function removeStackVolumes(
+  { volumes, listNeeds, clock }: StackVolumeDeps,
+  stack: string,
+  signal: AbortSignal,
+): Promise<VolumeRemoval[]> {
+  const deadlineMs = clock.monotonicMs() + inUseWaitMaxMs
+  const results = new Map<string, VolumeRemoval>()
+  for (;;) {
+    const names = [...volumes.listLabels()].flatMap(([name, labels]) =>
+      labels[stackLabel] === stack && !(keptAsideLabel in labels) && !results.has(name) ? name : [],
+    )
+    if (names.length === 0) return [...results.values()]
+    // Each round asks again, because the stack may have been deployed again meanwhile.
+    const needs = await listNeeds(names)
+    if (needs.unanswered) throw unavailable('no manager has answered which volumes services need: try again')
+    for (const name of names) {
+      try {
+        const isNeeded = needs.volumes.includes(name)
+        if (!isNeeded) await volumes.remove(name, false)
+        results.set(name, { name, error: isNeeded ? 'a service mounts it, or would after a rollback' : '' })
+      } catch (thrown) {
+        if (kindOf(thrown) !== 'conflict' || clock.monotonicMs() >= deadlineMs)
+          results.set(name, { name, error: kindOf(thrown) === 'notFound' ? '' : messageOf(thrown) })
+      }
+    }
+    if (names.some((name) => !results.has(name))) await delay(clock, retryPeriodMs, signal)
+  }
+}
