@@ -2,6 +2,8 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { ClusterNames } from '#agent/network/tables/cluster-names.js'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
+import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
+import { macOfIpv4 } from '#engine/network/endpoint.js'
 import { ask, askUdp } from '../e2e/network-support.js'
 import { Mesh } from '../support/mesh.js'
 
@@ -9,11 +11,12 @@ describe('the isolation of tasks on the ingress network', function () {
   this.timeout(60_000)
   const silenceMs = 500
   let mesh: Mesh
+  let web: string
 
   beforeEach(async () => {
     mesh = new Mesh()
     await mesh.start()
-    await mesh.task()
+    web = await mesh.task()
   })
   afterEach(() => mesh.close())
 
@@ -22,17 +25,51 @@ describe('the isolation of tasks on the ingress network', function () {
     for (const answer of await Promise.all(questions)) assert.match(answer, /^no answer in time( to connect|$)/)
   }
 
+  const runIn = (netns: string, ...command: string[]): string =>
+    execFileSync('nsenter', [`--net=${netns}`, ...command], { encoding: 'utf8' })
+
+  /** Returns a function that says how many such packets have arrived in the namespace. */
+  function countPackets(netns: string, match: string): () => number {
+    const chain = `chain in { type filter hook prerouting priority -400; ${match} counter; }`
+    runIn(netns, 'nft', `table inet watch { ${chain}; }`)
+    return () => Number(/packets (\d+)/.exec(runIn(netns, 'nft', 'list table inet watch'))?.[1])
+  }
+
   for (const [where, node] of [
     ['another', 1],
     ['the same', 2],
   ] as const)
-    it(`lets a task on ${where} node use only published ports and common networks`, async () => {
+    it(`lets a task on ${where} node use only published ports and common networks, with any MAC address`, async () => {
       await mesh.both('incremental', mesh.placesOf('blog', node, 11, { serviceId: 'blog' }))
       const blog = await mesh.task('blog', node - 1, 11)
       for (const host of ['10.77.0.1', '10.77.0.2']) assert.match(await ask(blog, host, 8080), /^web asked by/)
       assert.equal(await ask(blog, '10.0.1.10', 80), 'web asked by 10.0.1.11')
       await assertClosed(blog, ['10.0.0.10', 'fd00:1::10'])
+
+      const arrived = countPackets(web, 'th dport { 53, 80 }')
+      runIn(blog, 'ip', 'link', 'set', 'eth0', 'address', macOfNode('10.77.0.1'))
+      for (const address of ['10.0.0.10', 'fd00:1::10'])
+        runIn(blog, 'ip', 'neighbour', 'replace', address, 'lladdr', macOfIpv4('10.0.0.10'), 'dev', 'eth0')
+      await assertClosed(blog, ['10.0.0.10', 'fd00:1::10'])
+      assert.equal(arrived(), 0)
     })
+
+  it("lets no task send to a node with another task's address", async () => {
+    const arrived = countPackets(mesh.nodes[1].hostNetns, 'udp dport 9')
+    for (const [target, own, other] of [
+      ['10.0.0.99', '10.0.0.10', '10.0.0.11'],
+      ['fd00:1::99', 'fd00:1::10', 'fd00:1::11'],
+    ] as const) {
+      runIn(web, 'ip', 'neighbour', 'add', target, 'lladdr', macOfNode('10.77.0.2'), 'dev', 'eth0')
+      runIn(web, 'ip', 'address', 'add', other, 'dev', 'eth0', ...(other.includes(':') ? ['nodad'] : []))
+      for (const source of [other, own]) {
+        const before = arrived()
+        runIn(web, 'ip', 'route', 'replace', target, 'dev', 'eth0', 'src', source)
+        await askUdp(web, target, 9, silenceMs)
+        assert.equal(arrived() > before, source === own, source)
+      }
+    }
+  })
 
   it('lets nobody use a node as a router into the network', async () => {
     // A default route would take these packets before the node's route to the ingress network.

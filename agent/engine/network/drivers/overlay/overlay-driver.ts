@@ -29,7 +29,7 @@ interface Active {
   segment: Segment
   table: ForwardingTable
   network: StoredNetwork
-  /** Only on the network of the HTTP proxies. */
+  /** Only on the ingress network and the network of the HTTP proxies. */
   isolation: TaskIsolation | undefined
 }
 
@@ -257,7 +257,7 @@ export class OverlayDriver implements NetworkDriver {
     const active: Active = {
       segment,
       network,
-      isolation: isHttpNetwork(network) ? isolateTasks(segment, network) : undefined,
+      isolation: network.ingress || isHttpNetwork(network) ? isolateTasks(segment, network, this.log) : undefined,
       table: segment.forwarding(known ?? new Map<string, Reachable>(), known !== undefined),
     }
     this.active.set(network.id, active)
@@ -362,16 +362,21 @@ function mtuMinOf({ enableIpv6 }: StoredNetwork): number {
   return enableIpv6 && hasIpv6() ? ipv6MtuMin : mtuMin
 }
 
-/** Closes the segment if that fails: no container may join without the rules. */
-function isolateTasks(segment: Segment, { name }: StoredNetwork): TaskIsolation {
+/**
+ * If that fails, it closes the segment and throws, except for the ingress network. Published ports have to work on such a
+ * kernel too, and each task's own rules still refuse the tasks that do not forge a MAC address.
+ */
+function isolateTasks(segment: Segment, { name, ingress }: StoredNetwork, log: Logger): TaskIsolation | undefined {
   try {
     return segment.isolateTasks()
-  } catch (thrown) {
+  } catch (err) {
+    const message = `cannot keep the tasks of network ${name} apart, which needs nftables for bridges in the kernel (CONFIG_NF_TABLES_BRIDGE)`
+    if (ingress) {
+      log.warn(message, { err })
+      return undefined
+    }
     segment.close()
-    throw internal(
-      `cannot keep the tasks of network ${name} apart, which needs nftables for bridges in the kernel (CONFIG_NF_TABLES_BRIDGE): ${messageOf(thrown)}`,
-      thrown,
-    )
+    throw internal(`${message}: ${messageOf(err)}`, err)
   }
 }
 

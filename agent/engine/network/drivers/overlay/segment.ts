@@ -116,7 +116,7 @@ export class Segment implements Disposable {
     })
   }
 
-  /** From now on, only the containers that are admitted can send, and only to hosts. Throws the kernel's error. */
+  /** From now on, containers can send only to hosts. Throws the kernel's error. */
   isolateTasks(): TaskIsolation {
     return new TaskIsolation(
       this.netns.run(() => Nft.open()),
