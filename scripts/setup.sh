@@ -169,7 +169,7 @@ if [ $with_test = 1 ] && command -v apt-get >/dev/null 2>&1; then
   for pair in trixie:haproxy-3.0 sid:haproxy-newest; do
     [ ! -x ".cache/${pair#*:}/bin/haproxy" ] || continue
     say "unpacking the HAProxy of Debian ${pair%:*} into .cache/${pair#*:}"
-    bash scripts/fetch-haproxy.sh "${pair%:*}" ".cache/${pair#*:}" || say "it could not be unpacked"
+    bash scripts/fetch-haproxy.sh "${pair%:*}" ".cache/${pair#*:}" || fail "cannot unpack the HAProxy of Debian ${pair%:*}: it needs a Debian mirror and debian-archive-keyring"
   done
 fi
 

@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { describeUntested } from '../support/haproxy.js'
+import { isMissingHaproxy } from '../support/haproxy.js'
 import { skipPrefix } from '../support/skip.js'
 import { defaultNames, knownNames, listJobs, runsAlone, type Job } from './suites.js'
 import { isLight } from './times.js'
@@ -60,6 +61,7 @@ function findJobs(name: string): Job[] {
     const light = listJobs('unit').filter((job) => isLight(job) && !runsAlone(job))
     return [...['types', 'lint', 'format'].flatMap(listJobs), ...light]
   }
+  if (isMissingHaproxy(name)) throw new Error(`${name} is missing: run scripts/setup.sh --test`)
   const jobs = listJobs(name)
   if (jobs.length === 0) throw new Error(`'${name}' is no suite, test file or directory with tests`)
   return jobs
@@ -77,9 +79,10 @@ function readCount(flag: string, text: string | undefined): number | undefined {
   return Number(text)
 }
 
+/** The set-up gets other HAProxys with apt, so only a machine without apt may lack them. */
 function runsByDefault(name: string): boolean {
-  const reason = describeUntested(name)
+  if (!isMissingHaproxy(name) || process.env['CI'] === 'true' || existsSync('/usr/bin/apt-get')) return true
   // The line follows the summary, where it is seen.
-  if (reason !== undefined) process.once('exit', () => console.log(`${skipPrefix}${reason}`))
-  return reason === undefined
+  process.once('exit', () => console.log(`${skipPrefix}${name} is missing: the set-up needs apt to unpack it`))
+  return false
 }
