@@ -1,7 +1,7 @@
 import { idleTimeoutDefaultMs } from '#model/http-route.js'
 import { relayServers, relaySocket } from './proxy-backends.js'
 import { mapFiles } from './proxy-maps.js'
-import { noAnswerRules, noAnswerScript, withUploadFilter } from './proxy-no-answer.js'
+import { noAnswerRules, withUploadFilter } from './proxy-no-answer.js'
 import { probeRules, probeScript, probeSection } from './proxy-probes.js'
 import { page, section } from './proxy-syntax.js'
 
@@ -48,7 +48,8 @@ export const isRepeatable = `{ method GET HEAD OPTIONS } ${hasNoBody}`
 /** The frontend's lines for the other requests, given their `use_backend` rule. */
 export const otherBackendRules = (rule: string): string[] => [
   `${rule} ${hasSmallBody}`,
-  `${rule} ${hasNoBody}`,
+  // In HTTP/2, a body needs no header that announces it.
+  `${rule} { method GET HEAD OPTIONS DELETE } ${hasNoBody}`,
   ...withUploadFilter(rule),
   rule,
 ]
@@ -218,5 +219,4 @@ core.register_action("choose", { "http-req" }, function(txn)
   end
   txn:set_var("txn.unserved", 503)
 end)
-
-${noAnswerScript}`
+`

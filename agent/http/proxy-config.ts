@@ -11,12 +11,21 @@ import {
 import { frontend, type FrontendInput } from './proxy-frontend.js'
 import { loginScript, loginScriptFile, withLoginSections } from './proxy-logins.js'
 import { idOf } from './proxy-maps.js'
+import { noAnswerLoadLines, noAnswerScripts } from './proxy-no-answer.js'
 import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
 import { page, section } from './proxy-syntax.js'
 
 // The keywords are from configuration.txt of HAProxy 2.6. All paths are relative to the proxy's directory.
 
 export const adminSocket = 'run/admin.sock'
+
+/** The Lua scripts, by their files. */
+export const scripts: Record<string, string> = {
+  [attemptScriptFile]: attemptScript,
+  [wakeScriptFile]: wakeScript,
+  [loginScriptFile]: loginScript,
+  ...noAnswerScripts,
+}
 
 /** An old worker that still has connections after this many reloads is ended. */
 const reloadsSurvivedMax = 50
@@ -61,6 +70,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       `lua-load-per-thread ${attemptScriptFile}`,
       `lua-load-per-thread ${wakeScriptFile}`,
       `lua-load-per-thread ${loginScriptFile}`,
+      ...noAnswerLoadLines,
     ]),
     section('defaults proxy', commonSettings(input.clientTimeoutMs)),
     frontend(input),
@@ -82,7 +92,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
     ]),
   ]
   const body = withLoginSections(sections, input.users).join('\n')
-  const id = idOf(body + input.compressingSlots.join() + loginScript + attemptScript + wakeScript)
+  const id = idOf(body + input.compressingSlots.join() + Object.values(scripts).join())
   return { id, text: `${section('global', [`description ${id}`])}\n${body}` }
 }
 

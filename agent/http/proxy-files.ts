@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { namesIn, readIfPresent } from '#sys/files.js'
-import { attemptScript, attemptScriptFile, openRetriesFile } from './proxy-attempts.js'
+import { openRetriesFile } from './proxy-attempts.js'
 import { renderBackends, type Servers } from './proxy-backends.js'
 import {
   certificateDirectory,
@@ -9,11 +9,10 @@ import {
   type CertificateFile,
   type CertificateFiles,
 } from './proxy-certificates.js'
-import { loginScript, loginScriptFile } from './proxy-logins.js'
+import { scripts } from './proxy-config.js'
 import { mapFiles, mapNames } from './proxy-maps.js'
 import { noAnswerLines } from './proxy-no-answer.js'
 import type { ProxyPlan } from './proxy-plan.js'
-import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
 
 const mainFile = 'haproxy.cfg'
 const lastGoodFile = 'last-good.cfg'
@@ -46,10 +45,8 @@ export class ProxyFiles {
     }
     if (slotCount !== this.slotCount) this.prune(backendDirectory, (name) => Number.parseInt(name, 10) < slotCount)
     this.slotCount = slotCount
-    this.update(attemptScriptFile, attemptScript, () => attemptScript)
+    for (const [file, script] of Object.entries(scripts)) this.update(file, script, () => script)
     this.update(openRetriesFile, '', () => '')
-    this.update(loginScriptFile, loginScript, () => loginScript)
-    this.update(wakeScriptFile, wakeScript, () => wakeScript)
     for (const name of mapNames) {
       const entries = maps[name]
       this.update(mapFiles[name], entries, () => [...entries].map(([key, value]) => `${key} ${value}\n`).join(''))

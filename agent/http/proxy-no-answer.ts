@@ -7,6 +7,10 @@ import { pages } from './proxy-syntax.js'
 //
 // If the task closes while the body is on its way, no rule runs any more (`http_request_forward_body` in http_ana.c), but
 // filters do. A filter in Lua costs half as much as the whole request, so it takes only the requests with such a body.
+//
+// HAProxy calls filters in Lua experimental, and reserves the `internal.*` fetches for its developers. So only the versions
+// that need them load these scripts. A detour through the relay cannot replace them: when a task ends an upload, the
+// relay closes its connection too, and the client's stream is refused as before.
 
 const before = (version: string, lines: readonly string[]): string[] => [
   `.if version_before(${version})`,
@@ -39,7 +43,7 @@ export const noAnswerLines = before('3.0', [
  */
 export const withUploadFilter = (rule: string): string[] => before('2.8', [`${rule} { lua.watch_upload -m found }`])
 
-export const noAnswerScript = `local pages = { [502] = "${pages[502]}", [504] = "${pages[504]}" }
+const helpers = `local pages = { [502] = "${pages[502]}", [504] = "${pages[504]}" }
 local function answer(txn, status)
   local headers = { ["content-type"] = { "text/plain" }, ["cache-control"] = { "no-store" } }
   txn:done(txn:reply({ status = status, headers = headers, body = status .. ": " .. pages[status] .. "\\n" }))
@@ -48,7 +52,9 @@ end
 local function isClosed(channel)
   return not channel:may_recv() and not channel:is_full()
 end
+`
 
+const noAnswerScript = `${helpers}
 core.register_action("no_answer", { "tcp-res" }, function(txn)
   if isClosed(txn.req) or txn.res:is_full() then return end
   local waitedMs = txn.f:date(0, "ms") - txn:get_var("txn.sent")
@@ -66,7 +72,9 @@ core.register_fetches("has_final_answer", function(txn)
   end
   return "no"
 end)
+`
 
+const uploadScript = `${helpers}
 local Upload, isNextWatched = { id = "upload", flags = filter.FLT_CFG_FL_HTX }, false
 Upload.__index = Upload
 
@@ -88,3 +96,13 @@ end
 
 core.register_filter("upload", Upload, function(class) return class end)
 `
+
+const [noAnswerFile, uploadFile] = ['no-answer.lua', 'upload.lua'] as const
+
+export const noAnswerScripts = { [noAnswerFile]: noAnswerScript, [uploadFile]: uploadScript }
+
+/** The global section's lines. */
+export const noAnswerLoadLines = [
+  ...before('3.0', [`lua-load-per-thread ${noAnswerFile}`]),
+  ...before('2.8', [`lua-load-per-thread ${uploadFile}`]),
+]

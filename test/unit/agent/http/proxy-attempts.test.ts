@@ -159,12 +159,13 @@ describe("the proxy's attempts at tasks", () => {
           ':authority': 'a.test',
           ':method': 'POST',
           ':path': path,
-          'content-length': path.startsWith('/upload') ? 1e6 : 3,
+          ...(!path.includes('unsized') && { 'content-length': path.startsWith('/upload') ? 1e6 : 3 }),
         })
         stream.on('error', () => undefined)[path.startsWith('/upload') ? 'write' : 'end']('abc')
         return ((await once(stream, 'response'))[0] as Record<string, unknown>)[':status']
       }
-      for (const path of ['/reset', '/junk', '/upload/reset', '/upload/close', '/hints/reset', '/hints/close']) {
+      const ends = ['', '/upload', '/upload/unsized', '/hints'].flatMap((start) => [`${start}/reset`, `${start}/close`])
+      for (const path of [...ends, '/junk']) {
         assert.equal(await post(path), 502, path)
         const entry = await eventually(`${path} is logged`, async () =>
           (await readLog()).find(({ Path }) => Path === path),
