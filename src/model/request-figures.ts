@@ -61,10 +61,9 @@ export const requestsOf = ({ byStatusClass }: RequestCounts): number => byStatus
 export const failuresOf = ({ byStatusClass }: RequestCounts): number => byStatusClass[failedClass] ?? 0
 
 /** The counts for the task, for which each attempt without an answer is a failure. Those of a route say what clients got. */
-export function attemptCounts({ byStatusClass, latencyMs, passedOn = 0, abandoned = 0 }: RouteCounts): RequestCounts {
-  const changes: Record<string, number> = { '4xx': -abandoned, '5xx': abandoned + passedOn }
+export function attemptCounts({ byStatusClass, latencyMs, passedOn = 0 }: RouteCounts): RequestCounts {
   return {
-    byStatusClass: statusClasses.map((name, at) => Math.max(0, (byStatusClass[at] ?? 0) + (changes[name] ?? 0))),
+    byStatusClass: statusClasses.map((_, at) => (byStatusClass[at] ?? 0) + (at === failedClass ? passedOn : 0)),
     latencyMs,
   }
 }

@@ -35,7 +35,8 @@ export interface RequestsView {
   hasReports: boolean
   /** Includes the requests that reached no task: those that wait for one, and those that the proxy answered. */
   ofService(serviceId: string): Requests
-  ofTask(taskId: string): Requests
+  /** `abandonedTotal` counts the requests whose client left before the answer. They are not in `failedTotal`. */
+  ofTask(taskId: string): Requests & { abandonedTotal: number }
   /** The time since this manager heard of an open or ended request of the service. Undefined if it never has. */
   idleMs(serviceId: string): number | undefined
 }
@@ -59,7 +60,7 @@ const pruneEveryMs = 60_000
 export class RequestFigures {
   private readonly reports = new Map<string, { receivedMs: number; batchId: string; loads: TaskLoad[] }>()
   private readonly services = new Map<string, ServiceTotals>()
-  private readonly tasks = new Map<string, RequestCounts>()
+  private readonly tasks = new Map<string, RequestCounts & { abandoned: number }>()
   private prunedMs = -Infinity
 
   constructor(private readonly deps: RequestFiguresDeps) {}
@@ -77,8 +78,10 @@ export class RequestFigures {
       addCounts(totals.all, entry)
       if (getOrCreate(routes, service.id, () => new Set(routeAddressesOf(service))).has(entry.route))
         addCounts(getOrCreate(totals.byRoute, entry.route, noCounts), entry)
-      if (view.get('task', entry.taskId)?.serviceId === service.id)
-        addCounts(getOrCreate(this.tasks, entry.taskId, noCounts), attemptCounts(entry))
+      if (view.get('task', entry.taskId)?.serviceId !== service.id) continue
+      const ofTask = getOrCreate(this.tasks, entry.taskId, () => ({ ...noCounts(), abandoned: 0 }))
+      addCounts(ofTask, attemptCounts(entry))
+      ofTask.abandoned += entry.abandoned ?? 0
     }
     const valid = loads.filter(
       ({ serviceId, open, perSecond, failedPerSecond, latencyMsPerSecond }) =>
@@ -114,7 +117,10 @@ export class RequestFigures {
       missingNodes,
       hasReports,
       ofService: (id) => combine(serviceLoads.get(id), this.services.get(id)?.all),
-      ofTask: (id) => combine(taskLoads.get(id), this.tasks.get(id)),
+      ofTask: (id) => {
+        const counts = this.tasks.get(id)
+        return { ...combine(taskLoads.get(id), counts), abandonedTotal: counts?.abandoned ?? 0 }
+      },
       idleMs: (id) => {
         const totals = this.services.get(id)
         return totals && clock.monotonicMs() - totals.activeMs

@@ -4,7 +4,7 @@ import { taskSpecsEqual } from '#model/equality.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { judgeCanary } from './verdict.js'
+import { countExcessAbandoned, judgeCanary, type Abandonment } from './verdict.js'
 import { recordDecision } from '../../activities/rules/decisions.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -13,11 +13,17 @@ import { promoteCanary } from '../rules/canary-phases.js'
 import { isWanted } from '../slots.js'
 import { rollBack } from '../update/roll-back.js'
 
+export interface TaskTotals {
+  total: number
+  failedTotal: number
+  abandonedTotal: number
+}
+
 /** The requests at all proxies. Totals only rise while the manager runs. */
 export interface RequestsView {
   hasReports: boolean
   missingNodes: readonly unknown[]
-  ofTask(taskId: string): { total: number; failedTotal: number }
+  ofTask(taskId: string): TaskTotals
 }
 
 export interface CanaryLoopDeps extends LoopDeps {
@@ -34,8 +40,10 @@ const obstacleMinMs = 5_000
 interface Watch {
   version: number
   figures: CanaryFigures
-  /** The totals of each task that `figures` include. */
-  counted: Map<string, { total: number; failedTotal: number }>
+  /** The totals of each task of both versions at the last pass. */
+  counted: Map<string, TaskTotals>
+  /** What this leader has seen of both versions. `figures` include the excess. */
+  abandonment: { canary: Abandonment; stable: Abandonment }
   /** The tasks that ran at the last pass. */
   runningIds: Set<string>
   /** The last pass, if the canary's time was running then. */
@@ -87,10 +95,11 @@ class Canaries implements LoopHandler {
     const tasks = tx
       .tasksByService(id)
       .filter((task) => isCanaryTask(service, task) && taskSpecsEqual(task.spec, service.spec.task))
+    const stableTasks = tx.tasksByService(id).filter((task) => !isCanaryTask(service, task))
     const known = this.watches.get(id)
-    const watch = known?.version === canary.version ? known : beginWatch(canary, tasks, requests, nowMs)
+    const watch = known?.version === canary.version ? known : beginWatch(canary, tasks, stableTasks, requests, nowMs)
     this.watches.set(id, watch)
-    countRequests(watch, tasks, requests)
+    countRequests(watch, tasks, stableTasks, requests)
     const wanted = tasks.filter(isWanted)
     const isRunning = wanted.length > 0 && wanted.every(runs)
     const isFresh = requests.hasReports && requests.missingNodes.length === 0
@@ -142,13 +151,22 @@ function limitsOf(service: Service): CanaryLimits | undefined {
 
 const runs = ({ status }: Task): boolean => status.state === TaskState.running
 
-function beginWatch(canary: Canary, tasks: readonly Task[], view: RequestsView, nowMs: number): Watch {
+function beginWatch(
+  canary: Canary,
+  tasks: readonly Task[],
+  stableTasks: readonly Task[],
+  view: RequestsView,
+  nowMs: number,
+): Watch {
   const { version, requests, failures, watchedMs } = canary
+  // Every manager has totals, so this one's include the requests that its predecessor has stored, if it has stored any.
+  const counted = readTotals([...tasks, ...stableTasks], view)
+  if (requests === 0) for (const { id } of tasks) counted.set(id, { ...view.ofTask(id), total: 0, failedTotal: 0 })
   return {
     version,
     figures: { requests, failures, watchedMs },
-    // Every manager has totals, so this one's include the requests that its predecessor has stored.
-    counted: new Map(requests === 0 ? [] : tasks.map(({ id }) => [id, view.ofTask(id)])),
+    counted,
+    abandonment: { canary: { requests: 0, abandoned: 0 }, stable: { requests: 0, abandoned: 0 } },
     runningIds: new Set(tasks.filter((task) => isWanted(task) && runs(task)).map(({ id }) => id)),
     watchedAtMs: undefined,
     savedAtMs: nowMs,
@@ -156,13 +174,22 @@ function beginWatch(canary: Canary, tasks: readonly Task[], view: RequestsView, 
   }
 }
 
-function countRequests(watch: Watch, tasks: readonly Task[], view: RequestsView): void {
-  const totals = new Map(tasks.map(({ id }) => [id, view.ofTask(id)]))
-  for (const [id, { total, failedTotal }] of totals) {
-    const before = watch.counted.get(id)
-    watch.figures.requests += Math.max(0, total - (before?.total ?? 0))
-    watch.figures.failures += Math.max(0, failedTotal - (before?.failedTotal ?? 0))
-  }
+const readTotals = (tasks: readonly Task[], view: RequestsView): Map<string, TaskTotals> =>
+  new Map(tasks.map(({ id }) => [id, view.ofTask(id)]))
+
+function countRequests(watch: Watch, tasks: readonly Task[], stableTasks: readonly Task[], view: RequestsView): void {
+  const { figures, counted } = watch
+  const { canary, stable } = watch.abandonment
+  const totals = readTotals([...tasks, ...stableTasks], view)
+  const sumNew = (group: readonly Task[], key: keyof TaskTotals): number =>
+    group.reduce((sum, { id }) => sum + Math.max(0, (totals.get(id)?.[key] ?? 0) - (counted.get(id)?.[key] ?? 0)), 0)
+  const earlierExcess = countExcessAbandoned(canary, stable)
+  canary.requests += sumNew(tasks, 'total')
+  canary.abandoned += sumNew(tasks, 'abandonedTotal')
+  stable.requests += sumNew(stableTasks, 'total')
+  stable.abandoned += sumNew(stableTasks, 'abandonedTotal')
+  figures.requests += sumNew(tasks, 'total')
+  figures.failures += sumNew(tasks, 'failedTotal') + countExcessAbandoned(canary, stable) - earlierExcess
   watch.counted = totals
 }
 

@@ -40,3 +40,23 @@ export function judgeCanary({ timeMs, maxFailures, minRequests }: CanaryLimits, 
   if (failures > allowed) return wait(`more than ${maxFailures}% of its requests failed, but fewer than ${failuresMin}`)
   return { kind: 'promote', reason: `${counts} in ${goDuration(timeMs * 1e6)}` }
 }
+
+/** The requests of one version, and those of them whose client left before the answer. */
+export interface Abandonment {
+  requests: number
+  abandoned: number
+}
+
+/**
+ * How many of a canary's abandoned requests are its failures. Clients leave a page that hangs, but also close tabs and
+ * cancel long polls. So only the excess over the stable version's share counts, and only if chance does not explain it:
+ * beside 0 of 20, 10 of 20 are 10 failures, and 3 of 20 are none. Without stable requests, all count.
+ */
+export function countExcessAbandoned(canary: Abandonment, stable: Abandonment): number {
+  if (stable.requests === 0) return canary.abandoned
+  const excess = canary.abandoned - (canary.requests * stable.abandoned) / stable.requests
+  // This is the pooled z-test for two proportions.
+  const share = (canary.abandoned + stable.abandoned) / (canary.requests + stable.requests)
+  const deviation = Math.sqrt(canary.requests * share * (1 - share) * (1 + canary.requests / stable.requests))
+  return excess > deviationsMin * deviation ? Math.round(excess) : 0
+}

@@ -174,7 +174,7 @@ describe('the access log and the request figures of a proxy', function () {
     assert.deepEqual(await readCounts(meter), ['dropping 0,0,0,0,0 0,0,0,0,1', 'one 0,1,0,0,0 0,1,0,0,0'])
   })
 
-  it('takes a client that left for a failure of the task, but not of the route', async () => {
+  it('counts a client that left apart from the failures', async () => {
     const meter = newMeter()
     const request = proxy.open('a.test/wait', { method: 'POST' })
     request.write('the start of a body')
@@ -182,7 +182,8 @@ describe('the access log and the request figures of a proxy', function () {
     request.socket?.resetAndDestroy()
     await once(request, 'error')
     assert.equal((await waitForEntries(1))[0]?.Status, 499)
-    assert.deepEqual(await readCounts(meter), ['one 0,0,0,1,0 0,0,0,0,1'])
+    assert.deepEqual(await readCounts(meter), ['one 0,0,0,1,0 0,0,0,1,0'])
+    assert.equal((await meter.measure()).counts[0]?.abandoned, 1)
   })
 
   it('frees old lines, reads the others page by page, and says that lines are gone', async () => {

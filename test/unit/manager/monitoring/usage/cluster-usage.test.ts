@@ -326,7 +326,8 @@ describe('the requests of a swarm', () => {
     await reportProxy('w1', { ...idle, counts: [{ ...row, passedOn: 4, abandoned: 1 }] })
     const view = manager('m1').requests.read()
     const [task, service] = [view.ofTask('t1'), view.ofService('web')]
-    assert.deepEqual([task.total, task.failedTotal, service.total, service.failedTotal], [13, 5, 9, 0])
+    assert.deepEqual([task.total, task.failedTotal, service.total, service.failedTotal], [13, 4, 9, 0])
+    assert.equal(task.abandonedTotal, 1)
   })
 
   it('name the proxies without a fresh report, whose loads are left out while the totals stay', async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { canaryRows } from '#manager/dispatcher/http-canary-rows.js'
-import { canaryLoop } from '#manager/orchestrator/canary/loop.js'
+import { canaryLoop, type TaskTotals } from '#manager/orchestrator/canary/loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
@@ -23,7 +23,7 @@ class Swarm implements AsyncDisposable {
   readonly control: Control
   /** The nodes whose proxies do not report. */
   missingNodes: string[] = []
-  private readonly totals = new Map<string, { total: number; failedTotal: number }>()
+  private readonly totals = new Map<string, TaskTotals>()
   private loop: StoreLoop
 
   private constructor(readonly manager: TestManager) {
@@ -99,10 +99,14 @@ class Swarm implements AsyncDisposable {
     await this.manager.pass(seconds * 1_000, 1_000)
   }
 
-  answer(image: string, requests: number, failures = 0): void {
+  answer(image: string, requests: number, failures = 0, abandoned = 0): void {
     const { id } = this.task(image)
-    const { total = 0, failedTotal = 0 } = this.totals.get(id) ?? {}
-    this.totals.set(id, { total: total + requests, failedTotal: failedTotal + failures })
+    const { total = 0, failedTotal = 0, abandonedTotal = 0 } = this.totals.get(id) ?? {}
+    this.totals.set(id, {
+      total: total + requests,
+      failedTotal: failedTotal + failures,
+      abandonedTotal: abandonedTotal + abandoned,
+    })
   }
 
   async changeLeader(): Promise<void> {
@@ -119,7 +123,7 @@ class Swarm implements AsyncDisposable {
   }
 
   private startLoop(): StoreLoop {
-    const ofTask = (id: string) => this.totals.get(id) ?? { total: 0, failedTotal: 0 }
+    const ofTask = (id: string) => this.totals.get(id) ?? { total: 0, failedTotal: 0, abandonedTotal: 0 }
     const read = () => ({ hasReports: true, missingNodes: this.missingNodes, ofTask })
     const loop = canaryLoop({ ...this.manager.deps, requests: { read } })
     loop.start()
@@ -344,6 +348,20 @@ describe('a canary with a time and a limit', () => {
     assert.equal(swarm.state, 'v1 v1 v1 rollback_started')
     assert.deepEqual(swarm.decisions, ['rolled back the canary: 5 of its 10 requests failed, more than 2%'])
   })
+
+  for (const [what, stable, abandoned, decision] of [
+    ['is promoted if clients leave the stable version about as often', [200, 40], 26, /^promoted.* 0 of its 100/],
+    ['is promoted if a few clients leave by chance', [200, 0], 3, /^promoted.* 0 of its 100/],
+    ['is rolled back if clients leave it far more often', [200, 10], 30, /^rolled back.* 25 of its 100/],
+    ['is rolled back if clients leave and the stable version has none', [0, 0], 30, /^rolled back.* 30 of its 100/],
+  ] as const)
+    it(what, async () => {
+      await using swarm = await Swarm.atCanary(judged)
+      swarm.answer('v1', stable[0], 0, stable[1])
+      swarm.answer('v2', 100, 0, abandoned)
+      await swarm.pass(70)
+      assert.match(swarm.decisions.join(), decision)
+    })
 
   it('is promoted once after its time, with each request counted once, while leaders change', async () => {
     await using swarm = await Swarm.atCanary(judged)
