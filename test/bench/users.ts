@@ -17,9 +17,23 @@ import type { Figure } from './report.js'
 import { rounded, summarise } from './statistics.js'
 
 const userCount = 1_000
-const usualRequests = 5_000
 const tlsPort = 2376
-const paths = ['/_ping', '/v1.44/version', '/v1.44/services/shop_web']
+const servicePath = '/v1.44/services/shop_web'
+
+interface Call {
+  name: string
+  usualRuns: number
+  /** Returns how many milliseconds the request took. */
+  time(client: LeanClient): Promise<number>
+}
+
+const calls: Call[] = [
+  ...['/_ping', '/v1.44/version', '/v1.44/services', servicePath].map(
+    (path): Call => ({ name: `GET ${path}`, usualRuns: 5_000, time: (client) => timeRequest(client, 'GET', path) }),
+  ),
+  // Only a change passes the admission, and is written to the audit log.
+  { name: 'a service update', usualRuns: 1_000, time: timeUpdate },
+]
 
 /** A request of a user on a kept connection, against the same request over `--tlsverify`, on the leader and a follower. */
 export async function benchUsers(context: BenchContext, daemon: string): Promise<Figure[]> {
@@ -40,10 +54,10 @@ export async function benchUsers(context: BenchContext, daemon: string): Promise
     const figures: Figure[] = []
     for (const [role, host] of Object.entries({ leader, follower: lab.host(2) })) {
       const clients = [clientOf(host, tlsPort, tls), ...users.map((user) => clientOf(host, labApiPort, user.tls))]
-      for (const path of paths) {
-        const subject = `GET ${path} on the ${role}`
+      for (const call of calls) {
+        const subject = `${call.name} on the ${role}`
         context.say(`users: ${subject}`)
-        const [plainMs = 0, ...usersMs] = await measure(clients, path, repetitions(context, usualRequests, 100))
+        const [plainMs = 0, ...usersMs] = await measure(clients, call, repetitions(context, call.usualRuns, 100))
         figures.push({ bench: 'users', subject, figure: 'median over --tlsverify', unit: 'ms', skep: rounded(plainMs) })
         for (const [index, ms] of usersMs.entries())
           figures.push({
@@ -97,15 +111,27 @@ function clientOf({ netns }: LabHost, port: number, tls: LabUser['tls']): LeanCl
   })
 }
 
+async function timeRequest(client: LeanClient, method: string, path: string, sent?: unknown): Promise<number> {
+  const startMs = performance.now()
+  const { status, body } = await client.request(method, path, sent)
+  if (status !== 200) throw new Error(`${method} ${path}: ${status} ${body}`)
+  return performance.now() - startMs
+}
+
+async function timeUpdate(client: LeanClient): Promise<number> {
+  const { body } = await client.request('GET', servicePath)
+  const { Spec, Version } = JSON.parse(body) as { Spec: { Labels: object }; Version: { Index: number } }
+  const changed = { ...Spec, Labels: { ...Spec.Labels, version: String(Version.Index) } }
+  return timeRequest(client, 'POST', `${servicePath}/update?version=${Version.Index}`, changed)
+}
+
 /** The median of each client. They take turns, so that other load on the machine hits all alike. */
-async function measure(clients: readonly LeanClient[], path: string, runs: number): Promise<number[]> {
+async function measure(clients: readonly LeanClient[], call: Call, runs: number): Promise<number[]> {
   const sides = clients.map((client) => ({ client, tookMs: [] as number[] }))
   for (let run = -Math.ceil(runs / 5); run < runs; run++)
     for (const { client, tookMs } of sides) {
-      const startMs = performance.now()
-      const { status, body } = await client.request('GET', path)
-      if (status !== 200) throw new Error(`GET ${path}: ${status} ${body}`)
-      if (run >= 0) tookMs.push(performance.now() - startMs)
+      const ms = await call.time(client)
+      if (run >= 0) tookMs.push(ms)
     }
   return sides.map(({ tookMs }) => summarise(tookMs).median)
 }
