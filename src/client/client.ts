@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import { invalid, StatusError } from '#base/errors.js'
+import { errnoOf, invalid, StatusError } from '#base/errors.js'
 import { HttpClient, type CallOptions, type ClientTls, type HijackedConnection, type SshDialer } from './http.js'
 import { parseHost } from './host.js'
 import { connectNode } from './node-connection.js'
@@ -58,7 +58,13 @@ export class Client {
   }
 
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
-    return this.http.json<T>(method, await this.versionedPath(path), options)
+    const call = async (): Promise<T> => this.http.json<T>(method, await this.versionedPath(path), options)
+    if (method !== 'GET' || !this.options.dial) return call()
+    // Another manager can answer a read, so a command that waits for a deployment outlives its manager.
+    return call().catch((thrown: unknown) => {
+      if (options.signal?.aborted || !isBrokenConnection(thrown)) throw thrown
+      return call()
+    })
   }
 
   /** The answer, with its body unread. */
@@ -107,6 +113,11 @@ export class Client {
     }
     return compareVersions(server, clientApiVersion) < 0 ? server : clientApiVersion
   }
+}
+
+function isBrokenConnection(thrown: unknown): boolean {
+  const code = errnoOf(thrown instanceof StatusError ? thrown.cause : thrown)
+  return ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'EHOSTUNREACH'].includes(code ?? '')
 }
 
 /** Negative, zero or positive: `1.9` is before `1.10`. */

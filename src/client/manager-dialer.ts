@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
-import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { errnoOf, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { complete, listOf, text } from '#model/json-check.js'
 import { whoamiPath, type WhoamiJson } from '#model/user-json.js'
 import { parseHost } from './host.js'
@@ -42,7 +42,7 @@ export async function firstToAnswer<T>(
         try {
           resolve(await attempt(address, limit.signal))
         } catch (thrown) {
-          reasons.push(`\n  ${address}: ${messageOf(limit.signal.reason ?? thrown)}`)
+          reasons.push(`\n  ${address}: ${explainFailure(limit.signal.reason ?? thrown)}`)
           if (kindOf(thrown) === 'unauthorized') reject(thrown as Error)
           else if (reasons.length < addresses.length) void tryNext()
           else reject(unavailable(`cannot use any manager of the swarm:${reasons.sort().join('')}`))
@@ -54,6 +54,21 @@ export async function firstToAnswer<T>(
     timer?.cancel()
     done.abort()
   }
+}
+
+const anotherSwarm = 'this is not the API port of the swarm that the key is for'
+/** By the error codes of Node.js for sockets and certificates. */
+const explanations: Record<string, string> = {
+  ECONNREFUSED: 'nothing listens there: the manager is stopped, locked or demoted, or the API port has changed',
+  ERR_TLS_CERT_ALTNAME_INVALID:
+    'the managers have no certificate for this address: an admin can add it with "skep swarm update --api-address"',
+  SELF_SIGNED_CERT_IN_CHAIN: anotherSwarm,
+  CERT_SIGNATURE_FAILURE: anotherSwarm,
+}
+
+function explainFailure(thrown: unknown): string {
+  const cause = thrown instanceof Error ? thrown.cause : undefined
+  return explanations[errnoOf(cause) ?? ''] ?? messageOf(thrown)
 }
 
 const noAnswer = (): Error => unavailable('no answer in time')

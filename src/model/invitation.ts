@@ -17,9 +17,15 @@ export function formatInvitation({ name, secret, caDigest, managers }: Invitatio
   return `SKEPINV-1-${caDigest}-${secret}-${rest}`
 }
 
+/** Removes the line breaks, spaces and quotes that mail, chat and files of variables add to an invitation or a key. */
+export function cleanPasted(text: string): string {
+  return text.replace(/[\s\u200b"'`“”‘’]/g, '')
+}
+
 /** Throws `invalid`, without repeating the text. */
 export function parseInvitation(text: string): Invitation {
-  const [, caDigest, secret, rest = ''] = /^SKEPINV-1-([0-9a-f]{64})-([0-9a-z]{25})-([\w-]+)$/.exec(text.trim()) ?? []
+  const [, caDigest, secret, rest = ''] =
+    /^SKEPINV-1-([0-9a-f]{64})-([0-9a-z]{25})-([\w-]+)$/.exec(cleanPasted(text)) ?? []
   const [, name, managers] = /^([\w.@-]+) ([\w.:[\] -]+);$/.exec(Buffer.from(rest, 'base64url').toString()) ?? []
   if (!caDigest || !secret || !name || !managers)
     throw invalid('invalid invitation: copy the whole line that "skep user create" or "skep user invite" has printed')

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseFlags } from '#base/flags.js'
@@ -10,6 +10,7 @@ import {
   localHost,
   type GlobalFlagValues,
 } from '#client/config/contexts/endpoint.js'
+import { formatKey } from '#client/config/contexts/portable-key.js'
 import { tarOf } from '#base/tar/writer.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
@@ -176,6 +177,20 @@ describe('contexts', () => {
     assert.equal(contextNameOf(flags('-H', 'tcp://flag:5'), {}), 'default')
     assert.throws(() => hostOf(['-H', 'a', '--context', 'two2']), /conflicting options/)
     assert.throws(() => hostOf(['--context', 'absent']), /context "absent" does not exist/)
+  })
+
+  it('do not stand in for an empty SKEP_KEY, and nor does another daemon', async () => {
+    await skep('context create far --docker host=tcp://far:1')
+    for (const other of [{}, { SKEP_CONTEXT: 'far' }, { DOCKER_HOST: 'tcp://docker:3' }])
+      assert.throws(() => endpointOf(flags(), { ...other, SKEP_KEY: '' }), /SKEP_KEY is empty/)
+    assert.equal(endpointOf(flags('--context', 'far'), { SKEP_KEY: '' }).host, 'tcp://far:1')
+  })
+
+  it('take the key from SKEP_KEY, and keep it when their directory is moved', async () => {
+    const key = formatKey({ ca: 'a', cert: 'b', key: 'c', managers: ['one:1', 'two:1'] })
+    await skep('context create prod', { SKEP_KEY: key, SKEP_CONFIG: join(folder, 'old') })
+    renameSync(join(folder, 'old'), join(folder, 'new'))
+    assert.equal((await skep('context export prod --key', { SKEP_CONFIG: join(folder, 'new') })).stdout, `${key}\n`)
   })
 
   it('read certificates from the configuration directory', () => {

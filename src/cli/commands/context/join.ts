@@ -1,6 +1,8 @@
 import { invalid } from '#base/errors.js'
+import { managersOf } from '#client/config/contexts/endpoint.js'
 import { redeemInvitation } from '#client/config/contexts/redeem.js'
 import { checkName } from '#client/config/contexts/store.js'
+import { parseHost } from '#client/host.js'
 import { parseInvitation } from '#model/invitation.js'
 import { readTextStream } from '#sys/read-text.js'
 import { verb } from '../../command.js'
@@ -9,7 +11,8 @@ import { storeOf } from './stored.js'
 export const join = verb({
   name: 'join',
   summary: 'Create a key and a context from an invitation',
-  details: 'An admin gets the invitation from "skep user create". With "-", it is read from standard input.',
+  details:
+    'An admin gets the invitation from "skep user create". With "-", it is read from standard input. To join through a tunnel or a forwarded port, put -H tcp://HOST:PORT before the command.',
   usage: 'CONTEXT INVITATION|-',
   minArgs: 2,
   flags: {},
@@ -18,6 +21,8 @@ export const join = verb({
     checkName(name)
     if (store.has(name)) throw invalid(`context "${name}" already exists: choose another name, or remove it first`)
     const invitation = parseInvitation(given === '-' ? await readTextStream(context.stdin, 'standard input') : given)
+    const [host] = context.globals.host
+    if (host && parseHost(host, true).kind === 'tcp') invitation.managers = managersOf({ host })
     // The invitation works only once, so a directory that cannot take the key has to fail first.
     store.checkWritable()
     const { managers, ...tls } = await redeemInvitation(invitation, context.clock)

@@ -6,7 +6,7 @@ import { checkName, defaultContextName } from '#client/config/contexts/store.js'
 import { forEachArgument } from '../../each.js'
 import { inspectFormatHelp, listFormatHelp, printInspect, printListing, type Listing } from '../../formatter.js'
 import { join } from './join.js'
-import { contextOf, defaultRow, endpointFlag, replaceEndpoint, storeOf } from './stored.js'
+import { contextOf, defaultRow, endpointFlag, keepEnvironmentKey, replaceEndpoint, storeOf } from './stored.js'
 import { exportContext, importContext } from './transfer.js'
 
 interface Row {
@@ -72,7 +72,9 @@ const create = verb({
     if (flags.docker !== undefined && flags.from !== undefined)
       throw invalid('cannot use --docker flag when --from is set')
     const from = contextOf(context, flags.from ?? defaultContextName)
-    const { host, tls, managers } = flags.docker === undefined ? from : endpointFlag(flags.docker, context)
+    const given = flags.docker === undefined ? undefined : endpointFlag(flags.docker, context)
+    const isFromDefault = !given && from.name === defaultContextName
+    const { host, tls, managers } = (isFromDefault ? keepEnvironmentKey(context, name) : given) ?? from
     store.save({
       name,
       description: flags.description ?? (flags.from === undefined ? '' : from.description),

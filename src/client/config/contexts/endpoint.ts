@@ -55,7 +55,7 @@ function contextName(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv, st
     if (flags.host.length > 0) throw invalid('conflicting options: cannot specify both --host and --context')
     return flags.context
   }
-  if (flags.host.length > 0 || environmentHost(environment) !== undefined || environment[keyVariable])
+  if (flags.host.length > 0 || environmentHost(environment) !== undefined || environment[keyVariable] !== undefined)
     return defaultContextName
   return environment['SKEP_CONTEXT'] || store.current()
 }
@@ -95,7 +95,8 @@ export function endpointOf(flags: GlobalFlagValues, environment: NodeJS.ProcessE
  */
 export function environmentKey(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): PortableKey | undefined {
   const [text, host] = [environment[keyVariable], flags.host[0] ?? environment['SKEP_HOST']]
-  if (!text) return undefined
+  // An empty key is an error, because CI systems expand a missing secret to nothing.
+  if (text === undefined) return undefined
   // Ignoring the key would run the command with other rights than its user expects.
   if (host && parseHost(host, true).kind !== 'tcp')
     throw invalid(`${keyVariable} cannot be used with ${host}: name a manager as tcp://HOST:PORT, or unset the key`)

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { cleanPasted } from '#model/invitation.js'
 import type { TlsMaterial } from './tls-material.js'
 
 /** A user's key, with all that is needed to reach the swarm. */
@@ -17,7 +18,13 @@ export function formatKey(key: PortableKey): string {
 
 /** Throws `invalid`, without repeating the text. */
 export function parseKey(given: string): PortableKey {
-  const word = given.trim()
+  const word = cleanPasted(given)
+  if (word === '')
+    throw invalid(`${keyVariable} is empty: check that this job gets the secret with the key, or unset the variable`)
+  if (word.startsWith('SKEPINV-'))
+    throw invalid(
+      `${keyVariable} holds an invitation: run "skep context join CONTEXT INVITATION", and set it to what "skep context export CONTEXT --key" prints`,
+    )
   try {
     const json = Buffer.from(word.slice(prefix.length), 'base64url').toString()
     const { ca, cert, key, managers } = JSON.parse(json) as PortableKey

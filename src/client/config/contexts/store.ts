@@ -1,5 +1,5 @@
-import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
 import { invalid, notFound } from '#base/errors.js'
 import { namesIn, readIfPresent } from '#sys/files.js'
 import { tlsParts, type TlsMaterial, type TlsPart } from './tls-material.js'
@@ -38,7 +38,8 @@ export class ContextStore {
     const text = readIfPresent(this.file(name))
     if (text === undefined) throw notFound(`context "${name}" does not exist`)
     try {
-      return { ...(JSON.parse(text) as StoredContext), name }
+      const stored = JSON.parse(text) as StoredContext
+      return { ...stored, name, ...(stored.tls && { tls: this.locateOwnFiles(name, stored.tls) }) }
     } catch (cause) {
       throw invalid(`context "${name}": ${this.file(name)} is not JSON`, cause)
     }
@@ -103,6 +104,16 @@ export class ContextStore {
     if (name === defaultContextName) delete config['currentContext']
     else config['currentContext'] = name
     writeFileSync(path, `${JSON.stringify(config, undefined, 2)}\n`, { mode: 0o600 })
+  }
+
+  /** The directory may have another path by now, as on a new laptop or in a container. */
+  private locateOwnFiles(name: string, tls: NonNullable<StoredContext['tls']>): NonNullable<StoredContext['tls']> {
+    const located = { ...tls }
+    for (const part of tlsParts) {
+      const own = join(this.tlsFolder(name), `${part}.pem`)
+      if (tls[part]?.endsWith(relative(this.folder, own)) && existsSync(own)) located[part] = own
+    }
+    return located
   }
 
   /** Copies files of another context, because they are removed with it. */
