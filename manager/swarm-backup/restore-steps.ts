@@ -104,7 +104,7 @@ function withdrawInvitations(tx: WriteTx): string[] {
   if (users.length === 0) return []
   for (const user of users) tx.update('user', { ...user, invitations: [] })
   return [
-    'Users and keys that were removed after the backup work again: check "skep user ls". Invitations are withdrawn.',
+    'Users, keys, rights and grants that were removed after the backup work again: check "skep user ls" and "skep stack grants". Newer keys and all invitations no longer work.',
   ]
 }
 

@@ -24,7 +24,7 @@ export function checkRights({ role, stacks }: Rights): void {
   const wrong = stacks.find((one) => one.length > patternLengthMax || !isStackName(one.replaceAll('*', 'x')))
   if (wrong !== undefined)
     throw invalid(
-      `invalid stack ${JSON.stringify(wrong.slice(0, patternLengthMax))}: use up to ${patternLengthMax} letters, digits, "_", ".", "-" and "*"`,
+      `invalid stack ${JSON.stringify(wrong.slice(0, patternLengthMax))}: use up to ${patternLengthMax} letters, digits, "_", ".", "-" and "*", and repeat the flag for several stacks`,
     )
 }
 

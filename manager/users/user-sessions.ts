@@ -37,6 +37,7 @@ export class UserSessions implements Disposable {
     return {
       confirm: () => this.lease.confirm(),
       user: () => this.admit(connection),
+      hasKnownKey: () => this.hasKnownKey(credential),
       [Symbol.dispose]: () => void this.connections.delete(connection),
     }
   }
@@ -69,6 +70,11 @@ export class UserSessions implements Disposable {
       ? `this key of user ${name} expired at ${new Date(key.expiresAtMs).toISOString()}`
       : 'this swarm does not know your key, or it was removed'
     throw new StatusError('unauthorized', `${reason}: ask an admin for an invitation, and run "skep context join"`)
+  }
+
+  private hasKnownKey(credential: Credential): boolean {
+    const keys = this.deps.store.view().get('user', credential.name)?.keys ?? []
+    return credential.kind === 'key' && keys.some(({ id }) => id === credential.keyId)
   }
 
   private checkRights(): void {

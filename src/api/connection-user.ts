@@ -14,6 +14,8 @@ export interface ConnectionUser {
   readonly origin: string
   /** Undefined until the key has proved to be a user's. */
   name(): string | undefined
+  /** For the audit log: whose key it is, also if it is refused because it has expired or the quorum is lost. */
+  keyOwner?(): string | undefined
   /** Undefined if `rights` is fresh. Otherwise resolves when it is. */
   confirm(): Promise<void> | undefined
   rights(): Rights

@@ -40,8 +40,8 @@ export interface TlsFiles {
 /** The open API port. */
 export interface UserListener {
   replaceCertificate: (tls: TlsFiles) => void
-  /** Also closes its connections. */
-  close: () => void
+  /** Also closes its connections, at once or after `graceMs`. */
+  close: (graceMs?: number) => void
 }
 
 interface ApiServerOptions {
@@ -118,9 +118,11 @@ export class ApiServer {
     this.options.logger.info(`API listens for users on ${describe({ kind: 'tcp', ...at })}`)
     return {
       replaceCertificate: ({ cert, key }) => server.setSecureContext({ cert, key, ca: [], minVersion: 'TLSv1.2' }),
-      close: () => {
-        server.close()
-        for (const socket of sockets) socket.destroy()
+      close: (graceMs) => {
+        const destroyAll = (): void => sockets.forEach((socket) => socket.destroy())
+        const timer = graceMs === undefined ? undefined : this.options.clock.setTimer(graceMs, destroyAll)
+        server.close(() => timer?.cancel())
+        if (!timer) destroyAll()
       },
     }
   }

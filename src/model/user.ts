@@ -79,6 +79,8 @@ export interface UserSession extends Disposable {
   confirm(): Promise<void> | undefined
   /** Throws `unauthorized` for an unknown, removed or expired key or user. */
   user(): User
+  /** Whether this manager knows the key as the user's, even if it has expired. It admits nobody. */
+  hasKnownKey(): boolean
 }
 
 /**

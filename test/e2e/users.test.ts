@@ -60,6 +60,15 @@ describe('users and their keys', function () {
     assert.match(await h1.skep('whoami'), /Role: +admin/)
   })
 
+  it('joins at the address of -H, and names the owner of an expired key in the audit log', async () => {
+    const invitation = await h1.skep('user', 'create', 'guest', '--role', 'viewer', '--expires', '1s')
+    const onHost = (line: string): Promise<string> => h1.runOk(process.execPath, [program, ...line.split(' ')])
+    await onHost(`-H tcp://127.0.0.1:${labApiPort} context join guest ${invitation}`)
+    assert.match(await onHost('context ls'), /user guest +tcp:\/\/127\.0\.0\.1:/)
+    await eventually('the key expires', () => assert.rejects(onHost('-c guest whoami'), /expired at/).then(() => true))
+    assert.match(await h1.skep('audit', '--user', 'guest'), /guest +127\.0\.0\.1 .* refused/)
+  })
+
   it('learns of new managers, and gives the key to docker and to a variable', async () => {
     for (const host of [h2, h3]) await joinSwarm(host, h1, 'manager')
     await eventually('all managers vote', async () =>
@@ -100,6 +109,7 @@ describe('users and their keys', function () {
     await end()
     assert.equal(await skep('whoami', env), 'User:    grace\nRole:    deployer\nStacks:  pr-*')
     await assert.rejects(skep('user update grace --role admin', env), /Error response from daemon: .*admin/)
+    assert.match((await h2.trySkep('audit', '--user', 'grace')).stdout, /h2 +grace .* user update +grace +refused/)
   })
 
   it('outlives a rotation of the root CA and a restart', async () => {
@@ -132,6 +142,7 @@ describe('users and their keys', function () {
     await h1.skep('swarm', 'init', '--api-port', String(labApiPort))
     await eventually('the new swarm listens', () => lab.outside.http(`http://${h1.ipv4}:${labApiPort}/`))
     await assert.rejects(skep(`context join other ${invitation}`), /the invitation is of another swarm/)
+    await assert.rejects(skep('whoami'), /not the API port of the swarm that the key is for/)
 
     assert.match(await h3.skep('swarm', 'init', '--from', file, '--passphrase-file', passphrase), /skep user ls/)
     assert.equal((await eventually('the restored swarm answers', () => whoami({ SKEP_KEY: key }))).Name, 'ada')
@@ -144,7 +155,8 @@ describe('users and their keys', function () {
     const other = h3.spawn(process.execPath, ['-e', 'http.createServer((_, answer) => answer.end()).listen(2380)'])
     try {
       await eventually('the port is taken', () => h3.http('http://127.0.0.1:2380/'))
-      await h3.skep('swarm', 'update', '--api-port', '2380')
+      const moved = await lab.outside.run(process.execPath, [program, 'swarm', 'update', '--api-port', '2380'])
+      assert.match(moved.stderr, /^WARNING: users' contexts and keys still have port 2378/)
       await eventually('doctor tells', async () =>
         /2380: the address is in use/.test((await h3.trySkep('doctor')).stdout),
       )

@@ -73,6 +73,13 @@ secrets: {key: {file: ./key}}
     assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0|leader .* runs an older release/)
   })
 
+  it('gets no users while a manager would ignore them, and says which nodes keep no audit log', async () => {
+    for (const host of [first, second])
+      for (const line of ['user create ada --role admin', 'swarm update --api-port 2378'])
+        await assert.rejects(host.skep(...line.split(' ')), /upgrade the managers|needs skep 0\.3\.0 on all managers/)
+    await assert.rejects(second.skep('audit'), /user create +ada +failed.*node h3 keeps no audit log/s)
+  })
+
   it('has events and a doctor under a new leader, which stores nothing that rules out its downgrade', async () => {
     // Either manager may win the election after a restart.
     while ((await leaderOf(lab, second)) !== second) {

@@ -5,7 +5,7 @@ import type { BuildAction } from '#buildkit/audited-calls.js'
 import type { Actor } from '#model/actor.js'
 import type { AuditedClient } from '#model/api-user.js'
 import type { AuditEntry } from '#model/audit-json.js'
-import { actorOn, originOf, usersOfManagers } from '../connection-user.js'
+import { actorOn, connectionUserOf, originOf, usersOfManagers } from '../connection-user.js'
 import { httpStatusOf } from '../error-status.js'
 import { actionOf, type AuditedAction } from './actions.js'
 import type { AuditBackend, FindObject } from './backend.js'
@@ -118,7 +118,11 @@ export function auditRefusedGrpc(deps: AuditDeps, connection: Duplex, thrown: un
 /** The client of a connection, also behind a manager that has opened it. */
 export function auditedClientOf(connection: Duplex): AuditedClient {
   const behindManager = usersOfManagers.get(connection)
-  if (!behindManager) return { user: nameOf(actorOn(connection)), from: originOf(connection) }
+  if (!behindManager)
+    return {
+      user: connectionUserOf(connection)?.keyOwner?.() ?? nameOf(actorOn(connection)),
+      from: originOf(connection),
+    }
   // A manager of an older release tells only the name in a certificate.
   const { client, user } = behindManager
   return client ?? { user: user === undefined ? 'unknown' : `tls:${user}`, from: 'manager' }

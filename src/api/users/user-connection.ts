@@ -24,6 +24,10 @@ export class UserConnection implements ConnectionUser {
     return this.isKnown || this.credential.kind === 'socket' ? this.credential.name : undefined
   }
 
+  keyOwner(): string | undefined {
+    return this.session?.hasKnownKey() ? this.credential.name : undefined
+  }
+
   confirm(): Promise<void> | undefined {
     return this.ensureSession().confirm()
   }

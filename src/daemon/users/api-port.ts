@@ -16,6 +16,8 @@ interface ApiPortDeps {
 
 /** How soon a taken port is tried again, and a new address of a manager gets into the certificate. */
 const checkPeriodMs = 2_000
+/** An admin who changes the port through the port itself gets the answer within this time. */
+export const closeGraceMs = 5_000
 const dayMs = 86_400_000
 
 /** Keeps a manager's API port as the swarm's settings say, with a certificate that it renews each day. */
@@ -64,7 +66,7 @@ export class ApiPort implements Disposable {
     const { store, clock } = this.deps
     const view = store.view()
     const [port, ca] = [apiPortIn(view), view.list('cluster')[0]?.apiCa]
-    if (this.open?.port !== port) this.close()
+    if (this.open?.port !== port) this.close(closeGraceMs)
     if (port === 0 || !ca) return
     this.checkAfter(checkPeriodMs)
     // The loopback is for clients that come through a tunnel.
@@ -78,8 +80,8 @@ export class ApiPort implements Disposable {
     this.open = { port, certifiedFor, listener: this.open?.listener ?? (await this.deps.listen(port, tls)) }
   }
 
-  private close(): void {
-    this.open?.listener.close()
+  private close(graceMs?: number): void {
+    this.open?.listener.close(graceMs)
     this.open = undefined
   }
 }

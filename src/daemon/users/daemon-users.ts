@@ -78,7 +78,11 @@ export class DaemonUsers implements UsersBackend {
     const forwarded = this.deps.outside?.forward('tcp', host, port)
     try {
       const listener = await server.listenForUsers({ host: forwarded ? '0.0.0.0' : host, port }, tls, this)
-      return { ...listener, close: () => [listener, forwarded].forEach((one) => one?.close()) }
+      const close = (graceMs?: number): void => {
+        listener.close(graceMs)
+        forwarded?.close()
+      }
+      return { ...listener, close }
     } catch (thrown) {
       forwarded?.close()
       throw thrown

@@ -16,7 +16,7 @@ import { parseHost } from '#client/host.js'
 import { HttpClient } from '#client/http.js'
 import { ManagerDialer } from '#client/manager-dialer.js'
 import { UsersClient } from '#client/users.js'
-import { ApiPort } from '#daemon/users/api-port.js'
+import { ApiPort, closeGraceMs } from '#daemon/users/api-port.js'
 import { UserSessions } from '#manager/users/user-sessions.js'
 import { parseInvitation } from '#model/invitation.js'
 import { connectionUserPath, redeemPath, whoamiPath, type WhoamiJson } from '#model/user-json.js'
@@ -164,8 +164,19 @@ describe('the API port', function () {
     await eventually('gRPC is served', () => grpcConnections === 1)
     await swarm.setPort(0)
     await swarm.clock.advance(0)
-    await ended
     await assert.rejects(clientWith(key).json('GET', whoamiPath), /Cannot connect/)
+    await swarm.clock.advance(closeGraceMs)
+    await ended
+  })
+
+  it('still answers a request during which it is closed', async () => {
+    const { listUsers } = swarm.control
+    swarm.control.listUsers = async () => {
+      await swarm.setPort(0)
+      await swarm.clock.advance(0)
+      return listUsers()
+    }
+    assert.equal((await clientWith(key).json<unknown[]>('GET', '/skep/v1/users')).length, 1)
   })
 
   it('renews its certificate when the addresses change', async () => {
@@ -175,6 +186,8 @@ describe('the API port', function () {
     const isRenewed = () =>
       assert.rejects(clientWith(key, '127.0.0.2').json('GET', whoamiPath), /altnames/).then(() => true)
     await eventually('the old address is gone', isRenewed)
+    const dialer = new ManagerDialer([`127.0.0.2:${port}`], { ...key, verify: true }, systemClock)
+    await assert.rejects(dialer.connect(), /no certificate for this address: .*--api-address/)
     await clientWith(key).json('GET', whoamiPath)
   })
 
@@ -185,6 +198,30 @@ describe('the API port', function () {
       apiPorts[index]?.[Symbol.dispose]()
     }
     await assert.rejects(dialer.connect(), /cannot use any manager of the swarm:\n {2}127.0.0.1:.*\n {2}127.0.0.2:/)
+  })
+
+  it('has a read repeated at another manager if its own dies, but never a write', async () => {
+    const dialer = new ManagerDialer([`127.0.0.1:${port}`], { ...key, verify: true }, systemClock)
+    const users = new UsersClient(new Client({ host: `tcp://127.0.0.1:${port}`, dial: () => dialer.connect() }))
+    const { listUsers } = swarm.control
+    swarm.control.listUsers = () => {
+      apiPorts[0]?.[Symbol.dispose]()
+      return listUsers()
+    }
+    assert.equal((await users.list())[0]?.Name, 'ci')
+    swarm.control.removeUser = async () => apiPorts[1]?.[Symbol.dispose]()
+    await assert.rejects(users.remove('ci'), /socket hang up|ECONNRESET/)
+    await assert.rejects(users.list(), /stopped, locked or demoted/)
+  })
+
+  it('takes invitations and keys with the quotes and line breaks of a paste', async () => {
+    const invitation = await swarm.create({ name: 'ada' })
+    for (const quotes of ['""', "''", '``', '“”']) {
+      const paste = (word: string): string => `\ufeff${quotes[0]}${word.replace(/.{60}/g, '$&\r\n  ')}${quotes[1]}\r\n`
+      assert.deepEqual(parseInvitation(paste(invitation)), parseInvitation(invitation))
+      assert.deepEqual(parseKey(paste(formatKey(key))), key)
+    }
+    assert.throws(() => parseKey(invitation), /holds an invitation: run "skep context join/)
   })
 
   it('has keys that fit into one word, and does not quote a damaged one', () => {

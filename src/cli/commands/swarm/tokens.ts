@@ -60,6 +60,11 @@ export const update = verb({
     warnOfCronjobZone(context, flags['cronjob-zone'])
     await api.swarm.update(current.Version?.Index ?? 0, spec)
     stdout.write('Swarm updated.\n')
+    const [oldPort, port] = [current.Spec?.Skep?.API?.Port, flags['api-port']]
+    if (oldPort && port && port !== oldPort)
+      context.stderr.write(
+        `WARNING: users' contexts and keys still have port ${oldPort}. They need "skep context update CONTEXT --docker host=tcp://HOST:${port}", or that address in SKEP_HOST.\n`,
+      )
     if (flags.autolock && !current.Spec?.EncryptionConfig?.AutoLockManagers) {
       const key = await api.swarm.unlockKey()
       stdout.write(unlockKeyText(key))
