@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
 import { errnoOf, kindOf, messageOf, unavailable } from '#base/errors.js'
@@ -13,6 +14,8 @@ const answerTimeoutMs = 20_000
 const connectTimeoutMs = 5_000
 /** A long command asks again after this time, because its manager may have lost the quorum. */
 const choiceLifetimeMs = 10_000
+/** Without probes, a client would wait for ever for a manager that has lost its power or network. */
+const keepAliveAfterMs = 30_000
 const managersMax = 64
 
 const managersAnswer = complete<Pick<WhoamiJson, 'Managers'>>({ Managers: listOf(text) })
@@ -91,14 +94,17 @@ export class ManagerDialer {
     const choice = this.choose(isOld ? this.choice : undefined)
     const manager = await choice
     try {
-      using limit = new TimeLimit(this.clock, connectTimeoutMs, noAnswer)
-      return await manager.connection(limit.signal)
+      return await this.connectTo(manager, connectTimeoutMs)
     } catch {
       // No request was sent yet, so another manager may get it.
-      const next = await this.choose(choice)
-      using limit = new TimeLimit(this.clock, answerTimeoutMs, noAnswer)
-      return await next.connection(limit.signal)
+      return this.connectTo(await this.choose(choice), answerTimeoutMs)
     }
+  }
+
+  private async connectTo(manager: HttpClient, timeoutMs: number): Promise<Duplex> {
+    using limit = new TimeLimit(this.clock, timeoutMs, noAnswer)
+    const socket = (await manager.connection(limit.signal)) as Socket
+    return socket.setKeepAlive(true, keepAliveAfterMs)
   }
 
   /** Callers that find the same choice outdated share the next. */
