@@ -6,20 +6,16 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { exec } from '#sys/exec.js'
 import { pathWithDocker } from '../support/docker-client.js'
 import { stretchByLoad } from '../support/eventually.js'
 import { programsFolder } from './lab-paths.js'
 import { LabDaemon } from './lab-daemon.js'
+import { runProgram, type Outcome } from './run-program.js'
 import type { Underlay } from './underlay.js'
 import { ipv4Of, ipv6Of } from './underlay.js'
 
-/** The exit code and output of a program. */
-export interface Outcome {
-  code: number | null
-  signal: NodeJS.Signals | null
-  stdout: string
-  stderr: string
-}
+export type { Outcome }
 
 export interface HttpAnswer {
   status: number
@@ -37,8 +33,20 @@ export interface LabHostDeps {
   daemon: readonly string[]
 }
 
-/** The command of the daemon in `dist/`. */
-export const builtDaemon: readonly string[] = [process.execPath, join(programsFolder, 'skepd')]
+const skepd = join(programsFolder, 'skepd')
+const compiler = join(import.meta.dirname, 'compiled-daemon.cjs')
+let compiled: Promise<unknown> | undefined
+
+/** The command of the daemon in `dist/`, with the code that `compileDaemon` has stored. */
+export const builtDaemon: readonly string[] = [process.execPath, '--require', compiler, skepd]
+/** The same daemon without that code, which takes memory. */
+export const plainDaemon: readonly string[] = [process.execPath, skepd]
+
+/** One process compiles, and the others wait for it. If it fails, daemons only start slower. */
+export async function compileDaemon(): Promise<void> {
+  compiled ??= exec('flock', [compiler, process.execPath, compiler, skepd], { env: { PATH: process.env['PATH'] } })
+  await compiled
+}
 
 /** A host of the lab: a network namespace on the underlay, a folder, and a daemon if one is started. */
 export class LabHost {
@@ -99,21 +107,12 @@ export class LabHost {
     args: readonly string[],
     options: { input?: string; env?: NodeJS.ProcessEnv; timeoutMs?: number } = {},
   ): Promise<Outcome> {
-    return new Promise((resolve, reject) => {
-      const env = { ...environment(this.folder), ...options.env }
-      const child = this.spawn(program, args, {
-        env,
-        stdio: ['pipe', 'pipe', 'pipe'],
-        timeout: options.timeoutMs ?? stretchByLoad(60_000),
-        killSignal: 'SIGKILL',
-      })
-      const texts = { stdout: '', stderr: '' }
-      for (const name of ['stdout', 'stderr'] as const)
-        child[name]?.setEncoding('utf8').on('data', (chunk: string) => (texts[name] += chunk))
-      child.once('error', reject)
-      child.once('close', (code, signal) => resolve({ code, signal, ...texts }))
-      child.stdin?.on('error', () => undefined)
-      child.stdin?.end(options.input ?? '')
+    const { input = '', env, timeoutMs = stretchByLoad(60_000) } = options
+    return runProgram(program, args, {
+      netns: this.netns,
+      input,
+      env: { ...environment(this.folder), ...env },
+      timeoutMs,
     })
   }
 

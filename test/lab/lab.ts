@@ -18,7 +18,7 @@ import {
 } from './lab-paths.js'
 import { eventually } from '../support/eventually.js'
 import { mountDisk, type LabDisk } from './lab-disk.js'
-import { builtDaemon, LabHost } from './lab-host.js'
+import { builtDaemon, compileDaemon, LabHost } from './lab-host.js'
 import { Underlay } from './underlay.js'
 
 const namePattern = /^sklab-(\d+)-[0-9a-f]{6}$/
@@ -27,7 +27,7 @@ const outsideNumber = 200
 
 export interface LabOptions {
   hosts: number
-  /** The daemon's program and its first arguments. The default is `node dist/skepd`. */
+  /** The daemon's program and its first arguments. The default is `builtDaemon`. */
   daemon?: readonly string[]
   /** The file systems of the hosts' data directories, from host 1 on. Hosts without one use the machine's. */
   disks?: readonly (LabDisk | undefined)[]
@@ -63,6 +63,7 @@ export class Lab implements AsyncDisposable {
 
   /** Creates a lab, after removing those of crashed tests. Needs root. */
   static async create(options: LabOptions): Promise<Lab> {
+    await compileDaemon()
     await Lab.sweep()
     const name = `sklab-${process.pid}-${randomBytes(3).toString('hex')}`
     const folder = join(labsFolder(), name)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { mount, unmountAll } from '#engine/kernel/mount.js'
 import { StdcopyDecoder, StdStream } from '#base/stdcopy.js'
 import type { Lab } from '../lab/lab.js'
-import type { LabHost } from '../lab/lab-host.js'
+import { plainDaemon, type LabHost } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
 import { printLogs, removeContainers, startLab, startSwarm } from '../e2e/support.js'
@@ -46,7 +46,7 @@ describe('logs, by the docker client', function () {
   const closers: (() => void)[] = []
 
   before(async () => {
-    lab = await startLab(1)
+    lab = await startLab(1, [], { daemon: plainDaemon })
     host = lab.host(1)
   })
   afterEach(async function () {
