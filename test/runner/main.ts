@@ -61,8 +61,7 @@ console.log(
 if (withinSeconds === undefined) await pool.run(longestFirst(jobs))
 else {
   setTimeout(() => stop.abort(), withinSeconds * 1000).unref()
-  // A fifth of the time is the margin for wrong estimates.
-  await pool.run(orderByTurn(jobs, readChange(), (0.8 * withinSeconds * size) / measureSlowdown(listPassed())))
+  await pool.run(orderByTurn(jobs, readChange(), (withinSeconds * size) / measureSlowdown(listPassed())))
 }
 progress.end()
 

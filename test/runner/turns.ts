@@ -13,6 +13,9 @@ export interface Change {
 
 /** A clone of the submitted branch does not know where the change began. It takes the commits of this time. */
 const changeSeconds = 4 * 3600
+/** The share of the time that is kept for wrong estimates. */
+const margin = 0.2
+const longSeconds = 90
 
 /** The files that differ from the remote's main branch, or else those of the latest commits. None without git. */
 export function readChange(): Change {
@@ -41,9 +44,10 @@ function rateConcern(file: string, paths: string[]): number {
 
 /**
  * Orders jobs by how much the change concerns them. Equal ones take turns: each commit shuffles them differently. Those
- * at the front that together take at most `sureSeconds` will all run, so the longest of them come first.
+ * at the front that surely fit into `seconds` start longest first. So do long ones that fit only with the margin,
+ * because at the end they would run alone.
  */
-export function orderByTurn(jobs: Job[], change: Change, sureSeconds: number): Job[] {
+export function orderByTurn(jobs: Job[], change: Change, seconds: number): Job[] {
   const ranked = jobs
     .map((job) => ({
       job,
@@ -52,7 +56,10 @@ export function orderByTurn(jobs: Job[], change: Change, sureSeconds: number): J
     }))
     .sort((a, b) => b.concern - a.concern || a.turn - b.turn)
     .map(({ job }) => job)
-  let seconds = 0
-  const sure = ranked.filter((job) => (seconds += expectedSeconds(job)) <= sureSeconds)
-  return [...longestFirst(sure), ...ranked.slice(sure.length)]
+  let sum = 0
+  const early = ranked.filter((job) => {
+    sum += expectedSeconds(job)
+    return sum <= (expectedSeconds(job) >= longSeconds ? seconds : (1 - margin) * seconds)
+  })
+  return [...longestFirst(early), ...ranked.filter((job) => !early.includes(job))]
 }

@@ -23,6 +23,15 @@ describe('the order of the long tests', () => {
     assert.equal(new Set(halves.flat()).size, jobs.length)
   })
 
+  it('ends with short files if all only just fit', () => {
+    const seconds = jobs.reduce((sum, job) => sum + expectedSeconds(job), 1)
+    for (const commit of 'abcde') {
+      const ordered = orderByTurn(jobs, { commit, paths: [] }, seconds).map(expectedSeconds)
+      assert.deepEqual(ordered.slice(0, 10), longestFirst(jobs).map(expectedSeconds).slice(0, 10))
+      assert.equal(ordered.length, jobs.length)
+    }
+  })
+
   it('is longest first if all fit', () => {
     const ordered = orderByTurn(jobs, { commit: 'a', paths: ['README.md'] }, Infinity)
     assert.deepEqual(ordered.map(expectedSeconds), longestFirst(jobs).map(expectedSeconds))
