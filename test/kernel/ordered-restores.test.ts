@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { supersededLabel } from '#model/data/kept-volume.js'
@@ -8,8 +9,9 @@ import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
 import { systemClock } from '#sys/system-clock.js'
 import { BackupHost } from '../support/backup-host.js'
+import { resticScript } from '../support/backup-tools.js'
 
-// Each start of restic takes half a second, so each test goes on with the hosts of the one before.
+// Creating a repository takes seconds, so each test goes on with the hosts of the one before.
 describe('a node that is asked for the volumes of a restored swarm', function () {
   this.timeout(120_000)
   let root: string
@@ -42,9 +44,11 @@ describe('a node that is asked for the volumes of a restored swarm', function ()
 
   before(async () => {
     root = mkdtempSync('/tmp/skep-restores-')
+    const restic = execFileSync('sh', ['-c', 'command -v restic'], { encoding: 'utf8' }).trim()
+    writeFileSync(join(root, 'restic'), resticScript(restic), { mode: 0o755 })
     const start = (name: string): Promise<BackupHost> => {
       const identity = { engineId: name, hostname: name, swarm: { id: 'ours', nodeId: name } }
-      return new BackupHost(join(root, name), identity, { PATH: process.env['PATH'] }).start()
+      return new BackupHost(join(root, name), identity, { PATH: [root, process.env['PATH']].join(delimiter) }).start()
     }
     old = await start('old')
     fresh = await start('fresh')

@@ -7,11 +7,12 @@ import { checkLinkTargets } from '#agent/data/backups/link-targets.js'
 import type { BackupCall, VolumeBackup } from '#model/data/volume-backup.js'
 import { systemClock } from '#sys/system-clock.js'
 import { BackupHost } from '../support/backup-host.js'
+import { resticScript } from '../support/backup-tools.js'
 
 const shell = (script: string): string => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim()
 const dayMs = 24 * 3_600_000
 
-// Each start of restic takes half a second, so each test goes on with the repository of the one before.
+// Creating a repository takes seconds, so each test goes on with the repository of the one before.
 describe('faults of backups with restic', function () {
   this.timeout(120_000)
   let root: string
@@ -25,6 +26,7 @@ describe('faults of backups with restic', function () {
   before(async () => {
     root = mkdtempSync('/tmp/skep-backups-')
     mkdirSync(join(root, 'bin'))
+    writeFileSync(join(root, 'bin/restic'), resticScript(shell('command -v restic')), { mode: 0o755 })
     const environment = { PATH: [join(root, 'bin'), process.env['PATH']].join(delimiter) }
     clock = Object.create(systemClock, {
       nowMs: { value: () => systemClock.nowMs() + clockAheadMs },
@@ -41,6 +43,7 @@ describe('faults of backups with restic', function () {
     clockAheadMs = dayMs
     await host.backups.backUp({ ...call, isScheduled: true })
     clockAheadMs = 0
+    rmSync(join(root, 'bin/restic'))
   })
   after(() => rmSync(root, { recursive: true, force: true }))
 

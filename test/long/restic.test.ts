@@ -8,13 +8,12 @@ import { delimiter, join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { backupSeriesLabel, type BackupCall } from '#model/data/volume-backup.js'
 import { BackupHost } from '../support/backup-host.js'
-import { backupToolOrSkip, s3Credentials, s3ServerArguments } from '../support/backup-tools.js'
+import { backupToolOrSkip, resticScript, s3Credentials, s3ServerArguments } from '../support/backup-tools.js'
 import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/manual-clock.js'
 
 const password = 'correct horse'
 
-// Each start of restic takes half a second for its key, which makes these tests long.
 for (const version of ["the machine's", 'a current'])
   describe(`backups of volumes with ${version} restic`, function () {
     this.timeout(180_000)
@@ -58,7 +57,7 @@ for (const version of ["the machine's", 'a current'])
       ).start()
     /** Runs a line of shell before the real restic. */
     const wrapRestic = (line: string): void =>
-      writeFileSync(join(root, 'bin/restic'), `#!/bin/sh\n${line}\nexec ${restic} "$@"\n`, { mode: 0o755 })
+      writeFileSync(join(root, 'bin/restic'), resticScript(restic, line), { mode: 0o755 })
     const snapshotCount = (): number => readdirSync(join(call.repository, 'snapshots')).length
 
     /** Returns the port that rclone has chosen. */

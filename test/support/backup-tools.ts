@@ -29,3 +29,16 @@ export function s3ServerArguments(folder: string, address: string): string[] {
     'test-key-id,test-key-secret',
   ]
 }
+
+/**
+ * A script that runs a line of shell and then the real restic. Each start of restic would take half a second to derive
+ * its key from the password, so a repository that the script creates in a directory gets a key that takes no time.
+ */
+export function resticScript(restic: string, line = ''): string {
+  return `#!/bin/sh
+${line}
+case "$1 $RESTIC_REPOSITORY" in 'init /'*) ;; *) exec ${restic} "$@" ;; esac
+${restic} "$@" || exit
+${restic} cat masterkey --quiet --no-lock --no-cache | '${process.execPath}' '${join(import.meta.dirname, 'cheap-restic-key.mjs')}'
+`
+}
