@@ -108,12 +108,12 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a new leader forgets which addresses tasks have',
     plant: () => replaceMethod(Allocations.prototype, 'restoreAttachment', nothing),
-    check: life(11),
+    check: life(6),
   },
   {
     name: 'a port is published by two services',
     plant: () => replaceMethod(PortSpace.prototype, 'choose', () => () => 30_000),
-    check: life(123),
+    check: life(5),
   },
   {
     name: 'an automatic rollback passes no admission',
@@ -171,12 +171,12 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a device is given to two tasks',
     plant: () => replaceMethod(GenericPool.prototype, 'take', nothing),
-    check: life(3),
+    check: life(5),
   },
   {
     name: 'a drained node gets new tasks',
     plant: () => replaceMethod(readyFilter, 'prepare', nothing),
-    check: life(7),
+    check: life(101),
   },
   {
     name: 'constraints are ignored',
@@ -224,7 +224,7 @@ export const clusterFaults: readonly PlantedFault[] = [
       ]
       return () => removals.forEach((remove) => remove())
     },
-    check: life(11),
+    check: life(3),
   },
   {
     name: 'an agent does not come back after its session broke',
@@ -434,7 +434,7 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       )
     },
-    check: life(5, 'stacks'),
+    check: life(6, 'stacks'),
   },
   {
     name: 'a service has no name on a network that was deployed with it',
@@ -447,7 +447,7 @@ export const clusterFaults: readonly PlantedFault[] = [
             return original.call(this, { servicesUsing: () => [] }, network)
           },
       ),
-    check: life(5, 'stacks'),
+    check: life(102, 'stacks'),
   },
   {
     name: 'a plan leaves out the tasks that are replaced',
