@@ -228,6 +228,12 @@ export const problemCodes = {
     meaning: 'A node cannot write its audit log, and serves requests without recording them.',
     remedy: 'free or repair the disk of the data directory',
   },
+  'audit-incomplete': {
+    section: 'host',
+    check: 'audit log',
+    meaning: 'A node has served requests that it could not write to its audit log.',
+    remedy: "look for the missing changes in skepd's own log: this warning ends after a day",
+  },
   'program-missing': {
     section: 'host',
     check: 'programs',

@@ -151,9 +151,18 @@ describe('the record of who did what, on two managers and a worker', function ()
     writeFileSync(folder, '')
     await worker.skep('volume', 'create', 'unrecorded')
     assert.match((await worker.trySkep('doctor')).stdout, /the audit log cannot be written/)
+    const hasProblem = async (code: string): Promise<boolean> =>
+      (await first.api('GET', '/skep/v1/problems')).body.includes(code)
+    await eventually('the swarm has the problem', () => hasProblem('audit-failed'), { timeoutMs: 90_000 })
     rmSync(folder)
     renameSync(`${folder}.kept`, folder)
     assert.match((await first.trySkep('audit')).stderr, /node h3: 1 entry of \S+ could not be written/)
+    await eventually(
+      'a warning has replaced the problem',
+      async () => (await hasProblem('audit-incomplete')) && !(await hasProblem('audit-failed')),
+      { timeoutMs: 90_000 },
+    )
+    assert.match((await first.trySkep('audit')).stderr, /node h3 could not write its audit log from about/)
     assert.match((await worker.trySkep('audit')).stderr, /the other nodes cannot be asked/)
     await first.skep('node', 'rm', '--force', 'h3')
     assert.match((await first.trySkep('audit')).stderr, /node h3 was removed at/)

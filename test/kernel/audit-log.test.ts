@@ -130,6 +130,21 @@ describe("a host's audit log", function () {
     assert.deepEqual((await read({ sinceMs: 102_000 })).missing, [])
   })
 
+  it('has a problem from its start on a read-only disk, and warns of the loss for a day', async () => {
+    await log[Symbol.asyncDispose]()
+    execFileSync('mount', ['-o', 'remount,ro', root])
+    await open()
+    assert.match(log.problem ?? '', /EROFS/)
+    log.end(entryAt(clock.nowMs() / 1000), 'changes')
+    await read()
+    execFileSync('mount', ['-o', 'remount,rw', root])
+    await restart()
+    assert.equal(log.problem, undefined)
+    assert.match(log.recentLoss ?? '', /1 entry of \S+ could not be written/)
+    await clock.advance(25 * 3_600_000)
+    assert.equal(log.recentLoss, undefined)
+  })
+
   it('reports a torn line and a deleted file, and keeps the entries after them', async () => {
     serve(1, 101)
     await read()

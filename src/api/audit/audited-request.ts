@@ -26,7 +26,7 @@ interface AuditedCall {
   search: string
 }
 
-/** Clients choose the names. */
+/** Names come from clients, and so can have any length. */
 const textLengthMax = 256
 
 /** Follows one request, and writes its entry if it deserves one. */
@@ -55,7 +55,7 @@ export class AuditedRequest {
     if (this.entry) this.deps.log.begin((this.entry = { ...this.entry, ...shorten(withBody(this.entry, body)) }))
   }
 
-  /** Also for an error that is the last line of a stream, whose status was 200. */
+  /** The first call decides the result. Streams call it too, because they report an error after the status 200. */
   fail(thrown: unknown): void {
     this.errorStatus ??= httpStatusOf(thrown)
   }

@@ -1,6 +1,6 @@
 import type { AuditEntry, AuditLine, AuditQuery } from '#model/audit-json.js'
 
-/** Each has its own room, so that requests without an effect cannot push the others out. */
+/** Each series has its own size limit, so that requests without an effect cannot push changes out. */
 export type AuditSeries = 'changes' | 'refusals'
 
 /** The audit log of this host. Writing neither waits nor throws. */

@@ -23,6 +23,7 @@ const waitingMax = 10_000
 /** A segment exceeds its size by at most this many entries. */
 const writtenAtOnce = 100
 const syncAfterMs = 1_000
+const warnOfLossForMs = 24 * 3_600_000
 const probeAfterMs = 10_000
 /** More than a block, so that a full disk cannot take it. Readers skip blank lines. */
 const probeLine = `${' '.repeat(4_096)}\n`
@@ -42,6 +43,8 @@ export class AuditLog implements AuditBackend, AsyncDisposable {
   private readonly waiting: Record<AuditSeries, AuditEntry[]> = { changes: [], refusals: [] }
   private readonly unjournaled = new Map<string, AuditEntry>()
   private readonly unsynced = new Set<string>()
+  /** The times of the entries that a failed sync would lose. */
+  private readonly unsyncedTimesMs: number[] = []
   private readonly failures = new Map<AuditSeries, string>()
   /** The end of all writes so far. It never rejects. */
   private written = Promise.resolve()
@@ -72,6 +75,12 @@ export class AuditLog implements AuditBackend, AsyncDisposable {
   get problem(): string | undefined {
     const [reason] = this.failures.values()
     return reason === undefined ? undefined : `the audit log cannot be written: ${reason}`
+  }
+
+  /** Says what was lost within the last day, because a disk may work again before anybody has seen `problem`. */
+  get recentLoss(): string | undefined {
+    const gaps = this.gaps.describeSince(this.deps.clock.nowMs() - warnOfLossForMs)
+    return gaps.length === 0 ? undefined : `the audit log is incomplete: ${gaps.join('; ')}`
   }
 
   begin(entry: AuditEntry): void {
@@ -134,7 +143,8 @@ export class AuditLog implements AuditBackend, AsyncDisposable {
     for (const path of this.running.size > 0 ? newest : [])
       for (const entry of await readEntries(path)) if (entry) this.release(entry)
     // A line that a power cut has torn must not take the next one with it.
-    for (const path of [...newest, this.journalPath]) await appendLines(path, '\n').catch(() => undefined)
+    for (const path of [...newest, this.journalPath])
+      await appendLines(path, '\n').catch((thrown: unknown) => this.noteFailure('changes', thrown))
     for (const entry of this.running.values()) this.end({ ...entry, Result: 'interrupted' }, 'changes')
     await this.flush()
   }
@@ -163,7 +173,8 @@ export class AuditLog implements AuditBackend, AsyncDisposable {
       const entries = waiting.splice(0, writtenAtOnce)
       const isWritten = await this.append(series, encodeEntries(entries))
       for (const entry of entries) {
-        if (!isWritten) this.noteLoss(entry, series)
+        if (isWritten) this.unsyncedTimesMs.push(Date.parse(entry.Time))
+        else this.noteLoss(entry, series)
         this.release(entry)
       }
     }
@@ -200,12 +211,15 @@ export class AuditLog implements AuditBackend, AsyncDisposable {
     if (this.unsynced.size === 0) return
     const paths = [...this.unsynced, this.deps.folder]
     this.unsynced.clear()
+    const timesMs = this.unsyncedTimesMs.splice(0)
     for (const path of paths) {
       try {
         await using file = await open(path, 'r')
         await file.datasync()
       } catch (thrown) {
-        if (errnoOf(thrown) !== 'ENOENT') this.noteFailure('changes', thrown)
+        if (errnoOf(thrown) === 'ENOENT') continue
+        this.noteFailure('changes', thrown)
+        for (const timeMs of timesMs.splice(0)) this.gaps.add(timeMs)
       }
     }
   }

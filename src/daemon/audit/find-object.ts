@@ -1,8 +1,9 @@
 import type { AuditedObject, FindObject } from '#api/audit/backend.js'
+import { ownerOf, ownerOfTask } from '#manager/specs/access/owners.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { stackLabel } from '#model/stack.js'
-import { taskName, type Task } from '#model/task.js'
+import { taskName } from '#model/task.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { findTask } from '#node/task-lookup.js'
 import type { HostParts } from '../host-parts.js'
@@ -13,7 +14,10 @@ type Parts = Pick<HostParts, 'engine' | 'volumes'>
 export function objectFinder(parts: Parts, swarm: Pick<SwarmNode, 'membership'>): FindObject {
   return (kind, ref) => {
     const store = swarm.membership?.manager?.store
-    return attempt(() => findOnHost(parts, kind, ref)) ?? attempt(() => store && findInSwarm(store.view(), kind, ref))
+    const onHost = attempt(() => findOnHost(parts, kind, ref))
+    // A deployer chooses the labels of a container, so only its task tells the stack. A task's name ends with its id.
+    if (onHost && !(kind === 'container' && /\.\w{25}$/.test(onHost.name))) return onHost
+    return attempt(() => store && findInSwarm(store.view(), kind, onHost?.name ?? ref)) ?? onHost
   }
 }
 
@@ -38,8 +42,8 @@ function findInSwarm(tx: ReadTx, kind: string, ref: string): AuditedObject | und
     case 'network':
     case 'secret':
     case 'config': {
-      const { name, labels } = resolve(tx, kind, ref).spec
-      return { name, stack: labels[stackLabel] }
+      const object = resolve(tx, kind, ref)
+      return { name: object.spec.name, stack: ownerOf(tx, object) }
     }
     case 'node': {
       const { spec, description } = resolve(tx, kind, ref)
@@ -48,13 +52,17 @@ function findInSwarm(tx: ReadTx, kind: string, ref: string): AuditedObject | und
     case 'task':
     case 'container': {
       const task = findTask(tx, ref)
-      return task && { name: taskName(task), stack: stackOf(task) }
+      return task && { name: taskName(task), stack: ownerOfTask(tx, task) }
     }
     case 'volume':
-      return { name: ref, stack: tx.tasksWithLocalVolume(ref).map(stackOf).find(Boolean) }
+      return {
+        name: ref,
+        stack: tx
+          .tasksWithLocalVolume(ref)
+          .map((task) => ownerOfTask(tx, task))
+          .find(Boolean),
+      }
     default:
       return undefined
   }
 }
-
-const stackOf = (task: Task): string | undefined => task.serviceAnnotations.labels[stackLabel]

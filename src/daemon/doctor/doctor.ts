@@ -39,7 +39,7 @@ interface DoctorDeps {
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
-  audit: Pick<AuditLog, 'problem'>
+  audit: Pick<AuditLog, 'problem' | 'recentLoss'>
   proxy: Pick<NodeProxy, 'problem'>
   users: { readonly portFailure: string | undefined }
   clock: Clock
@@ -135,8 +135,10 @@ export class Doctor {
       ...backupFindings(this.deps.schedules.listHere(except)),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),
     ]
-    const auditProblem = this.deps.audit.problem
+    const { problem: auditProblem, recentLoss } = this.deps.audit
     if (auditProblem !== undefined) findings.push(withCode('audit-failed', problem('audit log', auditProblem)))
+    else if (recentLoss !== undefined)
+      findings.push(withCode('audit-incomplete', { Check: 'audit log', Level: 'warning', Message: recentLoss }))
     const proxyProblem = except ? undefined : this.deps.proxy.problem
     if (proxyProblem !== undefined)
       findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem, Code: 'proxy-failed' })

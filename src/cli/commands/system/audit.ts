@@ -50,6 +50,7 @@ export const audit = verb({
       try {
         await readOtherNodes(context, swarm.NodeID, query, report)
         await noteRemovedNodes(context, sinceMs ?? 0, now, report)
+        await noteFailedNodes(context, sinceMs ?? 0, now, report)
       } catch (thrown) {
         report.missing.push(`the other nodes cannot be asked: ${errorText(thrown)}`)
       }
@@ -111,6 +112,18 @@ async function noteRemovedNodes({ api, signal }: Context, sinceMs: number, now: 
     if (timeNano / 1e6 < sinceMs) continue
     const [name, time] = [node?.Attributes?.['name'] || node?.ID, new Date(timeNano / 1e6).toISOString()]
     report.missing.push(`node ${name} was removed at ${time}: "skep audit" on that host shows its part`)
+  }
+}
+
+/** A read-only disk cannot even take the mark of a gap, so after a restart only the swarm's events know of it. */
+async function noteFailedNodes({ api, signal }: Context, sinceMs: number, now: string, report: Report): Promise<void> {
+  const filters = { event: ['problem'], label: ['code=audit-failed', 'state=ended'] }
+  for await (const { Actor: node, timeNano = 0 } of await api.system.events({ until: now, filters }, signal)) {
+    if (timeNano / 1e6 < sinceMs) continue
+    const { name, since } = node?.Attributes ?? {}
+    report.missing.push(
+      `node ${name} could not write its audit log from about ${since} to ${new Date(timeNano / 1e6).toISOString()}`,
+    )
   }
 }
 
