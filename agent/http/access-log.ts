@@ -103,6 +103,7 @@ export class AccessLog {
   /** The position from which the log has `tail` entries of the query. */
   private async findTail(query: HttpLogQuery, tail: number, oldest: number, end: number): Promise<number> {
     const slice = new TimeSlice()
+    const counted = query.counted === undefined ? undefined : new Set(query.counted.split(','))
     let position = end
     for (let found = 0; position > oldest; await slice.pause()) {
       const start = Math.max(oldest, position - chunkBytes)
@@ -114,7 +115,8 @@ export class AccessLog {
       for (const line of lines.reverse()) {
         if (found === tail) return position
         position -= line.length + 1
-        if (selectEntry(line, query)) found++
+        const entry = selectEntry(line, query)
+        if (entry && (counted?.has(entry.ServiceID) ?? true)) found++
       }
     }
     return oldest

@@ -107,7 +107,7 @@ export class Exchange {
     const { url = '/' } = this.request
     const queryAt = url.includes('?') ? url.indexOf('?') : url.length
     const { isNamed } = splitVersion(url.slice(0, queryAt))
-    return `${isNamed ? `/v${this.version}` : ''}${path}${url.slice(queryAt)}`
+    return `${isNamed ? `/v${this.version}` : ''}${path}${this.query.changedSearch ?? url.slice(queryAt)}`
   }
 
   /** Makes handlers read another value for a parameter. */

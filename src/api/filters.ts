@@ -1,14 +1,24 @@
 import { invalid } from '#base/errors.js'
 
+/** A compiled regular expression. */
+export type Pattern = (text: string) => boolean | undefined
+
 /** The `filters` query parameter: each key with its values, any of which may match. */
 export class Filters {
-  constructor(private readonly values: ReadonlyMap<string, readonly string[]> = new Map()) {}
+  constructor(
+    private readonly values: ReadonlyMap<string, readonly string[]> = new Map(),
+    private readonly patterns?: ReadonlyMap<string, Pattern>,
+  ) {}
 
   /**
    * Parses the JSON of `filters`: `{"label":["a=b"]}`, or the older `{"label":{"a=b":true}}`. Throws `invalid` if it is
    * malformed or has a key that is not in `allowed`. `any` allows every key.
    */
-  static parse(json: string | undefined, allowed: readonly string[] | 'any'): Filters {
+  static parse(
+    json: string | undefined,
+    allowed: readonly string[] | 'any',
+    patterns?: ReadonlyMap<string, Pattern>,
+  ): Filters {
     if (json === undefined || json === '') return new Filters()
     let parsed: unknown
     try {
@@ -31,7 +41,7 @@ export class Filters {
         throw invalid(`invalid filter '${key}': its values must be strings`)
       values.set(key, list)
     }
-    return new Filters(values)
+    return new Filters(values, patterns)
   }
 
   has(key: string): boolean {
@@ -56,7 +66,10 @@ export class Filters {
   match(key: string, candidate: string): boolean {
     return (
       !this.has(key) ||
-      this.get(key).some((value) => candidate === value || candidate.includes(value) || matches(value, candidate))
+      this.get(key).some((value) => {
+        const pattern = this.patterns?.get(value)
+        return candidate.includes(value) || (pattern ? pattern(candidate) : matches(value, candidate))
+      })
     )
   }
 

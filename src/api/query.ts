@@ -1,10 +1,13 @@
 import { invalid } from '#base/errors.js'
-import { Filters } from './filters.js'
+import { Filters, type Pattern } from './filters.js'
 import type { Check } from '#model/json-check.js'
 import { checkReviewedJson, notWithPlugins } from './unambiguous-request.js'
 
 /** Reads the query string of a request by Docker's rules. Each method throws `invalid` with the parameter's name. */
 export class Query {
+  private isChanged = false
+  private patterns: Map<string, Pattern> | undefined
+
   /** `isReviewed`: an authorization plugin has read it too, and may have taken another of several values. */
   constructor(
     private readonly params: URLSearchParams,
@@ -26,10 +29,22 @@ export class Query {
     return this.params.getAll(name).filter((value) => value !== '')
   }
 
-  /** Makes handlers read other values for a parameter. */
+  /** Makes handlers, and the node that the request is forwarded to, read other values for a parameter. */
   replace(name: string, values: readonly string[]): void {
+    this.isChanged = true
     this.params.delete(name)
     for (const value of values) this.params.append(name, value)
+  }
+
+  /** The query with its `?` after `replace`. Undefined while it is what the client has sent. */
+  get changedSearch(): string | undefined {
+    return this.isChanged ? `?${this.params.toString()}` : undefined
+  }
+
+  /** Makes the filters match a regular expression with `pattern`, and not with JavaScript's engine. */
+  usePattern(text: string, pattern: Pattern): void {
+    this.patterns ??= new Map()
+    this.patterns.set(text, pattern)
   }
 
   /** As in Docker, everything but empty, `0`, `no`, `false` and `none` is true. */
@@ -71,7 +86,7 @@ export class Query {
   }
 
   filters(allowed: readonly string[] | 'any'): Filters {
-    return Filters.parse(this.text('filters'), allowed)
+    return Filters.parse(this.text('filters'), allowed, this.patterns)
   }
 
   /** A parameter in JSON. Undefined also for `null`, which Docker's SDK for Go sends for missing values. */

@@ -1,4 +1,5 @@
 import { withAccessChecks } from './access/gate.js'
+import { refusalRoutes } from './access/handlers.js'
 import { alertRoutes } from './alerts/handlers.js'
 import { auditRoutes } from './audit/handlers.js'
 import type { ApiDeps } from './backends.js'
@@ -55,6 +56,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...rebalanceRoutes(deps),
     ...alertRoutes(deps),
     ...userRoutes(deps),
+    ...refusalRoutes(deps),
     ...swarmBackupRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps, loggedTasks),

@@ -1,5 +1,5 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
-import type { GrantChangeJson, StackGrantJson } from '#model/grant.js'
+import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/grant.js'
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stack-history.js'
 import type { Client } from './client.js'
 import type { Changes } from './plans.js'
@@ -37,6 +37,10 @@ export class StacksClient {
 
   async changeGrants(body: GrantChangeJson): Promise<void> {
     await this.client.json('POST', '/skep/v1/grants', { body }).catch(explainMissing('has no grants'))
+  }
+
+  listRefusals(kind: 'service' | 'task', id: string): Promise<RefusalsJson> {
+    return this.client.json('GET', `/skep/v1/${kind}s/${encodeURIComponent(id)}/refusals`)
   }
 
   private async get<T>(name: string, rest: string): Promise<T> {

@@ -88,6 +88,13 @@ export interface StackGrantJson extends GrantJson {
   Stack: string
 }
 
+/** Why the caller may not update or roll back a service, or work in a task's container. What is allowed is absent. */
+export interface RefusalsJson {
+  Update?: string | undefined
+  Rollback?: string | undefined
+  Exec?: string | undefined
+}
+
 export interface GrantChangeJson {
   Stack: string
   Add?: GrantJson[] | undefined

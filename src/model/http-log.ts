@@ -33,6 +33,8 @@ export interface HttpLogQuery {
   /** The `Next` of the page before. Without it, the page begins with the oldest entry, or `tail` entries before the end. */
   from?: number | undefined
   tail?: number | undefined
+  /** The ids of the services whose entries count for `tail`, with commas between them. By default, all entries count. */
+  counted?: string | undefined
 }
 
 /** The answer of `GET /skep/v1/http/logs`. */

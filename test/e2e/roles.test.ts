@@ -1,17 +1,19 @@
 import { strict as assert } from 'node:assert'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import type { Agent } from 'node:http'
 import { join } from 'node:path'
 import { buildKitAccess } from '#api/access/buildkit-access.js'
 import { routeAccess } from '#api/access/route-access.js'
+import type { HttpLogPage } from '#model/http-log.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
 import { BuildKitClient } from '../support/buildkit-client.js'
 import { eventually } from '../support/eventually.js'
-import { waitForRoute } from '../support/http-lab.js'
+import { askProxy, waitForRoute } from '../support/http-lab.js'
 import { addLabUser, type LabUser } from '../support/lab-users.js'
 import { valueMark, writeMarkedStack } from '../support/marked-stacks.js'
-import { askAs, callAs, relayAs, type UserAnswer } from '../support/user-requests.js'
+import { agentOf, askAs, callAs, relayAs, type UserAnswer } from '../support/user-requests.js'
 import { converged, printLogs, startSwarm } from './support.js'
 
 /** The other stack. It begins with the name of the users' own, which must not make it theirs. */
@@ -23,13 +25,18 @@ const invalidName = '-NONE-'
 /** References by the part of a path that comes before them. */
 type Refs = Record<string, string>
 
-describe('the roles of users', () => {
+const filterBy = (key: string, value: string): string =>
+  `filters=${encodeURIComponent(JSON.stringify({ [key]: [value] }))}`
+
+describe('the roles of users', function () {
+  this.timeout(300_000)
   let lab: Lab
   let leader: LabHost
   let follower: LabHost
   let users: Record<'viewer' | 'viewerOfAll' | 'deployer' | 'admin', LabUser>
   let own: Refs
   let foreign: Refs
+  const agents = new Map<string, Agent>()
 
   const run = (user: LabUser, line: string, host = follower): Promise<string> => {
     const [program = '', ...args] = line.split(' ')
@@ -57,6 +64,9 @@ describe('the roles of users', () => {
     }
     await waitForRoute(lab, leader, `http://${stack}.localhost/hostname`)
     await leader.docker('tag', 'busybox', `${stack}-app:1`)
+    await converged(leader, `${stack}_db`, 1)
+    const isOnLeader = (await leader.api('GET', `/volumes/${stack}_kept`)).status === 200
+    await leader.skep('volume', 'move', `${stack}_kept`, (isOnLeader ? follower : leader).name)
     const service = await idOf(`/services/${stack}_web`)
     return {
       services: service,
@@ -84,7 +94,11 @@ describe('the roles of users', () => {
     if (route === 'GET /events') query.push(`until=${Date.now() / 1000}`)
     if (route === 'GET /skep/v1/logs') query.push(`service=${refOf('services')}`)
     if (route === 'GET /skep/v1/http/logs' && host !== leader) query.push(`node=${leader.name}`)
+    const key = `${user.name} ${host.name}`
+    const agent = agents.get(key) ?? agentOf(user, host)
+    agents.set(key, agent)
     return askAs(user, host, `${line}?${query.join('&')}`, {
+      agent,
       body: /^(POST|PUT)/.test(route) ? '{' : undefined,
       isEnough: (text) => text.includes('"HasLeader"'),
     })
@@ -101,14 +115,17 @@ describe('the roles of users', () => {
     }
     await leader.skep('stack', 'grant', '*', '--image', 'busybox')
     await leader.skep('stack', 'grant', 'shop', '--route', 'shop.localhost', '--build', 'shop-*')
-    own = await deployMarked('shop')
-    foreign = await deployMarked(other)
+    ;[own, foreign] = await Promise.all([deployMarked('shop'), deployMarked(other)])
+    await leader.skep('volume', 'backup', `${other}_kept`)
     await leader.docker('create', '--name', `${other}-plain`, '-l', 'com.docker.stack.namespace=shop', 'busybox')
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 10)
   })
-  after(() => lab?.close())
+  after(async () => {
+    for (const agent of agents.values()) agent.destroy()
+    await lab?.close()
+  })
 
   for (const client of ['skep', 'docker']) {
     const stack = `pr-${client}`
@@ -148,10 +165,12 @@ describe('the roles of users', () => {
       ]
       if (client === 'skep') reads.push('service stats --no-stream')
       for (const user of [users.viewer, users.deployer])
-        for (const line of reads) {
-          const output = await run(user, `${client} ${line}`, leader)
-          assert.ok(output.includes(stack) && !output.includes(other), `${line}: ${output}`)
-        }
+        await Promise.all(
+          reads.map(async (line) => {
+            const output = await run(user, `${client} ${line}`, leader)
+            assert.ok(output.includes(stack) && !output.includes(other), `${line}: ${output}`)
+          }),
+        )
       assert.equal(await run(users.viewer, `${client} logs ${web}.1`), 'ready')
       assert.match(await run(users.viewer, `${client} info`), /Managers: 2/)
       await assert.rejects(run(users.viewer, `${client} exec ${web}.1 true`), /vera is a viewer/)
@@ -180,6 +199,8 @@ describe('the roles of users', () => {
       'http/routes',
       'http/logs',
       'volume-protection',
+      'volume-statuses',
+      'volume-moves',
     ]
     for (const path of [...ofDocker, ...ofSkep.map((one) => `skep/v1/${one}`)]) {
       const read = async (user: LabUser): Promise<string> => (await ask(user, leader, `GET /${path}`, {})).text
@@ -189,9 +210,41 @@ describe('the roles of users', () => {
       if (ofDocker.includes(path)) assert.ok((await read(users.admin)).includes(valueMark), path)
       for (const user of [users.viewer, users.deployer]) assert.match(await read(user), /shop/, path)
     }
+    for (const path of ['services/:id', 'tasks/:id', 'containers/:id', 'skep/v1'])
+      assert.ok((await ask(users.deployer, follower, `GET /${path}/logs`, own)).text.includes(valueMark), path)
     assert.match(await run(users.viewer, 'skep http logs'), /shop\.localhost\/hostname 200/)
     assert.match(await run(users.viewer, 'skep stack history shop'), /web: new/)
     await assert.rejects(run(users.viewer, 'skep doctor'), /exit code 1.*shop_stuck/s)
+  })
+
+  it("count only the user's own containers and requests towards a limit", async () => {
+    await leader.docker('create', 'busybox')
+    assert.match(await run(users.viewer, 'docker ps -n 1 --format {{.Names}}', leader), /^(shop_|pr-)\S+$/)
+    for (const url of ['shop.localhost/first', 'shop.localhost/last', `${other}.localhost/last`]) {
+      await askProxy(lab, leader, `http://${url}`)
+      await eventually('the request is logged', async () =>
+        (await leader.skep('http', 'logs', '--tail=1')).includes(url),
+      )
+    }
+    for (const line of ['GET /skep/v1/http/logs?tail=1', `GET /skep/v1/http/logs?tail=1&node=${leader.name}`]) {
+      const { text } = await askAs(users.viewer, line.includes('node') ? follower : leader, line)
+      assert.deepEqual(
+        (JSON.parse(text) as HttpLogPage).Entries.map(({ Host, Path }) => Host + Path),
+        ['shop.localhost/last'],
+      )
+    }
+  })
+
+  it('let no filter reveal a hidden label, or block the manager', async () => {
+    for (const path of ['services', 'tasks', 'networks', 'secrets', 'configs', 'volumes', 'containers/json']) {
+      const list = (user: LabUser, key: string, value: string): Promise<UserAnswer> =>
+        askAs(user, leader, `GET /${path}?${filterBy(key, value)}`)
+      assert.match((await list(users.deployer, 'label', `note=${valueMark}`)).text, /shop_/, path)
+      assert.equal((await list(users.viewer, 'label', `note=${valueMark}`)).status, 403, path)
+      if (!/networks|volumes|containers/.test(path)) continue
+      assert.match((await list(users.viewer, 'name', '^sh(o|u)p_.+')).text, /shop_/, path)
+      assert.equal((await list(users.viewer, 'name', '((.*)*)*!')).status, 200, path)
+    }
   })
 
   for (const name of ['viewer', 'viewerOfAll', 'deployer'] as const)
@@ -204,16 +257,17 @@ describe('the roles of users', () => {
         ...(name === 'viewerOfAll' ? [] : [other, ...Object.values(foreign)]),
       ]
       const wrong: string[] = []
-      for (const host of [leader, follower])
+      const checkRoutes = async (host: LabHost): Promise<void> => {
         for (const [route, { role, check }] of Object.entries(routeAccess)) {
           const kind = route === 'GET /skep/v1/logs' ? 'services' : (/([\w-]+)\/:/.exec(route)?.[1] ?? '')
-          const expect = async (refs: Refs, statuses: RegExp): Promise<void> => {
+          const expect = async (refs: Refs, statuses: RegExp): Promise<string> => {
             const { status, text } = await ask(users[name], host, route, refs)
             // An error may repeat what the client has sent.
             const told = status < 400 ? text : text.replaceAll(refs[kind] ?? '', '')
             const leaks = hidden.filter((mark) => told.includes(mark))
             if (!statuses.test(String(status)) || leaks.length > 0)
               wrong.push(`${host.name} ${route}: ${status} [${leaks.join()}] ${text.slice(0, 200)}`)
+            return told
           }
           if (role === 'admin' || (role === 'deployer' && name !== 'deployer') || check === 'exec') {
             await expect(own, /403/)
@@ -225,9 +279,18 @@ describe('the roles of users', () => {
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
           else await expect(check === 'push' || check === 'stack' ? own : {}, /400|404/)
-          if (kind in foreign)
-            await expect(foreign, isMissing || check === 'image' ? /404/ : name === 'viewerOfAll' ? /200/ : /403/)
+          if (!(kind in foreign)) continue
+          if (name === 'viewerOfAll') {
+            await expect(foreign, isMissing ? /404/ : /200/)
+            continue
+          }
+          // Names of stacks and images are refused whether they exist or not.
+          const status = check === 'stack' || check === 'push' ? /403/ : /404/
+          const [ofForeign, ofMissing] = [await expect(foreign, status), await expect({ [kind]: 'absent' }, status)]
+          if (ofForeign !== ofMissing) wrong.push(`${host.name} ${route}: ${ofForeign} differs from ${ofMissing}`)
         }
+      }
+      await Promise.all([leader, follower].map(checkRoutes))
       assert.deepEqual(wrong, [])
     })
 
@@ -247,6 +310,7 @@ describe('the roles of users', () => {
       [`GET /skep/v1/stats/tasks?service=shop_web&service=${other}_web`],
       [`GET /tasks/shop_web.1.${foreign['tasks']}`],
       [`GET /containers/${other}_web.1/json`],
+      [`GET /containers/json?${filterBy('before', foreign['containers'] ?? '')}`],
       ['GET /containers/shop_web.1/top?ps_args=axe'],
       ['POST /containers/shop_web.1/exec', { Cmd: ['true'], privileged: true }],
       ['POST /networks/create', { Name: 'shop_local', Labels: { 'com.docker.stack.namespace': 'shop' } }],
@@ -255,10 +319,13 @@ describe('the roles of users', () => {
     for (const host of [leader, follower])
       for (const [line, body] of requests) {
         const { status, text } = await askAs(users.deployer, host, line, { body: JSON.stringify(body) })
-        const isRefused = status === 403 || text.includes('exists and is not of the stack shop')
+        const isHidden = line.startsWith('GET') && !line.includes('/top')
+        const isRefused = status === (isHidden ? 404 : 403) || text.includes('exists and is not of the stack shop')
         assert.ok(isRefused, `${line} ${JSON.stringify(body)}: ${text}`)
         assert.doesNotMatch(text, /PASSWORD|_stuck|_data|_settings|localhost/)
       }
+    assert.match(await leader.skep('audit', '--user=ci', `--stack=${other}`), /container inspect .* refused/)
+    assert.match((await askAs(users.deployer, leader, `GET /networks/${other}_default`)).text, /skep stack grant/)
     await assert.rejects(run(users.deployer, `docker exec ${other}-plain true`, leader), /No such container/)
     await assert.rejects(run(users.deployer, `skep --node ${leader.name} ps`), /needs the role admin/)
   })
@@ -266,7 +333,11 @@ describe('the roles of users', () => {
   it("keep a deployer out of an admin's task that has more than the stack's grants", async () => {
     const flags = '-d --no-resolve-image --stop-signal KILL -l com.docker.stack.namespace=shop --cap-add SYS_ADMIN'
     await run(users.admin, `docker service create ${flags} --name shop_agent busybox sleep 1000`)
-    await converged(leader, 'shop_agent', 1)
+    const [task] = await converged(leader, 'shop_agent', 1)
+    // The container itself has no label of the stack, and its own host must record the stack all the same.
+    for (const host of [leader, follower])
+      await askAs(users.deployer, host, `POST /containers/shop_agent.1.${task?.ID}/kill`)
+    assert.equal((await leader.skep('audit', '--stack=shop')).match(/kill +shop_agent.* refused/g)?.length, 2)
     await assert.rejects(run(users.deployer, 'docker exec shop_agent.1 true'), /skep stack grant shop/)
     assert.equal((await askAs(users.deployer, leader, 'GET /containers/shop_agent.1/archive?path=/etc')).status, 403)
     assert.equal(await run(users.deployer, 'docker exec shop_web.1 cat /run/secrets/key', leader), valueMark)

@@ -50,7 +50,7 @@ describe("the dashboard with a user's rights", function () {
   }
 
   /** Opens all pages, checks that they ask for nothing forbidden, and returns the actions that they offer. */
-  async function listOffers(): Promise<string[]> {
+  async function listOffers(awaitedButtons: Record<string, string> = {}): Promise<string[]> {
     const awaitedTexts = {
       '/': 'shop',
       '/services/shop_web': 'shop_default',
@@ -69,6 +69,8 @@ describe("the dashboard with a user's rights", function () {
     for (const [path, text] of Object.entries(awaitedTexts)) {
       await page.goto(path)
       await page.getByRole('main').getByText(text).first().waitFor()
+      // A deployer's buttons appear once the daemon has said that no grant is missing.
+      if (awaitedButtons[path]) await findButton(awaitedButtons[path]).waitFor()
       assert.deepEqual(await page.getByRole('alert').allTextContents(), [], path)
       assert.doesNotMatch(await page.content(), /payroll|not-for-viewers/, path)
       offers.push(...(await findButton(/^(Scale|Restart|Roll back|Drain|Show values|Open a shell)/).allTextContents()))
@@ -111,7 +113,8 @@ describe("the dashboard with a user's rights", function () {
 
   it('lets a deployer work on a service, but not on a node', async () => {
     await changeUser('deployer')
-    assert.match((await listOffers()).join(), /^Scale,Restart,Roll back,Show values,Roll back[^,]*,Open a shell$/)
+    const offers = await listOffers({ '/services/shop_web': 'Scale', [taskPath]: 'Open a shell' })
+    assert.match(offers.join(), /^Scale,Restart,Roll back,Show values,Roll back[^,]*,Open a shell$/)
     await page.goto(taskPath)
     await findButton('Open a shell').click()
     await page.getByText('Shift+Tab leaves the terminal.').waitFor()
@@ -123,6 +126,21 @@ describe("the dashboard with a user's rights", function () {
     )
     await page.goto('/timeline')
     await page.getByText('by grace').first().waitFor()
+  })
+
+  it('names the missing grant in place of a shell and of changes, until an admin gives it', async () => {
+    const flags = '-d --no-resolve-image --stop-signal KILL -l com.docker.stack.namespace=shop --cap-add SYS_ADMIN'
+    await manager.skep('service', 'create', ...flags.split(' '), '--name', 'shop_agent', 'web:1')
+    const [task] = await converged(manager, 'shop_agent', 1)
+    const remedy = page.getByText('skep stack grant shop')
+    for (const path of ['/services/shop_agent', `/tasks/${task?.ID}`]) {
+      await page.goto(path)
+      await remedy.waitFor()
+      assert.equal(await findButton(/^(Scale|Restart|Update image|Open a shell)/).count(), 0)
+    }
+    assert.doesNotMatch(await manager.skep('audit', '--user', 'grace'), /refused/)
+    await manager.skep(...(await remedy.innerText()).replace(/.*: skep /, '').split(' '))
+    await findButton('Open a shell').waitFor()
   })
 
   it('follows a loss of rights without a reload', async () => {

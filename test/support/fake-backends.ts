@@ -542,6 +542,8 @@ export function fakeDeps(): FakeDeps {
       isGranted: noUsers,
       imageAccess: noUsers,
       checkMayEnter: noUsers,
+      checkMayWrite: noUsers,
+      compilePattern: noUsers,
       buildLimitsOf: noUsers,
     },
     containers,

@@ -15,6 +15,7 @@ export function writeMarkedStack(host: LabHost, stack: string): string {
     environment: { PASSWORD: valueMark },
     stop_signal: 'KILL',
     labels,
+    logging: { driver: 'json-file', options: { env: 'PASSWORD', labels: 'note' } },
     secrets: ['key'],
     configs: ['settings'],
     volumes: ['data:/data'],
@@ -29,14 +30,27 @@ export function writeMarkedStack(host: LabHost, stack: string): string {
     post_start: [{ command: `echo ${valueMark}`, environment: { PASSWORD: valueMark } }],
     deploy: { placement: { constraints: ['node.hostname==nowhere'] } },
   }
+  const db = {
+    image: 'busybox',
+    command: 'sleep 10000',
+    stop_signal: 'KILL',
+    volumes: ['kept:/data'],
+    secrets: ['restic'],
+  }
+  const backup = {
+    'skep.backup.schedule': '0 0 29 2 *',
+    'skep.backup.to': join(host.folder, `${stack}-backups`),
+    'skep.backup.secret': `${stack}_restic`,
+  }
   const content = {
-    services: { web, stuck },
+    services: { web, stuck, db },
     networks: { default: { labels } },
-    volumes: { data: { labels } },
-    secrets: { key: { file: data, labels } },
+    volumes: { data: { labels }, kept: { labels: backup } },
+    secrets: { key: { file: data, labels }, restic: { file: `${data}.env` } },
     configs: { settings: { file: data, labels } },
   }
   writeFileSync(data, valueMark)
+  writeFileSync(`${data}.env`, `RESTIC_PASSWORD=${valueMark}`)
   writeFileSync(file, JSON.stringify(content))
   return file
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { request } from 'node:http'
+import { Agent, request } from 'node:http'
 import { connect as connectHttp2 } from 'node:http2'
 import { createServer, Socket, type Server } from 'node:net'
 import { pipeline } from 'node:stream'
@@ -29,18 +29,29 @@ export async function relayAs(user: LabUser, host: LabHost, path: string): Promi
   return server
 }
 
+/** Keeps the connections of `askAs` open, because a handshake costs more than most requests. */
+export function agentOf(user: LabUser, host: LabHost): Agent {
+  return Object.assign(new Agent({ keepAlive: true }), { createConnection: () => connectAs(user, host, 'http/1.1') })
+}
+
+interface AskOptions {
+  body?: string | undefined
+  isEnough?: ((text: string) => boolean) | undefined
+  agent?: Agent
+}
+
 /** Sends `METHOD PATH` to a manager's port for users. Of a stream without an end, it reads until `isEnough`. */
 export function askAs(
   user: LabUser,
   host: LabHost,
   line: string,
-  { body, isEnough }: { body?: string | undefined; isEnough?: ((text: string) => boolean) | undefined } = {},
+  { body, isEnough, agent }: AskOptions = {},
 ): Promise<UserAnswer> {
   const [method, path] = line.split(' ')
   const headers = body === undefined ? {} : { 'content-type': 'application/json' }
   return new Promise((resolve, reject) => {
     const createConnection = (): TLSSocket => connectAs(user, host, 'http/1.1')
-    const outgoing = request({ method, path, headers, createConnection }, (response) => {
+    const outgoing = request({ method, path, headers, ...(agent ? { agent } : { createConnection }) }, (response) => {
       const answer = { status: response.statusCode ?? 0, text: '' }
       const finish = (): void => {
         resolve(answer)
@@ -50,7 +61,11 @@ export function askAs(
         answer.text += chunk
         if (answer.status === 200 && isEnough?.(answer.text)) finish()
       }
-      response.setEncoding('utf8').on('data', add).on('end', finish).on('error', reject)
+      response
+        .setEncoding('utf8')
+        .on('data', add)
+        .on('end', () => resolve(answer))
+        .on('error', reject)
       add('')
     })
     outgoing.on('error', (cause) => reject(new Error(`${line}: ${cause.message}`, { cause }))).end(body)

@@ -55,7 +55,7 @@ import { waitContainer, waitForEnd } from './life/wait.js'
 import { connectNetwork, disconnectNetwork, removeLink } from './net/networks.js'
 import { pruneContainers } from './prune.js'
 import { signalNumber } from './signals.js'
-import type { ListFilters, TerminalSize } from './types.js'
+import type { ListFilters, ListOptions, TerminalSize } from './types.js'
 import { EventLog } from './view/events.js'
 import { inspectContainer } from './view/inspect.js'
 import { listContainers } from './view/list.js'
@@ -284,7 +284,7 @@ export class Engine implements AsyncDisposable {
     )
   }
 
-  list(options: { all: boolean; limit?: number; size: boolean; filters: ListFilters }): Promise<ContainerSummary[]> {
+  list(options: ListOptions): Promise<ContainerSummary[]> {
     return listContainers(this.context, options)
   }
 

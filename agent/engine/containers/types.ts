@@ -9,6 +9,15 @@ export interface ListFilters {
   flag(key: string): boolean | undefined
 }
 
+export interface ListOptions {
+  all: boolean
+  limit?: number
+  size: boolean
+  filters: ListFilters
+  /** The limit and the filters treat the other containers as if they did not exist. */
+  isVisible?: (name: string, labels: Record<string, string> | undefined) => boolean
+}
+
 export interface TerminalSize {
   rows: number
   columns: number

@@ -2,8 +2,9 @@ import type { Actor } from '#model/actor.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Network } from '#model/network.js'
 import type { Config, Secret } from '#model/secret.js'
-import type { Service } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { Pattern } from '../filters.js'
 import type { LocatedTask } from '../remote/backend.js'
 
 export interface OwnedObjects {
@@ -31,6 +32,10 @@ export interface AccessBackend {
   imageAccess(stacks: readonly string[], name: string): 'own' | 'granted' | 'foreign' | 'open'
   /** Throws `forbidden` if the task has more than its stack was granted. */
   checkMayEnter(actor: Actor, task: Task): void
+  /** Throws `forbidden` unless the actor may give the service this spec. */
+  checkMayWrite(actor: Actor, service: Service, spec: ServiceSpec): void
+  /** Compiles a regular expression that is matched in linear time. Throws `invalid`. */
+  compilePattern(text: string): Promise<Pattern>
   /** Throws `forbidden` without a grant for builds. */
   buildLimitsOf(actor: Actor): BuildLimits | undefined
 }

@@ -5,10 +5,13 @@ import { execConfig } from '../exec/handlers.js'
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import type { LocatedTask } from '../remote/backend.js'
 import type { SharedKind } from './backend.js'
+import { isPublicLabel } from './filters/values.js'
 import type { Scope } from './scope.js'
 
 export type CheckDeps = Pick<ApiDeps, 'access' | 'volumes'> & { loggedTasks: LoggedTasks }
 type Request = CheckDeps & { exchange: Exchange; scope: Scope }
+
+const patternsMax = 10
 
 /**
  * The checks of what a request names. Each throws `forbidden` or `notFound`. They replace references by full ids, so that
@@ -26,6 +29,20 @@ export const checks = {
     exchange.replaceParam('id', await resolveId(request, 'task', exchange.param('id')))
   },
 
+  labelFilter: checkLabelFilter,
+
+  /** For the lists whose filter `name` is a regular expression. One of JavaScript's can block the daemon for hours. */
+  async patternFilter(request) {
+    const { exchange, scope, access } = request
+    checkLabelFilter(request)
+    const texts = exchange.query
+      .filters('any')
+      .get('name')
+      .filter((name) => /[^\w./^$-]/.test(name))
+    if (texts.length > patternsMax) throw scope.refusal(`filter by more than ${patternsMax} regular expressions`)
+    for (const text of texts) exchange.query.usePattern(text, await access.compilePattern(text))
+  },
+
   /** The services and tasks in the query. */
   async selection(request) {
     const { query } = request.exchange
@@ -40,10 +57,11 @@ export const checks = {
   secret: (request) => checkShared(request, 'secret'),
   config: (request) => checkShared(request, 'config'),
 
-  async volume({ exchange, scope, volumes }) {
+  async volume(request) {
+    const { exchange, scope, volumes } = request
     const name = exchange.param('name')
     const { Labels: labels } = await volumes.inspect(name)
-    if (!scope.seesShared('volume', name, labels)) throw outsideStacks(scope, 'volume', name)
+    if (!scope.seesShared('volume', name, labels)) throw asMissing(request, `get ${name}: no such volume`)
   },
 
   stack({ exchange, scope }) {
@@ -68,6 +86,12 @@ export const checks = {
   container: checkContainer,
   entry: checkEntry,
 
+  /** The details of a line are the variables and labels that its log options select. */
+  async containerLogs(request) {
+    await checkContainer(request)
+    if (!request.scope.seesValues) request.exchange.query.replace('details', [])
+  },
+
   /** The host runs `ps` with the client's options. */
   async top(request) {
     await checkEntry(request)
@@ -80,7 +104,7 @@ export const checks = {
     await checkEntry(request)
     const config = await exchange.readJson(execConfig)
     if (config.Privileged) throw scope.refusal('run a privileged command: leave out --privileged')
-    // The task's node must not read anything else into the client's text.
+    // The task's node gets the checked values, in case it would parse the client's JSON differently.
     exchange.replaceBody(config)
   },
 
@@ -98,37 +122,52 @@ export const checks = {
 
 export type CheckName = keyof typeof checks
 
-async function resolveId({ access, scope }: Request, kind: 'service' | 'task', ref: string): Promise<string> {
-  const object = await access.find(kind, ref)
-  if (!scope.seesObject(object)) throw outsideStacks(scope, kind, ref)
+/** With such a filter, a viewer could try out values until one matches. */
+function checkLabelFilter({ exchange, scope }: Request): void {
+  if (scope.seesValues) return
+  for (const filter of exchange.query.filters('any').get('label')) {
+    const [key = '', value] = filter.split('=')
+    if (value !== undefined && !isPublicLabel(key))
+      throw scope.refusal(`filter by the value of the label ${key}, which viewers do not see: give only its name`)
+  }
+}
+
+async function resolveId(request: Request, kind: 'service' | 'task', ref: string): Promise<string> {
+  const object = await request.access.find(kind, ref)
+  if (!request.scope.seesObject(object)) throw asMissing(request, `${kind} ${ref} not found`)
   return object.id
 }
 
 /** A grant lets a user read the object, but not change it. */
-async function checkShared({ exchange, scope, access }: Request, kind: Exclude<SharedKind, 'volume'>): Promise<void> {
+async function checkShared(request: Request, kind: Exclude<SharedKind, 'volume'>): Promise<void> {
+  const { exchange, scope, access } = request
   const ref = exchange.param('id')
   const object = await access.find(kind, ref)
   const { spec } = object
   if (!scope.seesObject(object)) {
-    if (exchange.method !== 'GET') throw outsideStacks(scope, kind, ref)
+    const isRead = exchange.method === 'GET'
     if (!('ingress' in spec ? scope.seesNetwork(spec) : scope.seesShared(kind, spec.name, spec.labels))) {
-      const name = ref === spec.name ? ref : 'NAME'
-      throw outsideStacks(scope, kind, ref, `An admin shares it with "skep stack grant STACK --${kind} ${name}"`)
+      // Clients inspect the external networks of a stack first. After a 404, they would never name the missing grant.
+      if (isRead && kind === 'network' && ref === spec.name && scope.rights.role === 'deployer')
+        throw outsideStacks(scope, kind, ref, `An admin shares it with "skep stack grant STACK --network ${ref}"`)
+      throw asMissing(request, `${kind} ${ref} not found`)
     }
+    if (!isRead) throw outsideStacks(scope, kind, ref)
   }
   // The leader checks a removal again, and removes the secret of a backup only by its name.
   if (kind !== 'secret' || exchange.method !== 'DELETE') exchange.replaceParam('id', object.id)
 }
 
 /** Users reach only the containers of tasks. */
-async function checkContainer({ exchange, scope, access }: Request): Promise<LocatedTask> {
+async function checkContainer(request: Request): Promise<LocatedTask> {
+  const { exchange, scope, access } = request
   const ref = exchange.param('id')
   const located = await access.locateTask(ref).catch((thrown: unknown) => {
     // The error for a replaced task describes its successor.
     if (kindOf(thrown) !== 'notFound' || scope.sees('service', ref.split('.')[0])) throw thrown
   })
   if (!located) throw notFound(`No such container: ${ref}`)
-  if (!scope.seesObject(located.task)) throw outsideStacks(scope, 'container', ref)
+  if (!scope.seesObject(located.task)) throw asMissing(request, `No such container: ${ref}`)
   scope.task = located
   return located
 }
@@ -136,6 +175,12 @@ async function checkContainer({ exchange, scope, access }: Request): Promise<Loc
 /** Whoever works in a container gets its privileges, which an admin may have given it without a grant. */
 async function checkEntry(request: Request): Promise<void> {
   request.access.checkMayEnter(request.exchange.actor, (await checkContainer(request)).task)
+}
+
+/** The client gets the same error as for an object that does not exist, and the audit log gets a refusal. */
+function asMissing({ exchange, scope }: Request, message: string): StatusError {
+  exchange.audited?.fail(scope.refusal('access another stack'))
+  return notFound(message)
 }
 
 /** The text repeats only the client's own reference, and so tells nothing of the object. */

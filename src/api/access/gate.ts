@@ -18,7 +18,7 @@ const execsMax = 10_000
 const ranks: Record<Role, number> = { viewer: 0, deployer: 1, admin: 2 }
 const adminsOnly: Access = { role: 'admin' }
 
-/** The routes, each of which now refuses what `routeAccess` does not allow. */
+/** Wraps each route, so that it refuses what `routeAccess` does not allow. */
 export function withAccessChecks(routes: readonly Route[], deps: CheckDeps): Route[] {
   const execs: UserExecs = new RecentMap(execsMax)
   return routes.map((route) => {

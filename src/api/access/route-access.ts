@@ -4,7 +4,7 @@ import type { CheckName } from './checks.js'
 export interface Access {
   /** The lowest role that may call it. `anyone` needs no known key. */
   role: Role | 'anyone'
-  /** What a viewer or deployer must pass besides. */
+  /** A further check that viewers and deployers must pass. */
   check?: CheckName
 }
 
@@ -26,13 +26,13 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /info': { role: 'viewer' },
   'GET /swarm': { role: 'viewer' },
   'GET /events': { role: 'viewer' },
-  'GET /services': { role: 'viewer' },
-  'GET /tasks': { role: 'viewer' },
-  'GET /networks': { role: 'viewer' },
-  'GET /secrets': { role: 'viewer' },
-  'GET /configs': { role: 'viewer' },
-  'GET /volumes': { role: 'viewer' },
-  'GET /containers/json': { role: 'viewer' },
+  'GET /services': { role: 'viewer', check: 'labelFilter' },
+  'GET /tasks': { role: 'viewer', check: 'labelFilter' },
+  'GET /networks': { role: 'viewer', check: 'patternFilter' },
+  'GET /secrets': { role: 'viewer', check: 'labelFilter' },
+  'GET /configs': { role: 'viewer', check: 'labelFilter' },
+  'GET /volumes': { role: 'viewer', check: 'patternFilter' },
+  'GET /containers/json': { role: 'viewer', check: 'patternFilter' },
   'GET /images/json': { role: 'viewer' },
   'GET /skep/v1/watch': { role: 'viewer' },
   'GET /skep/v1/stacks': { role: 'viewer' },
@@ -62,8 +62,10 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/stacks/:name': { role: 'viewer', check: 'stack' },
   'GET /skep/v1/stacks/:name/revisions/:number': { role: 'viewer', check: 'stack' },
   'GET /containers/:id/json': { role: 'viewer', check: 'container' },
-  'GET /containers/:id/logs': { role: 'viewer', check: 'container' },
+  'GET /containers/:id/logs': { role: 'viewer', check: 'containerLogs' },
   'GET /containers/:id/stats': { role: 'viewer', check: 'container' },
+  'GET /skep/v1/services/:id/refusals': { role: 'deployer', check: 'service' },
+  'GET /skep/v1/tasks/:id/refusals': { role: 'deployer', check: 'task' },
 
   // The leader checks the content of these changes, in the transaction that writes them.
   'POST /skep/v1/plan': { role: 'deployer' },

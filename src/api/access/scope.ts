@@ -56,7 +56,7 @@ export class Scope {
     return ingress || name === httpNetworkName || isPredefined(name) || this.seesShared('network', name, labels)
   }
 
-  /** Viewers see none, because an image has variables. */
+  /** Viewers see no images, because an image has variables. */
   seesImage(name: string): boolean {
     return this.seesValues && ['own', 'granted'].includes(this.access.imageAccess(this.rights.stacks, name))
   }

@@ -19,7 +19,14 @@ import type { Filters } from '../filters.js'
 export interface ContainersBackend {
   /** The version of this host's cgroups, on which some defaults for older clients depend. */
   readonly cgroupVersion: 1 | 2
-  list(options: { all: boolean; limit?: number; size: boolean; filters: Filters }): Promise<ContainerSummary[]>
+  list(options: {
+    all: boolean
+    limit?: number
+    size: boolean
+    filters: Filters
+    /** The limit and the filters treat the other containers as if they did not exist. */
+    isVisible?: (name: string, labels: Record<string, string> | undefined) => boolean
+  }): Promise<ContainerSummary[]>
   /** `platform` is `os[/arch[/variant]]`. Throws `notFound` ("No such image: ...") and `conflict` for a taken name. */
   create(name: string | undefined, body: CreateRequest, platform?: string): Promise<ContainerCreateResponse>
   inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse>

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { filterContainer, filterContainers } from '../access/filters/containers.js'
+import { filterContainer, filterContainers, seesContainer } from '../access/filters/containers.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import type { ContainersBackend } from './backend.js'
@@ -67,7 +67,7 @@ const states = ['created', 'running', 'paused', 'restarting', 'removing', 'exite
 /** Read-only endpoints. */
 function readHandlers(containers: ContainersBackend) {
   const list: Handler = async (exchange) => {
-    const { query } = exchange
+    const { query, scope } = exchange
     const filters = query.filters(listFilters)
     for (const status of filters.get('status')) {
       if (!states.includes(status)) throw invalid(`invalid filter 'status=${status}': use one of ${states.join(', ')}`)
@@ -78,6 +78,7 @@ function readHandlers(containers: ContainersBackend) {
       size: query.flag('size'),
       ...(limit !== undefined && limit > 0 && { limit }),
       filters,
+      ...(scope && { isVisible: (name, labels) => seesContainer(scope, name, labels) }),
     })
     exchange.json(
       200,

@@ -5,6 +5,9 @@ import type { ApiDeps } from '../backends.js'
 import { forward, type WholeAnswer } from '../remote/forward.js'
 import type { Handler, Route } from '../route.js'
 
+/** The ids have to fit into a URL. With fewer of them, the tail of the log only gets longer. */
+const countedMax = 1_000
+
 /** Not in Docker's API: the state of HTTP routes, their certificates and the nodes' proxies. */
 export function httpRoutes({ http, remote }: Pick<ApiDeps, 'http' | 'remote'>): Route[] {
   const list: Handler = async (exchange) => {
@@ -20,7 +23,11 @@ export function httpRoutes({ http, remote }: Pick<ApiDeps, 'http' | 'remote'>): 
     exchange.json(200, await http.trace(url, exchange.signal))
   }
   const logs: Handler = async (exchange) => {
-    const { query } = exchange
+    const { query, scope } = exchange
+    if (scope && !scope.seesAllStacks && query.has('tail') && !query.has('from')) {
+      const ids = new Set(filterRoutes(scope, http.listRoutesWithoutTasks()).map(({ ServiceID }) => ServiceID))
+      query.replace('counted', [[...ids].slice(0, countedMax).join() || 'none'])
+    }
     const node = exchange.isFromManager ? undefined : query.text('node')
     if (node !== undefined) {
       const amend = ({ status, text }: WholeAnswer): string =>
@@ -32,7 +39,13 @@ export function httpRoutes({ http, remote }: Pick<ApiDeps, 'http' | 'remote'>): 
       if (value !== undefined && value < 0) throw invalid(`the query parameter ${name} must not be negative`)
       return value
     })
-    const range = { from, tail, sinceMs: query.timeMs('since'), untilMs: query.timeMs('until') }
+    const range = {
+      from,
+      tail,
+      counted: query.text('counted'),
+      sinceMs: query.timeMs('since'),
+      untilMs: query.timeMs('until'),
+    }
     const page = await http.readLog({ ...range, serviceId: query.text('service'), name: query.text('name') })
     exchange.json(200, exchange.filter(page, filterHttpLog))
   }

@@ -31,7 +31,8 @@ export function serviceLogHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks
       stdout,
       stderr,
       follow,
-      details,
+      // Viewers get only the ids, because the other details are variables and labels.
+      details: details && (exchange.scope?.seesValues ?? true),
       tail: tail ?? -1,
       ...(sinceMs !== undefined && { sinceMs }),
       // Docker's SDKs send 0 for no time.

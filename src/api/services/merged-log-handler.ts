@@ -25,7 +25,8 @@ export function mergedLogHandler(swarm: SwarmBackend, loggedTasks: LoggedTasks):
       stdout,
       stderr,
       follow,
-      details,
+      // The details are variables and labels.
+      details: details && (exchange.scope?.seesValues ?? true),
       tail,
       ...(sinceMs !== undefined && { sinceMs }),
       ...(grep !== undefined && { grep }),

@@ -109,8 +109,8 @@ function volumeHandlers(
     try {
       exchange.json(200, exchange.filter(withStatus(await volumes.inspect(name)), filterVolume))
     } catch (thrown) {
-      // As in Docker, this host's volumes come first.
-      if (kindOf(thrown) !== 'notFound' || !knowsCluster(exchange)) throw thrown
+      // As in Docker, this host's volumes come first. The gate has checked only those.
+      if (kindOf(thrown) !== 'notFound' || !knowsCluster(exchange) || exchange.scope) throw thrown
       exchange.json(200, encodeVolume(await swarm.control().getVolume(name)))
     }
   }

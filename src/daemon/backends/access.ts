@@ -6,13 +6,14 @@ import { listRoutes } from '#manager/http/status.js'
 import type { Manager } from '#manager/manager.js'
 import { buildLimitsOf } from '#manager/specs/access/builds.js'
 import { imageAccess, isGranted, ownerOf, ownerOfTask } from '#manager/specs/access/owners.js'
-import { checkMayEnter } from '#manager/specs/access/services.js'
+import { checkMayEnter, checkServiceAccess } from '#manager/specs/access/services.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { namesOf, routeAddress } from '#model/http-route.js'
 import { locateCurrentTask } from '#node/remote-nodes.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import { compileLinePattern } from '#sys/line-pattern.js'
 
 const catchUpMaxMs = 10_000
 
@@ -45,6 +46,8 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
     isGranted: (stacks, kind, name) => isGranted(view(), stacks, kind, name),
     imageAccess: (stacks, name) => imageAccess(view(), stacks, name),
     checkMayEnter: (actor, task) => checkMayEnter(view(), actor, task),
+    checkMayWrite: (actor, service, spec) => checkServiceAccess(view(), actor, spec, service),
+    compilePattern: compileLinePattern,
     buildLimitsOf: (actor) => buildLimitsOf(view(), actor),
   }
 }

@@ -5,14 +5,11 @@ import type { EngineContext } from '../context.js'
 import { writtenBytes } from '../files/written-bytes.js'
 import { mountPoint, networksOf } from './inspect.js'
 import { statusText } from './status-text.js'
-import type { ListFilters } from '../types.js'
+import type { ListFilters, ListOptions } from '../types.js'
 
 /** The containers that match the filters, newest first. Throws `invalid` for invalid filter values. */
-export async function listContainers(
-  context: EngineContext,
-  options: { all: boolean; limit?: number; size: boolean; filters: ListFilters },
-): Promise<ContainerSummary[]> {
-  const accept = compileFilters(context, options.filters)
+export async function listContainers(context: EngineContext, options: ListOptions): Promise<ContainerSummary[]> {
+  const accept = compileFilters(context, options)
   // A filter on the state, or a limit, includes stopped containers.
   const all = options.all || (options.limit ?? 0) > 0 || options.filters.has('status') || options.filters.has('exited')
   const newestFirst = [...context.store.all()].sort((a, b) => b.record.createdMs - a.record.createdMs)
@@ -98,7 +95,9 @@ function portsOf(context: EngineContext, container: Container): Port[] {
 const statuses = ['created', 'restarting', 'running', 'removing', 'paused', 'exited', 'dead']
 const healths = ['starting', 'healthy', 'unhealthy', 'none']
 
-function compileFilters(context: EngineContext, filters: ListFilters): (container: Container) => boolean {
+function compileFilters(context: EngineContext, options: ListOptions): (container: Container) => boolean {
+  const { filters } = options
+  const isVisible = ({ record }: Container): boolean => options.isVisible?.(record.name, record.config.Labels) ?? true
   for (const status of filters.get('status')) {
     if (!statuses.includes(status))
       throw invalid(`invalid filter 'status=${status}'; use one of ${statuses.join(', ')}`)
@@ -111,7 +110,7 @@ function compileFilters(context: EngineContext, filters: ListFilters): (containe
     return Number(code)
   })
   const listCreationTimes = (key: string): number[] =>
-    filters.get(key).map((ref) => findOr(context, key, ref).record.createdMs)
+    filters.get(key).map((ref) => findVisible(context, key, ref, isVisible).record.createdMs)
   const before = listCreationTimes('before')
   const since = listCreationTimes('since')
   const ancestors = filters.get('ancestor')
@@ -121,6 +120,7 @@ function compileFilters(context: EngineContext, filters: ListFilters): (containe
     const { record } = container
     const health = record.state.health?.status ?? 'none'
     return (
+      isVisible(container) &&
       filters.prefix('id', record.id) &&
       (filters.match('name', record.name) || filters.match('name', `/${record.name}`)) &&
       filters.labels('label', record.config.Labels) &&
@@ -192,12 +192,20 @@ function matchesPort(
   })
 }
 
-function findOr(context: EngineContext, key: string, ref: string): Container {
+function findVisible(
+  context: EngineContext,
+  key: string,
+  ref: string,
+  isVisible: (container: Container) => boolean,
+): Container {
+  const message = `invalid filter '${key}=${ref}': No such container: ${ref}`
   try {
-    return context.store.find(ref)
+    const container = context.store.find(ref)
+    if (isVisible(container)) return container
   } catch (cause) {
-    throw notFound(`invalid filter '${key}=${ref}': No such container: ${ref}`, cause)
+    throw notFound(message, cause)
   }
+  throw notFound(message)
 }
 
 /** A missing image matches nothing. */

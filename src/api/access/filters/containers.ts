@@ -9,12 +9,12 @@ export function seesContainer(scope: Scope, name: string, labels: Labels): boole
   return scope.sees('task', taskId) || scope.sees('service', labels?.['com.docker.swarm.service.id'])
 }
 
+/** Takes the containers that `seesContainer` has selected. */
 export function filterContainers(scope: Scope, containers: ContainerSummary[]): ContainerSummary[] {
-  const seen = containers.filter(({ Names, Labels }) => Names?.some((name) => seesContainer(scope, name, Labels)))
-  if (scope.seesValues) return seen
-  return seen.map((container) => ({
+  if (scope.seesValues) return containers
+  return containers.map((container) => ({
     ...pick(container, 'Id', 'Names', 'Image', 'ImageID', 'Created', 'Ports', 'State', 'Status', 'Mounts'),
-    ...pick(container, 'SizeRw', 'SizeRootFs'),
+    ...pick(container, 'SizeRw', 'SizeRootFs', 'Health'),
     Command: '',
     Labels: filterLabels(scope, container.Labels),
   }))

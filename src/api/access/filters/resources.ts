@@ -38,7 +38,7 @@ export function filterFile<T extends Secret | Config>(scope: Scope, file: T): T 
 
 type VolumeList = { Volumes: Volume[]; Warnings: string[] }
 
-/** The warnings name any volume. Users find those of their own among the problems. */
+/** The warnings may name any volume. Users find the faults of their own volumes among the problems. */
 export function filterVolumes(scope: Scope, { Volumes, Warnings }: VolumeList): VolumeList {
   const seen = Volumes.filter(({ Name = '', Labels }) => scope.seesShared('volume', Name, Labels))
   return {
@@ -66,7 +66,10 @@ export function filterVolumeStatuses(scope: Scope, statuses: VolumeStatusJson[])
 export function filterMoves(scope: Scope, moves: VolumeMoveJson[]): VolumeMoveJson[] {
   return moves
     .filter(({ Volumes }) => Volumes.every((name) => scope.sees('volume', name)))
-    .map((move) => ({ ...move, Services: move.Services.filter((name) => scope.sees('service', name)) }))
+    .map((move) => ({
+      ...filterTexts(scope, move),
+      Services: move.Services.filter((name) => scope.sees('service', name)),
+    }))
 }
 
 export function filterProtection(scope: Scope, rows: DataProtection[]): DataProtection[] {

@@ -16,7 +16,7 @@ export function filterStacks(scope: Scope, stacks: StackJson[]): StackJson[] {
   return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterTexts(scope, stack))
 }
 
-/** For the usage of services or tasks. */
+/** Takes the usage of services or of tasks. */
 export function filterUsage(scope: Scope, usage: UsageJson): UsageJson {
   return { ...usage, Items: usage.Items.filter(({ ID, ServiceID = ID }) => scope.sees('service', ServiceID)) }
 }

@@ -36,7 +36,7 @@ function withoutOptions(route: string): string {
     .join(' ')
 }
 
-function isPublicLabel(key: string): boolean {
+export function isPublicLabel(key: string): boolean {
   if (key === httpLabel || key === BackupLabel.repository) return false
   return (
     /^com\.docker\.(stack|swarm)\./.test(key) ||

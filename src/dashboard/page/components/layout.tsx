@@ -92,3 +92,17 @@ export function ErrorNote({ error }: { error: string | undefined }): VNode | nul
     </p>
   )
 }
+
+/** Stands in for actions that need a grant. `text` is the daemon's refusal. */
+export function RefusalNote({ title, text }: { title: string; text: string }): VNode {
+  return (
+    <div class="card padded">
+      <strong>{title}</strong>
+      {text.split('\n').map((line) => (
+        <p key={line} class="muted">
+          {line}
+        </p>
+      ))}
+    </div>
+  )
+}

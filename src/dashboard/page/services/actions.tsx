@@ -1,6 +1,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { RefusalsJson } from '#model/grant.js'
 import type { ServiceAction } from '../../server/operations/service-actions.js'
 import { ActionDialog } from '../components/dialog.js'
 import { Plan } from '../components/plan.js'
@@ -24,13 +25,14 @@ function labelOf(kind: ActionKind, service: SwarmService): string {
 
 interface ActionButtonsProps {
   service: SwarmService
+  refusals: RefusalsJson | undefined
   /** Rolling back and promoting stand beside the update that they are about. */
   place: 'header' | 'update'
   onChoose(kind: ActionKind): void
 }
 
-export function ActionButtons({ service, place, onChoose }: ActionButtonsProps): VNode | null {
-  if (!mayDeploy.value) return null
+export function ActionButtons({ service, refusals, place, onChoose }: ActionButtonsProps): VNode | null {
+  if (!mayDeploy.value || !refusals) return null
   const kinds: (ActionKind | false)[] =
     place === 'header'
       ? [replicasOf(service) !== undefined && 'scale', service.Skep?.Schedule ? 'run' : 'restart', 'image']
@@ -39,7 +41,8 @@ export function ActionButtons({ service, place, onChoose }: ActionButtonsProps):
     <>
       {kinds.map(
         (kind) =>
-          kind && (
+          kind &&
+          refusals[kind === 'rollback' ? 'Rollback' : 'Update'] === undefined && (
             <button
               key={kind}
               type="button"

@@ -2,12 +2,13 @@ import './services.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { Empty, PageHeader } from '../components/layout.js'
+import { Empty, PageHeader, RefusalNote } from '../components/layout.js'
 import { ActionWarnings } from '../components/plan.js'
 import { Badge } from '../components/status.js'
 import { Time } from '../components/time.js'
 import { formatCount, formatImage } from '../format.js'
 import { serviceName, stackOf } from '../live/objects.js'
+import { useRefusals } from '../live/rights.js'
 import { findService, healthByService, tasksByService } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
@@ -44,6 +45,7 @@ function Service({ service }: { service: SwarmService }): VNode {
   const [id, name, stack] = [service.ID ?? '', serviceName(service), stackOf(service)]
   const tasks = tasksByService.value.get(id) ?? []
   const health = healthByService.value.get(id)
+  const refusals = useRefusals('service', id, service.Version?.Index)
   const restarts = service.Skep?.Restarts
   const summary = (
     <>
@@ -70,13 +72,14 @@ function Service({ service }: { service: SwarmService }): VNode {
         <a class="button" href={paths.logs({ service: name })}>
           Logs
         </a>
-        <ActionButtons service={service} place="header" onChoose={setActionKind} />
+        <ActionButtons service={service} refusals={refusals} place="header" onChoose={setActionKind} />
       </PageHeader>
       <ActionWarnings warnings={warnings} onDismiss={() => setWarnings([])} />
+      {refusals?.Update && <RefusalNote title="You may not change this service" text={refusals.Update} />}
       <Troubles service={service} tasks={tasks} />
       {isUpdateOpen(service) && (
         <OpenUpdate service={service} tasks={tasks}>
-          <ActionButtons service={service} place="update" onChoose={setActionKind} />
+          <ActionButtons service={service} refusals={refusals} place="update" onChoose={setActionKind} />
         </OpenUpdate>
       )}
       <Runs service={service} tasks={tasks} />
@@ -86,7 +89,7 @@ function Service({ service }: { service: SwarmService }): VNode {
       <Decisions service={service} />
       {!isUpdateOpen(service) && (
         <LastUpdate service={service}>
-          <ActionButtons service={service} place="update" onChoose={setActionKind} />
+          <ActionButtons service={service} refusals={refusals} place="update" onChoose={setActionKind} />
         </LastUpdate>
       )}
       <Configuration service={service} />

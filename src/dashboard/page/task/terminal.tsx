@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { messageOf } from '#base/errors.js'
-import { CommandLine, ErrorNote, Section } from '../components/layout.js'
-import { isViewer } from '../live/rights.js'
+import { CommandLine, ErrorNote, RefusalNote, Section } from '../components/layout.js'
+import { isViewer, useRefusals } from '../live/rights.js'
 import { isReadOnly } from '../settings.js'
 
 interface TerminalProps {
@@ -24,6 +24,7 @@ interface Session {
 /** A shell starts only on request, and its output stays after the container has ended. */
 export function TerminalSection({ container, isRunning, command }: TerminalProps): VNode | null {
   const [session, setSession] = useState<Session>()
+  const refusals = useRefusals('task', container)
   const screen = useRef<HTMLDivElement>(null)
   useEffect(() => {
     const parent = screen.current
@@ -43,7 +44,13 @@ export function TerminalSection({ container, isRunning, command }: TerminalProps
       close?.()
     }
   }, [session?.number])
-  if (isViewer.value || (!session && !isRunning)) return null
+  if (isViewer.value || !refusals || (!session && !isRunning)) return null
+  if (refusals.Exec !== undefined && !session)
+    return (
+      <Section title="Terminal">
+        <RefusalNote title="You may not open a shell in this task" text={refusals.Exec} />
+      </Section>
+    )
   if (isReadOnly)
     return (
       <Section title="Terminal" aside="This dashboard is read-only, so it opens no shell.">

@@ -8,6 +8,9 @@ interface RevisionRef {
 
 export const stackOperations = {
   'stack.inspect': defineCall('read', ({ api }, stack: string) => api.stacks.inspect(stack)),
+  'stack.refusals': defineCall('read', ({ api }, { kind, id }: { kind: 'service' | 'task'; id: string }) =>
+    api.stacks.listRefusals(kind, id),
+  ),
   'stack.revision': defineCall('read', ({ api }, { stack, number }: RevisionRef) => api.stacks.revision(stack, number)),
   'stack.planRollback': defineCall('read', async ({ api }, { stack, number }: RevisionRef) =>
     api.plans.make(await api.stacks.prepareRollback(stack, number)),
