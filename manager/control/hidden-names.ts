@@ -18,7 +18,8 @@ const beforeName = /(?:\b(?:service|service rm|network|task|job) '?|-> |services
 const afterName = /^ run the same program/
 const beforeStack = /\bstacks \S+ and $/
 
-function hideNames(tx: ReadTx, rights: Rights, text: string): string {
+/** Replaces the names of other stacks' services, tasks and networks in a message. */
+export function hideNames(tx: ReadTx, rights: Rights, text: string): string {
   const isForeign = (ref: string): boolean => {
     const service = tx.get('service', ref) ?? tx.byName('service', ref)
     if (service) return !coversStack(rights, ownerOf(tx, service))

@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join } from 'node:path'
 import { timelineEntryOf } from '#dashboard/server/timeline-entry.js'
 import type { EventMessage } from '#model/engine-api/system.js'
+import type { ProblemsJson } from '#model/problem-json.js'
 import type { LabHost, Outcome } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
 import type { Lab } from '../lab/lab.js'
@@ -151,16 +152,19 @@ describe('the record of who did what, on two managers and a worker', function ()
     writeFileSync(folder, '')
     await worker.skep('volume', 'create', 'unrecorded')
     assert.match((await worker.trySkep('doctor')).stdout, /the audit log cannot be written/)
-    const hasProblem = async (code: string): Promise<boolean> =>
-      (await first.api('GET', '/skep/v1/problems')).body.includes(code)
-    await eventually('the swarm has the problem', () => hasProblem('audit-failed'), { timeoutMs: 90_000 })
+    const hasProblem = async (code: string): Promise<boolean> => {
+      const { Problems } = JSON.parse((await first.api('GET', '/skep/v1/problems')).body) as ProblemsJson
+      return Problems.some(({ Code, EndedAt }) => Code === code && EndedAt === undefined)
+    }
+    const slowly = { timeoutMs: 60_000, everyMs: 500 }
+    await eventually('the swarm has the problem', () => hasProblem('audit-failed'), slowly)
     rmSync(folder)
     renameSync(`${folder}.kept`, folder)
     assert.match((await first.trySkep('audit')).stderr, /node h3: 1 entry of \S+ could not be written/)
     await eventually(
       'a warning has replaced the problem',
       async () => (await hasProblem('audit-incomplete')) && !(await hasProblem('audit-failed')),
-      { timeoutMs: 90_000 },
+      slowly,
     )
     assert.match((await first.trySkep('audit')).stderr, /node h3 could not write its audit log from about/)
     assert.match((await worker.trySkep('audit')).stderr, /the other nodes cannot be asked/)

@@ -543,6 +543,7 @@ export function fakeDeps(): FakeDeps {
       imageAccess: noUsers,
       checkMayEnter: noUsers,
       checkMayWrite: noUsers,
+      hideNames: noUsers,
       compilePattern: noUsers,
       buildLimitsOf: noUsers,
     },

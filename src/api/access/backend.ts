@@ -4,6 +4,7 @@ import type { Network } from '#model/network.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { Rights } from '#model/user.js'
 import type { Pattern } from '../filters.js'
 import type { LocatedTask } from '../remote/backend.js'
 
@@ -34,6 +35,8 @@ export interface AccessBackend {
   checkMayEnter(actor: Actor, task: Task): void
   /** Throws `forbidden` unless the actor may give the service this spec. */
   checkMayWrite(actor: Actor, service: Service, spec: ServiceSpec): void
+  /** Replaces the names of other stacks' services, tasks and networks in a message. */
+  hideNames(rights: Rights, text: string): string
   /** Compiles a regular expression that is matched in linear time. Throws `invalid`. */
   compilePattern(text: string): Promise<Pattern>
   /** Throws `forbidden` without a grant for builds. */

@@ -61,6 +61,10 @@ export class Scope {
     return this.seesValues && ['own', 'granted'].includes(this.access.imageAccess(this.rights.stacks, name))
   }
 
+  hideNames(text: string): string {
+    return this.seesAllStacks ? text : this.access.hideNames(this.rights, text)
+  }
+
   rememberExec(id: string): void {
     if (this.task) this.execs.set(id, { user: this.user, taskId: this.task.task.id })
   }

@@ -1,7 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { encodeRevisionDetails, encodeStack } from '#model/stack-history.js'
-import { filterStacks } from '../access/filters/services.js'
-import { filterTexts } from '../access/filters/values.js'
+import { filterHistory, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
@@ -19,14 +18,14 @@ export function stackRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>):
 
   const inspect: Handler = async (exchange) => {
     const stack = await swarm.control().getStack(exchange.param('name')).catch(explain)
-    exchange.json(200, exchange.filter(encodeStack(stack), filterTexts))
+    exchange.json(200, exchange.filter(encodeStack(stack), filterHistory))
   }
 
   const revision: Handler = async (exchange) => {
     const number = exchange.param('number')
     if (!/^\d{1,9}$/.test(number)) throw invalid(`invalid revision ${JSON.stringify(number)}: give its number`)
     const details = await swarm.control().getRevision(exchange.param('name'), Number(number)).catch(explain)
-    exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterTexts))
+    exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterHistory))
   }
 
   return [

@@ -2,6 +2,7 @@ import type { AccessBackend, OwnedKind, OwnedObjects } from '#api/access/backend
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { kindOf, unavailable } from '#base/errors.js'
+import { hideNames } from '#manager/control/hidden-names.js'
 import { listRoutes } from '#manager/http/status.js'
 import type { Manager } from '#manager/manager.js'
 import { buildLimitsOf } from '#manager/specs/access/builds.js'
@@ -47,6 +48,7 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
     imageAccess: (stacks, name) => imageAccess(view(), stacks, name),
     checkMayEnter: (actor, task) => checkMayEnter(view(), actor, task),
     checkMayWrite: (actor, service, spec) => checkServiceAccess(view(), actor, spec, service),
+    hideNames: (rights, text) => hideNames(view(), rights, text),
     compilePattern: compileLinePattern,
     buildLimitsOf: (actor) => buildLimitsOf(view(), actor),
   }

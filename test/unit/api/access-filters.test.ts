@@ -16,6 +16,7 @@ import { fakeDeps } from '../../support/fake-backends.js'
 function viewerOf(owned: string[]): Scope {
   const access = {
     ...fakeDeps().access,
+    hideNames: (_: unknown, text: string) => text.replaceAll('blog_db', '[hidden]'),
     listOwners: (_: string, ref: string) => [owned.includes(ref) ? 'shop' : 'bank'],
   }
   return new Scope('ann', { role: 'viewer', stacks: ['shop'] }, access, new RecentMap(1))
@@ -79,6 +80,13 @@ describe("the filters of users' answers", () => {
   it("cut the command of a hook from a task's error", () => {
     const { Status } = filterTask(viewerOf([]), { Status: { Err: 'post_start hook "login hunter2" ended with 1' } })
     assert.equal(Status?.Err, 'post_start hook failed')
+  })
+
+  it("hide other stacks in the messages of the user's own tasks and problems", () => {
+    const [scope, text] = [viewerOf(['web']), 'waits for service blog_db']
+    const Problems = [problemOf('service-down', 'service', 'web', { Message: text })]
+    assert.equal(filterTask(scope, { Status: { Err: text } }).Status?.Err, 'waits for service [hidden]')
+    assert.equal(filterProblems(scope, { Problems, Restarts: [] }).Problems[0]?.Message, 'waits for service [hidden]')
   })
 
   it("report a watched service as removed when it leaves the user's stacks, and no removal of others", async () => {

@@ -2,9 +2,10 @@ import type { HttpLogPage } from '#model/http-log.js'
 import type { HttpProxyProblem, HttpRouteWithoutTasks } from '#model/http-status.js'
 import type { Scope } from '../scope.js'
 import { describeInGeneral } from './problems.js'
+import { filterMessages } from './values.js'
 
 export function filterRoutes(scope: Scope, routes: HttpRouteWithoutTasks[]): HttpRouteWithoutTasks[] {
-  return routes.filter(({ ServiceID }) => scope.sees('service', ServiceID))
+  return routes.filter(({ ServiceID }) => scope.sees('service', ServiceID)).map((route) => filterMessages(scope, route))
 }
 
 /** The error of a proxy may quote the route of any stack, with its headers. */

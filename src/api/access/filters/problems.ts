@@ -3,7 +3,7 @@ import type { DoctorReport, Finding } from '#model/doctor-report.js'
 import { problemKindOf, type ProblemCode } from '#model/problem-codes.js'
 import type { ProblemJson, ProblemsJson, SubjectJson } from '#model/problem-json.js'
 import type { Scope } from '../scope.js'
-import { filterTexts } from './values.js'
+import { filterMessages, filterTexts } from './values.js'
 
 /** The problems of nodes and of the swarm whose messages name nothing of a stack. */
 const publicCodes: readonly string[] = [
@@ -51,7 +51,7 @@ export function filterProblems(scope: Scope, all: ProblemsJson): ProblemsJson {
   const seen = all.Problems.flatMap((problem): ProblemJson[] => {
     const { ID, Code, Subject } = problem
     const visibility = visibilityOf(scope, Code, Subject)
-    if (visibility !== 'general') return visibility === 'whole' ? [problem] : []
+    if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, problem)] : []
     // An id may end with the name of a network or container.
     const digest = createHash('sha256').update(ID).digest('hex').slice(0, 12)
     return [{ ...problem, ...generalTexts(Code, Subject), ID: `${Code}/${digest}` }]
@@ -79,7 +79,7 @@ export function filterFindings<T extends Finding>(scope: Scope, findings: T[]): 
     // Doctor looks up only the names of the user's routes.
     if (Check === 'name') return [finding]
     const visibility = visibilityOf(scope, Code, Subject)
-    if (visibility !== 'general') return visibility === 'whole' ? [finding] : []
+    if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, finding)] : []
     return [{ ...finding, ...generalTexts(Code, Subject), Key: undefined }]
   })
   return filterTexts(scope, seen)

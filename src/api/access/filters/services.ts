@@ -3,7 +3,7 @@ import type { StackJson } from '#model/stack-history.js'
 import type { UsageJson } from '#model/usage.js'
 import type { OwnedObjects } from '../backend.js'
 import type { Scope } from '../scope.js'
-import { filterLabels, filterTexts, pick } from './values.js'
+import { filterLabels, filterMessages, filterTexts, pick } from './values.js'
 
 type ServiceSpec = NonNullable<SwarmService['Spec']>
 type TaskSpec = NonNullable<SwarmTask['Spec']>
@@ -13,7 +13,12 @@ export function filterObjects<T extends OwnedObjects['service' | 'task']>(scope:
 }
 
 export function filterStacks(scope: Scope, stacks: StackJson[]): StackJson[] {
-  return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterTexts(scope, stack))
+  return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterHistory(scope, stack))
+}
+
+/** Takes a stack or one of its revisions. */
+export function filterHistory<T>(scope: Scope, json: T): T {
+  return filterTexts(scope, filterMessages(scope, json))
 }
 
 /** Takes the usage of services or of tasks. */
@@ -21,7 +26,8 @@ export function filterUsage(scope: Scope, usage: UsageJson): UsageJson {
   return { ...usage, Items: usage.Items.filter(({ ID, ServiceID = ID }) => scope.sees('service', ServiceID)) }
 }
 
-export function filterService(scope: Scope, service: SwarmService): SwarmService {
+export function filterService(scope: Scope, whole: SwarmService): SwarmService {
+  const service = { ...whole, ...filterMessages(scope, pick(whole, 'UpdateStatus', 'Skep')) }
   if (scope.seesValues) return service
   const { Spec, PreviousSpec, ...state } = service
   return {
@@ -31,7 +37,8 @@ export function filterService(scope: Scope, service: SwarmService): SwarmService
   }
 }
 
-export function filterTask(scope: Scope, task: SwarmTask): SwarmTask {
+export function filterTask(scope: Scope, whole: SwarmTask): SwarmTask {
+  const task = whole.Status?.Err ? { ...whole, Status: filterMessages(scope, whole.Status) } : whole
   if (scope.seesValues) return task
   const { Spec = {}, Labels, NetworksAttachments: networks = [], ...state } = task
   return {

@@ -5,16 +5,17 @@ import type { Scope } from '../scope.js'
 import { seesContainer } from './containers.js'
 import { describeInGeneral, filterFindings, visibilityOf } from './problems.js'
 import { filterService } from './services.js'
-import { filterLabels, filterTexts, pick } from './values.js'
+import { filterLabels, filterMessages, filterTexts, pick } from './values.js'
 
 /** Undefined for an event that the user may not see. */
 export function filterEvent(scope: Scope, event: EventMessage): EventMessage | undefined {
   if (event.scope !== 'swarm') return filterHostEvent(scope, event)
-  if (event.Action !== 'problem') return seesSwarmEvent(scope, event) ? filterTexts(scope, event) : undefined
+  if (event.Action !== 'problem')
+    return seesSwarmEvent(scope, event) ? filterTexts(scope, filterMessages(scope, event)) : undefined
   const { ID = '', Attributes: attributes = {} } = event.Actor ?? {}
   const { code = '', subject = '', name = '' } = attributes
   const visibility = visibilityOf(scope, code, { Kind: subject as SubjectJson['Kind'], ID, Name: name })
-  if (visibility !== 'general') return visibility === 'whole' ? event : undefined
+  if (visibility !== 'general') return visibility === 'whole' ? filterMessages(scope, event) : undefined
   return { ...event, Actor: { ID, Attributes: { ...attributes, message: `${name}: ${describeInGeneral(code)}` } } }
 }
 
@@ -65,7 +66,7 @@ export async function* filterChanges(scope: Scope, lines: AsyncIterable<SwarmCha
     yield {
       ...pick(line, 'Nodes', 'HasProblemSet', 'HasLeader'),
       ...(services && { Services: services.map((service) => filterService(scope, service)) }),
-      ...(tasks && { Tasks: filterTexts(scope, tasks) }),
+      ...(tasks && { Tasks: filterTexts(scope, filterMessages(scope, tasks)) }),
       ...(Findings && { Findings: filterFindings(scope, Findings) }),
       ...(Removed.length > 0 && { Removed }),
     }

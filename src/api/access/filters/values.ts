@@ -19,6 +19,18 @@ export function filterTexts<T>(scope: Scope, json: T): T {
   return JSON.parse(JSON.stringify(json, clean)) as T
 }
 
+const messageKey = /^(err|error|message|reason|remedy)$/i
+
+/**
+ * The message of an own object may name another stack, as in "service blog_web has the same route". Do not pass specs,
+ * whose labels can have any key.
+ */
+export function filterMessages<T>(scope: Scope, json: T): T {
+  const clean = (key: string, value: unknown) =>
+    typeof value === 'string' && messageKey.test(key) ? scope.hideNames(value) : value
+  return JSON.parse(JSON.stringify(json, clean)) as T
+}
+
 /** A viewer gets the labels of Docker and skep. Routes lose their options, because a header may hold a token. */
 export function filterLabels(scope: Scope, labels: Labels): Record<string, string> {
   if (scope.seesValues || !labels) return { ...labels }
