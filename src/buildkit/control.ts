@@ -1,13 +1,14 @@
 import { isIPv4 } from 'node:net'
 import { rfc3339, type Clock } from '#base/clock.js'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { ownId } from '#model/engine-api/build.js'
 import type { BuildCache } from '#model/engine-api/image.js'
 import type { BuildKitBackend } from './backend.js'
 import { exportCaches, requireCaches, wantsAllStages, wantsInlineCache } from './cache-export.js'
 import { clientCredentials } from './credentials.js'
 import { exportImage, requireExporters, type Export } from './exporter.js'
 import { buildkit } from './gen/buildkit.js'
-import { bytesStream, ownRef, serverStream, unary, type Call, type Procedure } from './grpc.js'
+import { bytesStream, serverStream, unary, type Call, type Procedure } from './grpc.js'
 import { timestamp, type BuildHistory, type BuildResult } from './history.js'
 import type { Job, Jobs } from './job.js'
 import type { Solver } from './solver.js'
@@ -33,8 +34,9 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     request: buildkit.control.SolveRequest,
     call: Call,
   ): Promise<{ exporterResponse: Record<string, string> }> => {
-    const { session, frontend, frontendAttrs } = request
-    const ref = ownRef(call, request.ref)
+    const { frontend, frontendAttrs } = request
+    const session = ownId(call.user?.name, request.session)
+    const ref = ownId(call.user?.name, request.ref)
     const wanted = exportersOf(request)
     const caches = request.cache?.exports ?? []
     const startedMs = clock.nowMs()
@@ -69,6 +71,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     const description = { ref, frontend, attributes: frontendAttrs, exports: wanted }
     return jobs.run(ref, session, async (job) => {
       // Before the job's gateway can get a request.
+      job.deployer = call.user?.name
       job.limits = call.user?.buildLimits
       job.exportsAllStages = wantsAllStages(caches)
       return {
@@ -109,11 +112,11 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
       record: [workerOf(backend, version)],
     })),
     bytesStream(`${service}/Session`, buildkit.session.BytesMessage, (connection, call) =>
-      backend.session(call.header('x-docker-expose-session-uuid'), connection),
+      backend.session(ownId(call.user?.name, call.header('x-docker-expose-session-uuid')), connection),
     ),
     unary(`${service}/Solve`, messages.SolveRequest, messages.SolveResponse, solve),
     serverStream(`${service}/Status`, messages.StatusRequest, async function* (request, call) {
-      const [ref, signal] = [ownRef(call, request.ref), call.signal]
+      const [ref, signal] = [ownId(call.user?.name, request.ref), call.signal]
       const log = jobs.findUnread(ref) ? undefined : await history.log(ref)
       yield* log ?? (await jobs.find(ref, signal)).messages(signal)
     }),

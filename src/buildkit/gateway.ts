@@ -4,9 +4,10 @@ import { workerOf } from './control.js'
 import { resultDefinition } from './definition.js'
 import { statOf } from './file-send.js'
 import { buildkit } from './gen/buildkit.js'
-import { errorOf, ownRef, unary, type Call, type Procedure } from './grpc.js'
+import { errorOf, unary, type Call, type Procedure } from './grpc.js'
 import { invalid, StatusError } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
+import { ownId } from '#model/engine-api/build.js'
 import type { Job, Jobs } from './job.js'
 import { ResultFiles } from './result-files.js'
 import type { Solver } from './solver.js'
@@ -119,7 +120,7 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
   const jobOf = async (call: Call): Promise<Job> => {
     const ref = call.header(buildIdHeader)
     if (ref === '') throw invalid(`the header ${buildIdHeader} is missing: which build is meant?`)
-    const job = await jobs.find(ownRef(call, ref), call.signal)
+    const job = await jobs.find(ownId(call.user?.name, ref), call.signal)
     job.ended.signal.throwIfAborted()
     return job
   }

@@ -34,11 +34,6 @@ export interface Call {
   readonly user?: BuildUser | undefined
 }
 
-/** Clients choose the references of their builds. With the user's name in it, none can be that of another user's build. */
-export function ownRef({ user }: Call, ref: string): string {
-  return user ? `${user.name}:${ref}` : ref
-}
-
 /** One remote procedure by its path: `/moby.buildkit.v1.Control/Solve`. */
 export interface Procedure {
   readonly path: string

@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { Sequencer } from '#base/sequencer.js'
 import { unlessAborted } from '#base/abort.js'
-import type { BuildLimits } from '#model/engine-api/build.js'
+import { ownId, type BuildLimits } from '#model/engine-api/build.js'
 import type { Attestations } from './additions.js'
 import { BuildProgress } from './progress.js'
 
@@ -31,7 +31,8 @@ export class Job {
   attestations: Attestations = {}
   /** See `BuildOptions`. */
   exportsAllStages = false
-  /** Undefined for an admin's build. */
+  /** The user's name and limits. Both are undefined for an admin's build. */
+  deployer: string | undefined
   limits: BuildLimits | undefined
   /** Aborted when the build ends. */
   readonly ended = new AbortController()
@@ -55,6 +56,11 @@ export class Job {
     this.outcome = new Promise((resolve, reject) => (this.settle = { resolve, reject }))
     // There may be nobody who waits for it.
     this.outcome.catch(() => undefined)
+  }
+
+  /** The id of another session of the same user that a request names, or else of the build's own. */
+  sessionOf(named: string | undefined): string {
+    return named === undefined ? this.session : ownId(this.deployer, named)
   }
 
   /** Stores an image, and returns its reference. */

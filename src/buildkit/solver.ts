@@ -92,7 +92,8 @@ export class Solver {
   }
 
   private contextOf(job: Job, plan: FrontendPlan, signal: AbortSignal): Promise<ClientContext> {
-    return clientContext({ backend: this.backend, ids: this.ids }, job, plan, signal)
+    const sessions = new Map([...plan.sessions].map(([folder, id]) => [folder, job.sessionOf(id)]))
+    return clientContext({ backend: this.backend, ids: this.ids }, job, { ...plan, sessions }, signal)
   }
 
   private readonly build: Work<string> = async (archive, request, signal, job) => {
@@ -186,7 +187,7 @@ export class Solver {
     }
     const [, scheme = '', rest = ''] = /^([\w+-]+):\/\/(.*)$/s.exec(identifier) ?? []
     if (scheme === 'local') {
-      const session = await this.backend.findSession(attributes['local.sessionid'] ?? job.session, signal)
+      const session = await this.backend.findSession(job.sessionOf(attributes['local.sessionid']), signal)
       const filter = {
         includes: listAttribute(attributes, 'local.includepattern'),
         excludes: listAttribute(attributes, 'local.excludepatterns'),
@@ -206,7 +207,7 @@ export class Solver {
     if (scheme === 'oci-layout') {
       const [, name = '', digest = ''] = /^([^@]*)@(sha256:[0-9a-f]{64})$/.exec(rest) ?? []
       const store = attributes['oci.store'] ?? name.replace(/:.*$/, '')
-      const session = await this.backend.findSession(attributes['oci.session'] ?? job.session, signal)
+      const session = await this.backend.findSession(job.sessionOf(attributes['oci.session']), signal)
       const layout = { store, digest }
       const archive = layoutArchive(session, layout, platform ?? platformText(this.backend.platform), signal)
       return await this.backend.load(archive, platform, signal)

@@ -3,7 +3,7 @@ import type { Clock } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { untilFilterMs } from '#base/moment.js'
 import { excerptOf, failedCommand, solveMessageOf } from '#model/dockerfile-error.js'
-import type { BuildMessage } from '#model/engine-api/build.js'
+import { ownId, type BuildMessage } from '#model/engine-api/build.js'
 import type { HostConfig } from '#model/engine-api/container.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { decodeBase64 } from '#base/base64.js'
@@ -60,7 +60,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
     const { query, signal } = exchange
     const id = query.text('buildid')
     if (id?.startsWith(`${uploadedContext}:`) === true) {
-      await calls.upload(ownId(exchange, id.slice(uploadedContext.length + 1)), exchange.body, signal)
+      await calls.upload(ownId(exchange.scope?.user, id.slice(uploadedContext.length + 1)), exchange.body, signal)
       exchange.empty(200)
       return
     }
@@ -69,7 +69,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
       exchange.json(200, await backend.answer(exchange.body, readOptions(exchange), question, signal))
       return
     }
-    await calls.run(id && ownId(exchange, id), signal, async (until, uploaded) => {
+    await calls.run(id && ownId(exchange.scope?.user, id), signal, async (until, uploaded) => {
       await runBuild(exchange, query.text('remote') === uploadedContext ? await uploaded() : undefined, until)
     })
   }
@@ -77,7 +77,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
   const cancel: Handler = (exchange) => {
     const id = exchange.query.text('id')
     if (id === undefined) throw invalid('build ID not provided')
-    calls.cancel(ownId(exchange, id))
+    calls.cancel(ownId(exchange.scope?.user, id))
     exchange.empty(200)
   }
 
@@ -163,7 +163,7 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
     const { socket, end } = await exchange.hijack('application/vnd.docker.raw-stream')
     if (!socket) throw invalid('a session is an upgraded connection')
     try {
-      await backend.session(id, socket)
+      await backend.session(ownId(exchange.scope?.user, id), socket)
     } finally {
       end()
       socket.destroy()
@@ -184,11 +184,6 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
   }
 
   return { build, cancel, prune, session, grpc }
-}
-
-/** Clients choose the ids of their builds. With the user's name in it, an id cannot be that of another user's build. */
-function ownId({ scope }: Exchange, id: string): string {
-  return scope ? `${scope.user}:${id}` : id
 }
 
 /** The body, for which the client is only asked if something reads it. */
@@ -228,7 +223,7 @@ function readOptions(exchange: Exchange): BuildRequest {
     dockerfile: query.text('dockerfile') ?? 'Dockerfile',
     ...(isAddress && { remote }),
     ...(remote === sessionContext && { contextFromSession: true }),
-    ...(session !== undefined && { session }),
+    ...(session !== undefined && { session: ownId(exchange.scope?.user, session) }),
     namedContexts: query.json('namedcontexts', mapOf(text)) ?? {},
     ...(prefix !== undefined && { namedContextsPrefix: prefix }),
     ...(contextKey !== undefined && { contextKey }),

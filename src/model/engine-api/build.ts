@@ -48,6 +48,14 @@ export interface LayerCompression {
   force?: boolean
 }
 
+/**
+ * Clients choose the ids of their builds and sessions. With a deployer's name in it, an id cannot be that of another
+ * user. An empty id stays empty, because it means none.
+ */
+export function ownId(deployer: string | undefined, id: string): string {
+  return deployer === undefined || id === '' ? id : `${deployer}:${id}`
+}
+
 /** What a deployer's build may do. Each check throws `forbidden`. */
 export interface BuildLimits {
   /** Only builds with the same scope share cached steps and cache mounts. */
