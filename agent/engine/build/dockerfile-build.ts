@@ -254,7 +254,8 @@ export class DockerfileBuild {
 }
 
 /** The name of the context for `KnownContexts`. Undefined if the client gave none, or sends several directories. */
-function knownKey({ contextKey, dockerfile, remote, namedContextsPrefix }: BuildOptions): string | undefined {
+function knownKey({ contextKey, dockerfile, remote, namedContextsPrefix, limits }: BuildOptions): string | undefined {
   if (contextKey === undefined || remote !== undefined || namedContextsPrefix !== undefined) return undefined
-  return `${contextKey} ${dockerfile}`
+  // Nothing proves that a key fits the files, so others must neither read nor replace a context by its key.
+  return `${contextKey} [${limits?.cacheScope ?? ''}] ${dockerfile}`
 }

@@ -236,6 +236,7 @@ async function record(
     layers,
     config,
     ...(image.parent && { parent: image.parent.id }),
+    ...(image.step?.['skep.step'] !== undefined && { isBuiltStep: true }),
     ...(image.packedFrom !== undefined && { packedFrom: image.packedFrom }),
     addedAtMs: store.clock.nowMs(),
   }

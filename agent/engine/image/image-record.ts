@@ -13,6 +13,8 @@ export interface ImageRecord {
   config: ImageConfigFile
   /** The local image on which it is based, through a commit or build. */
   parent?: Digest
+  /** This host's builder has written the last line of its history. Other images can claim any step there. */
+  isBuiltStep?: true
   /** The step of a build with the same files, some of whose layers have no archive. */
   packedFrom?: Digest
   addedAtMs: number

@@ -58,7 +58,7 @@ export function ownId(deployer: string | undefined, id: string): string {
 
 /** What a deployer's build may do. Each check throws `forbidden`. */
 export interface BuildLimits {
-  /** Only builds with the same scope share cached steps and cache mounts. */
+  /** Only builds with the same scope share cached steps, cache mounts and contexts. */
   cacheScope: string
   checkTags(tags: readonly string[]): void
   /** `isLocal`: this host has the image, and has neither pulled nor pushed it under that name. */

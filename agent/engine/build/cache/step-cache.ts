@@ -59,9 +59,10 @@ export class StepCache {
     const { parent, config, author } = step
     const { store } = this
     const depth = (parent?.config.history?.length ?? 0) + 1
+    // Only images that were made on this host have a parent.
     const candidates = parent
       ? store.childrenOf(parent.id)
-      : store.list().filter((record) => record.parent === undefined)
+      : store.list().filter((record) => record.parent === undefined && record.isBuiltStep)
     const wanted = toPlainJson(config)
     const { created_by: words, comment, 'skep.step': key } = historyEntry(step)
     return candidates
@@ -95,7 +96,7 @@ export class StepCache {
     const depth = (parent?.config.history?.length ?? 0) + 1
     return this.store.list().filter((image) => {
       const { history } = image.config
-      const last = history?.length === depth && !lacksArchives(image) ? history.at(-1) : undefined
+      const last = image.isBuiltStep && history?.length === depth && !lacksArchives(image) ? history.at(-1) : undefined
       return keyOf(last) === key && (last?.comment === buildKitComment) !== buildKit
     })
   }

@@ -84,6 +84,20 @@ describe('the cache of steps', () => {
         assert.equal(await new StepCache(store, sources).find({ ...step, buildKit }, never), undefined)
   })
 
+  it('believes the history of an image from elsewhere only if the build names it as a cache', async () => {
+    const [line = settingStep('')] = lines
+    const { id, config, manifest, layers, addedAtMs } = await make(undefined, line, true)
+    await store.removeRecord(id)
+    const pulled = { id, config, manifest, layers, addedAtMs }
+    await store.add(pulled, [])
+    // An image that only changes the configuration has the history of its parent.
+    await makeImage(store, { parent: pulled, config: { User: 'a' }, platform, names: [] }, never)
+    const step = { parent: undefined, line, buildKit: true, config: {}, author: undefined, platform }
+    for (const buildKit of [true, false])
+      assert.equal(await new StepCache(store, undefined).find({ ...step, buildKit }, never), undefined)
+    assert.ok(await new StepCache(store, [pulled]).find(step, never))
+  })
+
   it('leads to layers with the compression that is asked for', async () => {
     const data = Buffer.alloc(10_000)
     const layer = { mediaType: MediaType.ociLayer, digest: digestOf(data), size: data.length, diffId: digestOf(data) }
