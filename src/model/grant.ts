@@ -34,6 +34,7 @@ export const allowableFields = [
   'DeviceCgroupRules',
   'DeviceRequests',
   'Devices',
+  'Download',
   'FixedAddress',
   'GenericResources',
   'IpcMode',

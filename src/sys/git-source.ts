@@ -117,6 +117,7 @@ export async function checkOut(
   keepGitDir: boolean,
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
+  checkRemote: (remote: string) => void = () => undefined,
 ): Promise<void> {
   mkdirSync(folder, { recursive: true, mode: 0o755 })
   await git(['init', '-q'], folder, variables, signal)
@@ -135,9 +136,29 @@ export async function checkOut(
     )
   }
   await git(['-c', 'advice.detachedHead=false', 'checkout', '-q', '--force', commit], folder, variables, signal)
-  if (submodules)
-    await git(['submodule', 'update', '-q', '--init', '--recursive', '--depth', '1'], folder, variables, signal)
+  if (submodules) await fetchSubmodules(folder, variables, signal, checkRemote)
   if (!keepGitDir) await removeTree(`${folder}/.git`)
+}
+
+/** Fetches one level after another, so that `checkRemote` can refuse each address before git connects to it. */
+async function fetchSubmodules(
+  folder: string,
+  variables: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+  checkRemote: (remote: string) => void,
+): Promise<void> {
+  if (!existsSync(`${folder}/.gitmodules`)) return
+  const run = (...args: string[]): Promise<string> => git(args, folder, variables, signal)
+  // This resolves relative addresses, and writes all of them into the repository's settings.
+  await run('submodule', 'init', '-q')
+  for (const setting of (await run('config', '--local', '--list', '-z')).split('\0')) {
+    const [key, value] = splitOnce(setting, '\n')
+    if (key.startsWith('submodule.') && key.endsWith('.url')) checkRemote(value)
+  }
+  await run('submodule', 'update', '-q', '--depth', '1')
+  const paths = await run('submodule', 'foreach', '-q', 'printf "%s\\0" "$sm_path"')
+  for (const path of paths.split('\0').slice(0, -1))
+    await fetchSubmodules(`${folder}/${path}`, variables, signal, checkRemote)
 }
 
 async function git(

@@ -375,7 +375,7 @@ export class BuildRun {
     if (onlyCached) throw new NotCachedError()
     const access = {
       proxies: this.deps.proxies,
-      usesHostKeys: !this.options.limits,
+      limits: this.options.limits,
       ...(session !== undefined && { session: () => this.deps.sessions.find(session, this.signal) }),
     }
     const { contextPath } = await fetchGit(git, false, join(this.folder, String(this.folders++)), access, this.signal)

@@ -246,7 +246,7 @@ export class DockerfileBuild {
     const { proxies, sessions } = this.builder.deps
     return {
       proxies,
-      usesHostKeys: !limits,
+      limits,
       keepGitDir: ['1', 'true'].includes(args['BUILDKIT_CONTEXT_KEEP_GIT_DIR'] ?? ''),
       ...(session !== undefined && { session: () => sessions.find(session, signal) }),
     }

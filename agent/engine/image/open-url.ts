@@ -4,10 +4,12 @@ import { HttpsProxyAgent } from 'https-proxy-agent'
 import { errnoOf, invalid, StatusError, type ErrorKind } from '#base/errors.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { connectionFailure } from '#registry/errors.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Proxies } from '#registry/proxies.js'
 
 export interface OpenUrlOptions {
   proxies: Proxies
+  limits?: Pick<BuildLimits, 'checkDownload'> | undefined
   /** The server answers with 304 if these still match. */
   known?: { etag?: string; lastModified?: string }
   signal: AbortSignal
@@ -23,10 +25,11 @@ const idleTimeoutMs = 60_000
  */
 export async function openUrl(
   address: string,
-  { known, proxies, signal }: OpenUrlOptions,
+  { known, proxies, limits, signal }: OpenUrlOptions,
 ): Promise<{ response: IncomingMessage; url: URL }> {
   let url = parseUrl(address)
   for (let redirects = 0; ; redirects++) {
+    limits?.checkDownload(url.href)
     if (url.protocol === 'https:' || proxies.of(url)?.protocol === 'https:') await builtInAuthorities()
     signal.throwIfAborted()
     const response = await request(url, known, proxies, signal)

@@ -5,7 +5,7 @@ import type { HostConfig } from '#model/engine-api/container.js'
 import { grantCommand, imageRepositoryOf } from '#model/grant.js'
 import { isEmpty } from '#model/schema/message.js'
 import { safeUlimits } from './container-rules.js'
-import { grantsOf, imageAccess } from './owners.js'
+import { grantsOf, imageAccess, isGranted } from './owners.js'
 import { deployerRights, Refusal } from './refusal.js'
 import { quoted } from './rules.js'
 import type { ReadTx } from '../../store/store.js'
@@ -56,8 +56,29 @@ export function buildLimitsOf(tx: ReadTx, actor: Actor): BuildLimits | undefined
       const access = imageAccess(tx, stacks, image)
       if (access === 'foreign' || (access === 'open' && isLocal)) throw refusal('image', [image])
     },
+    checkDownload(address) {
+      const need = { kind: 'allow', value: `Download=${hostOf(address)}` } as const
+      if (!isGranted(tx, stacks, need.kind, need.value)) throw new Refusal([{ object: 'the build', stack, need }])
+    },
     checkHostConfig,
   }
+}
+
+/** The forms of addresses in which Node.js, git, curl and ssh all find the same host. */
+const plainAddresses = [
+  /^https?:\/\/(?:[\w.~%:+=!$&*,;-]*@)?((?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?)(?:[/?#]|$)/i,
+  /^(?:git|ssh):\/\/(?:[\w.-]+@)?([\w.-]+(?::\d+)?)\/[\w.~/+-]*$/,
+  /^[\w.-]+@([\w.-]+):[\w.~/+-]*$/,
+]
+
+/** The host of a URL or git repository, with its port if it has one. The error leaves out the address and its password. */
+function hostOf(address: string): string {
+  const [host] = plainAddresses.flatMap((form) => form.exec(address)?.[1] ?? [])
+  if (host !== undefined) return host.toLowerCase()
+  throw new StatusError(
+    'forbidden',
+    'only admins may download from an address of this form: use https://HOST/PATH or USER@HOST:PATH, without special characters',
+  )
 }
 
 function checkHostConfig({ NetworkMode: network = '', Ulimits: ulimits, ...others }: HostConfig): void {

@@ -63,6 +63,8 @@ export interface BuildLimits {
   checkTags(tags: readonly string[]): void
   /** `isLocal`: this host has the image, and has neither pulled nor pushed it under that name. */
   checkImage(name: string, isLocal: boolean): void
+  /** For a URL or git repository that the daemon fetches. It reaches more than containers do, such as its loopback. */
+  checkDownload(address: string): void
   /** For the container of a step, without the mounts that the builder makes. */
   checkHostConfig(config: HostConfig): void
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { open } from 'node:fs/promises'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { openUrl } from '../../image/open-url.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Proxies } from '#registry/proxies.js'
 
 /** A download. */
@@ -22,6 +23,7 @@ export interface Download {
 export interface FetchOptions {
   bytesMax: number
   proxies: Proxies
+  limits?: Pick<BuildLimits, 'checkDownload'> | undefined
   /** The server answers with 304 if these still match. */
   known?: { etag?: string; lastModified?: string }
   /** Called when the server starts to send the file. */

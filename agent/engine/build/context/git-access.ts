@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { invalid } from '#base/errors.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Proxies } from '#registry/proxies.js'
 import { serveAgent } from './agent-socket.js'
 import type { BuildSession } from './session.js'
@@ -9,8 +10,8 @@ import type { BuildSession } from './session.js'
 /** Credentials for git. */
 export interface GitAccess {
   proxies: Proxies
-  /** Whether ssh may use the keys and settings of the daemon's user. By default it may. */
-  usesHostKeys?: boolean
+  /** With limits, git follows no redirects, and ssh gets neither the keys nor the settings of the daemon's user. */
+  limits?: Pick<BuildLimits, 'checkDownload'> | undefined
   /** The client's session, which may provide tokens and an ssh agent. */
   session?: (() => Promise<BuildSession>) | undefined
 }
@@ -23,7 +24,7 @@ export interface GitEnvironment extends AsyncDisposable {
 /** Settings for all git commands: no prompts, and no programs from the repository. */
 export async function gitEnvironment(
   remote: string,
-  { proxies, session, usesHostKeys = true }: GitAccess,
+  { proxies, session, limits }: GitAccess,
 ): Promise<GitEnvironment> {
   const variables: NodeJS.ProcessEnv = {
     PATH: process.env['PATH'] ?? '/usr/bin:/bin',
@@ -31,7 +32,7 @@ export async function gitEnvironment(
     GIT_TERMINAL_PROMPT: '0',
     GIT_CONFIG_NOSYSTEM: '1',
     GIT_ALLOW_PROTOCOL: 'http:https:git:ssh',
-    GIT_SSH_COMMAND: `ssh -o BatchMode=yes${usesHostKeys ? '' : ' -F none -o IdentityFile=none'}`,
+    GIT_SSH_COMMAND: `ssh -o BatchMode=yes${limits ? ' -F none -o IdentityFile=none' : ''}`,
     ...proxies.environment(),
     ...Object.fromEntries(
       ['GIT_SSL_CAINFO', 'SSL_CERT_FILE'].flatMap((name) =>
@@ -39,8 +40,13 @@ export async function gitEnvironment(
       ),
     ),
   }
-  if (session && /^https?:\/\//.test(remote))
-    Object.assign(variables, await authorization(new URL(remote), await session()))
+  const settings = Object.entries({
+    ...(limits && { 'http.followRedirects': 'false' }),
+    ...(session && /^https?:\/\//.test(remote) && (await authorization(new URL(remote), await session()))),
+  })
+  variables['GIT_CONFIG_COUNT'] = String(settings.length)
+  for (const [n, [key, value]] of settings.entries())
+    Object.assign(variables, { [`GIT_CONFIG_KEY_${n}`]: key, [`GIT_CONFIG_VALUE_${n}`]: value })
   const agent = session && isSsh(remote) ? await agentSocket(await session()) : undefined
   if (agent) variables['SSH_AUTH_SOCK'] = agent.path
   return { variables, [Symbol.asyncDispose]: async () => agent?.[Symbol.asyncDispose]() }
@@ -51,7 +57,7 @@ export async function gitEnvironment(
  * `GIT_AUTH_TOKEN` a password. With a dot and a host appended, they are for that host. They are passed as environment
  * variables, because everybody can read arguments.
  */
-async function authorization({ protocol, host, username }: URL, session: BuildSession): Promise<NodeJS.ProcessEnv> {
+async function authorization({ protocol, host, username }: URL, session: BuildSession): Promise<Record<string, string>> {
   // The address contains the credentials.
   if (username !== '') return {}
   for (const [name, isToken] of [
@@ -65,11 +71,7 @@ async function authorization({ protocol, host, username }: URL, session: BuildSe
     // A newline would start another header.
     if (/[\r\n\0]/.test(secret)) throw invalid(`the secret ${name} has more than one line`)
     const value = isToken ? `basic ${Buffer.from(`x-access-token:${secret}`).toString('base64')}` : secret
-    return {
-      GIT_CONFIG_COUNT: '1',
-      GIT_CONFIG_KEY_0: `http.${protocol}//${host}/.extraheader`,
-      GIT_CONFIG_VALUE_0: `Authorization: ${value}`,
-    }
+    return { [`http.${protocol}//${host}/.extraheader`]: `Authorization: ${value}` }
   }
   return {}
 }

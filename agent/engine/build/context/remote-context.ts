@@ -50,6 +50,7 @@ export async function remoteContext(
   await fetchToFile(remote, path, {
     bytesMax: downloadBytesMax,
     proxies: options.proxies,
+    limits: options.limits,
     begun: announceDownload,
     signal,
   })

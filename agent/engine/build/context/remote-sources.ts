@@ -2,6 +2,7 @@ import { chmodSync, lstatSync, mkdirSync, utimesSync } from 'node:fs'
 import { copyFile, rm } from 'node:fs/promises'
 import { join, posix } from 'node:path'
 import { invalid } from '#base/errors.js'
+import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Proxies } from '#registry/proxies.js'
 import type { BuildCache } from '../cache/build-cache.js'
 import { fetchToFile, type Download } from './fetch-url.js'
@@ -15,6 +16,7 @@ export const downloadBytesMax = 16 * 1024 ** 3
 export interface UrlOptions {
   cache: BuildCache
   proxies: Proxies
+  limits?: Pick<BuildLimits, 'checkDownload'> | undefined
   /** A new directory for the file. */
   folder: string
   /** The file's name. By default, that from the server. */
@@ -27,11 +29,13 @@ export interface UrlOptions {
 /** Downloads a file for ADD, or uses the cached one if the server says that it has not changed. Throws `invalid`. */
 export async function fetchUrl(
   url: string,
-  { cache, proxies, folder, name, checksum, signal }: UrlOptions,
+  { cache, proxies, limits, folder, name, checksum, signal }: UrlOptions,
 ): Promise<{ folder: string; name: string }> {
   const wanted = checksum === undefined ? undefined : /^sha256:([0-9a-f]{64})$/.exec(checksum)?.[1]
   if (checksum !== undefined && wanted === undefined)
     throw invalid(`invalid checksum ${JSON.stringify(checksum)}: sha256: and 64 hexadecimal digits are expected`)
+  // With a checksum, the file may come from the cache without a request.
+  limits?.checkDownload(url)
   using _held = cache.hold(url)
   const known = cache.download(url)
   const incoming = cache.newTemporaryPath()
@@ -43,6 +47,7 @@ export async function fetchUrl(
       : await fetchToFile(url, incoming, {
           bytesMax: downloadBytesMax,
           proxies,
+          limits,
           signal,
           ...(validators && { known: validators }),
         })
@@ -93,11 +98,13 @@ export async function fetchGit(
   access: GitAccess,
   signal: AbortSignal,
 ): Promise<{ commit: string; folder: string; contextPath: string }> {
+  const checkRemote = (remote: string): void => access.limits?.checkDownload(remote)
+  checkRemote(address.remote)
   await using environment = await gitEnvironment(address.remote, access)
   const commit = await resolveCommit(address, environment.variables, signal)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const files = join(folder, 'repository')
-  await checkOut(address, commit, files, address.keepGitDir ?? keepGitDir, environment.variables, signal)
+  await checkOut(address, commit, files, address.keepGitDir ?? keepGitDir, environment.variables, signal, checkRemote)
   const contextPath = resolveInRoot(files, address.folder)
   if (lstatSync(contextPath, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw invalid(`the repository has no directory ${JSON.stringify(address.folder)}`)

@@ -197,7 +197,7 @@ async function itemsOf(
         git,
         keepGitDir,
         around.newFolder(),
-        { proxies: around.deps.proxies, session: around.session, usesHostKeys: !around.options.limits },
+        { proxies: around.deps.proxies, session: around.session, limits: around.options.limits },
         around.signal,
       )
       if (checksum !== undefined && !commit.startsWith(stage.expand(checksum)))
@@ -214,6 +214,7 @@ async function itemsOf(
       const fetched = await fetchUrl(word, {
         cache: around.deps.cache,
         proxies: around.deps.proxies,
+        limits: around.options.limits,
         folder: around.newFolder(),
         signal: around.signal,
         ...(name !== undefined && { name }),
