@@ -1,4 +1,6 @@
+import { messageOf } from '#base/errors.js'
 import { grantCommand, imageRepositoryOf, patternOfTemplate, type Grant } from '#model/grant.js'
+import { parseReference, type Reference } from '#model/image-reference.js'
 import { stackLabel } from '#model/stack.js'
 import type { Task } from '#model/task.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
@@ -11,23 +13,23 @@ export interface LocalOwners {
   volumeLabels(name: string): Readonly<Record<string, string>> | undefined
   /** Whether the image is here, and was neither pulled nor pushed under this name. */
   isLocalImage(name: string): boolean
+  /** Rejects unless the registry gives the image for this `X-Registry-Auth`, or has once given it to the stack. */
+  checkMayPull(stack: string, image: Reference, auth: string | undefined, signal: AbortSignal): Promise<void>
 }
 
 /** Throws `TaskError` if a deployer's task would get a volume or an image that is not its stack's. */
 export function checkConfinement(task: Task, node: TemplateNode, owners: LocalOwners | undefined): void {
   if (!task.confinement) return
   if (!owners) throw new TaskError('this node cannot tell whose volumes and images it has')
-  const { stack, exemptVolumes, exemptImages } = task.confinement
-  const { image, mounts } = containerSpec(task)
-  const sourcesOf = (type: string): string[] => mounts.flatMap((mount) => (mount.type === type && mount.source) || [])
+  const { stack, exemptVolumes } = task.confinement
   const values = taskTemplateValues(task, node)
   const missing: Grant[] = []
-  for (const source of sourcesOf('volume').filter((one) => !exemptVolumes.includes(one))) {
+  for (const source of sourcesOf(task, 'volume').filter((one) => !exemptVolumes.includes(one))) {
     const labels = owners.volumeLabels(fillIn(source, values))
     if (labels && labels[stackLabel] !== stack)
       missing.push({ kind: 'volume', value: patternOfTemplate(source, values.Service.Name) ?? source })
   }
-  for (const name of [image, ...sourcesOf('image')].filter((one) => !exemptImages.includes(one)))
+  for (const name of imagesToCheck(task))
     if (owners.isLocalImage(fillIn(name, values)))
       missing.push({ kind: 'image', value: imageRepositoryOf(name) ?? name })
   if (missing.length === 0) return
@@ -35,4 +37,41 @@ export function checkConfinement(task: Task, node: TemplateNode, owners: LocalOw
   throw new TaskError(
     `the stack ${stack} does not own ${names} on ${node.hostname}: use another name, or deploy again after an admin has run: ${grantCommand(stack, missing)}`,
   )
+}
+
+/**
+ * Throws `TaskError` unless a deployer's task could pull its images itself. This node or its peers may have them only
+ * through the login of another stack.
+ */
+export async function checkImageLogins(
+  task: Task,
+  owners: LocalOwners | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!task.confinement || !owners) return
+  const { stack } = task.confinement
+  const { image, registryAuth } = containerSpec(task)
+  for (const name of imagesToCheck(task)) {
+    try {
+      const reference = parseReference(name)
+      // The registry of a mounted image must not get the password for another one.
+      const auth = reference.domain === parseReference(image).domain ? registryAuth : undefined
+      await owners.checkMayPull(stack, reference, auth, signal)
+    } catch (thrown) {
+      signal.throwIfAborted()
+      const command = grantCommand(stack, [{ kind: 'image', value: imageRepositoryOf(name) ?? name }])
+      throw new TaskError(
+        `No such image: ${name}: ${messageOf(thrown)}. Deploy with a login and --with-registry-auth, or use a node's copy after an admin has run: ${command}`,
+      )
+    }
+  }
+}
+
+function imagesToCheck(task: Task): string[] {
+  const images = [containerSpec(task).image, ...sourcesOf(task, 'image')]
+  return images.filter((name) => !task.confinement?.exemptImages.includes(name))
+}
+
+function sourcesOf(task: Task, type: string): string[] {
+  return containerSpec(task).mounts.flatMap((mount) => (mount.type === type && mount.source) || [])
 }

@@ -11,7 +11,7 @@ import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
-import { checkConfinement, type LocalOwners } from './confinement.js'
+import { checkConfinement, checkImageLogins, type LocalOwners } from './confinement.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
@@ -116,6 +116,7 @@ export class ContainerController implements Controller {
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
     checkConfinement(this.task, this.deps.node(), this.deps.owners)
+    await checkImageLogins(this.task, this.deps.owners, signal)
     await this.data.checkBeforeCreate(this.task)
     const network = await attach(this.task, this.deps.networks)
     await this.ensureImage(spec, signal, (text) => {

@@ -13,6 +13,7 @@ import {
 } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import type { Volume } from '#model/volume.js'
+import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
@@ -346,7 +347,7 @@ export class Scheduler implements LoopHandler {
       appliedBy: '',
     }
     tx.update('task', {
-      ...task,
+      ...withCheckedImage(tx, task),
       nodeId: decision.nodeId,
       status,
       assignedGenericResources: decision.generic,

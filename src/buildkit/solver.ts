@@ -108,10 +108,9 @@ export class Solver {
 
   private limitsOf({ limits }: Job): BuildLimits | undefined {
     if (!limits) return undefined
-    const checkImage = (name: string, isLocal: boolean): void => {
-      if (!this.ownImages.get(`${limits.cacheScope} ${name}`)) limits.checkImage(name, isLocal)
-    }
-    return { ...limits, checkImage }
+    const isImageGranted = (name: string): boolean =>
+      this.ownImages.get(`${limits.cacheScope} ${name}`) ?? limits.isImageGranted(name)
+    return { ...limits, isImageGranted }
   }
 
   /** Gets files from an address, as an image with nothing else. Returns its id. */
@@ -182,7 +181,8 @@ export class Solver {
     const { identifier, attributes } = operation as GraphSource
     const result = resultImage(identifier)
     if (result !== undefined) {
-      this.limitsOf(job)?.checkImage(result, true)
+      const limits = this.limitsOf(job)
+      if (limits && !limits.isImageGranted(result)) limits.checkImage(result, true)
       return result
     }
     const [, scheme = '', rest = ''] = /^([\w+-]+):\/\/(.*)$/s.exec(identifier) ?? []

@@ -77,7 +77,14 @@ export async function openImageParts(scope: Scope, deps: ImagePartsDeps): Promis
   const images = new Images(imageStore, { usersOf }, new Proxies(proxies))
   const gate = new ImageGate({ store: imageStore, trust, scans, hasLimit: scanSettings(config).limit !== undefined })
   const registries = new Registries(
-    { store: imageStore, memory: new LayerMemory(db.bucket('registry-layers')), clock, rng, trust },
+    {
+      store: imageStore,
+      memory: new LayerMemory(db.bucket('registry-layers')),
+      allowedPulls: db.bucket('allowed-pulls'),
+      clock,
+      rng,
+      trust,
+    },
     {
       mirrors: config['registry-mirror'],
       insecure: [...insecureByDefault, ...config['insecure-registry']],

@@ -104,7 +104,7 @@ export interface GrantChangeJson {
 
 /**
  * What a node checks for a service that a deployer has written, because only the node knows it: each volume is the stack's,
- * and each image is from a registry.
+ * and each image is one that its registry gives to the stack.
  */
 export interface Confinement {
   stack: string

@@ -60,7 +60,7 @@ import { SwarmImages } from './images/swarm-images.js'
 import { MoveImages } from './move-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskDataParts } from './task-data-parts.js'
-import { TaskPuller } from './task-puller.js'
+import { taskCredentials, TaskPuller } from './task-puller.js'
 
 interface LocalAgentDeps {
   parts: AgentHost
@@ -455,6 +455,8 @@ export class LocalAgent implements AgentSide, Disposable {
         owners: {
           volumeLabels: (name) => (parts.volumes.has(name) ? parts.volumes.labelsOf(name) : undefined),
           isLocalImage: (name) => isLocalImage(parts.images.store, name),
+          checkMayPull: (stack, image, auth, signal) =>
+            parts.registries.checkMayPull(stack, image, taskCredentials(auth), signal),
         },
         files: this.files,
         fileSource: dependencies,

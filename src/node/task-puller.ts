@@ -6,7 +6,7 @@ import type { Logger } from '#base/log.js'
 import { TaskError, TemporaryError } from '#agent/executor/controller.js'
 import type { ImagePuller, PullListener } from '#agent/executor/task-engine.js'
 import { familiarName, parseReference, withDefaultTag } from '#model/image-reference.js'
-import { credentialsOf } from '#registry/credentials.js'
+import { anonymous, credentialsOf, type Credentials } from '#registry/credentials.js'
 import { RegistryError } from '#registry/errors.js'
 import type { Progress } from '#engine/image/progress.js'
 import { summarizeProgress } from './images/pull-progress.js'
@@ -45,8 +45,12 @@ export class TaskPuller implements ImagePuller {
     const reference = withDefaultTag(parseReference(ref))
     const name = familiarName(reference)
     const run: Pull['run'] = async (progress, until) => {
-      const credentials = auth === undefined ? undefined : credentialsOf(registryAuth({ 'x-registry-auth': auth }))
-      await this.deps.images.pull(reference, credentials ? { credentials } : {}, progress, until)
+      await this.deps.images.pull(
+        reference,
+        auth === undefined ? {} : { credentials: taskCredentials(auth) },
+        progress,
+        until,
+      )
     }
     // Credentials that the registry refuses must not fail the tasks that have better ones.
     await this.join({ key: `${name} ${auth ?? ''}`, name, run }, signal, onProgress)
@@ -94,6 +98,11 @@ export class TaskPuller implements ImagePuller {
     onAbort(controller.signal, forget)
     return shared
   }
+}
+
+/** Decodes a service's `X-Registry-Auth`. */
+export function taskCredentials(auth: string | undefined): Credentials {
+  return auth === undefined ? anonymous : credentialsOf(registryAuth({ 'x-registry-auth': auth }))
 }
 
 const isFromRegistry = (thrown: unknown): boolean => thrown instanceof Error && thrown.cause instanceof RegistryError

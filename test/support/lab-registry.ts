@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from './eventually.js'
-import { makeCertificate, registryProgram } from './registry-process.js'
+import { htpasswd, makeCertificate, registryProgram } from './registry-process.js'
 
 /** A real registry on a host of a lab. */
 export interface LabRegistry {
@@ -14,10 +14,15 @@ export interface LabRegistry {
 }
 
 /** The data is in the directory `data`. Daemons need `--insecure-registry` for it, also with TLS. */
-export async function startLabRegistry(host: LabHost, data: string, { tls = false } = {}): Promise<LabRegistry> {
+export async function startLabRegistry(
+  host: LabHost,
+  data: string,
+  { tls = false, needsLogin = false } = {},
+): Promise<LabRegistry> {
   const port = tls ? 5443 : 5000
   const address = `${host.ipv4}:${port}`
   const [config, log] = [`${data}-${port}.yml`, `${data}-${port}.log`]
+  if (needsLogin) writeFileSync(`${data}.htpasswd`, htpasswd)
   // JSON is YAML.
   writeFileSync(
     config,
@@ -25,6 +30,7 @@ export async function startLabRegistry(host: LabHost, data: string, { tls = fals
       version: '0.1',
       log: { level: 'error' },
       storage: { filesystem: { rootdirectory: data } },
+      ...(needsLogin && { auth: { htpasswd: { realm: 'test', path: `${data}.htpasswd` } } }),
       http: { addr: address, secret: 'of a test', ...(tls && { tls: await makeCertificate(dirname(data)) }) },
     }),
   )

@@ -69,6 +69,7 @@ export class RegistryHost implements AsyncDisposable {
       {
         store,
         memory: new LayerMemory(kv.bucket('registry-layers')),
+        allowedPulls: kv.bucket('allowed-pulls'),
         clock,
         rng: seededRng(7),
         ...(trust && { trust }),

@@ -12,7 +12,7 @@ export const registryProgram = ['/usr/bin/docker-registry', '/usr/local/bin/dock
 )
 
 /** `ann` with the password `secret`, with bcrypt, which is the only format that the registry reads. */
-const htpasswd = 'ann:$2y$04$JYnCbDj8HawnR4mvW7f5AOtu2prTlyvh9opnGysSLSd3a4MCRrl.G\n'
+export const htpasswd = 'ann:$2y$04$JYnCbDj8HawnR4mvW7f5AOtu2prTlyvh9opnGysSLSd3a4MCRrl.G\n'
 
 /** A real registry on loopback, with its data in its own directory. */
 export class RegistryProcess implements AsyncDisposable {

@@ -6,7 +6,6 @@ import { Semaphore } from '#base/semaphore.js'
 import { formatPlatform, hostPlatform, parsePlatform, type Platform } from '../image/descriptor.js'
 import { shortId } from '#base/short-id.js'
 import type { ImageRecord } from '../image/image-record.js'
-import { isLocalImage } from '../image/local-image.js'
 import { parseReference, repositoryOf } from '#model/image-reference.js'
 import { argWords, BuildArgs, type StageArgs } from './dockerfile/build-args.js'
 import type { BuildContext } from './context/build-context.js'
@@ -428,7 +427,7 @@ export class BuildRun {
   private async imageOf(name: string, platform: string | undefined, emit: Emit, isBase = false): Promise<ImageRecord> {
     const { store, gate } = this.deps
     // Before a pull, which would take the name from the image that has it.
-    this.options.limits?.checkImage(name, isLocalImage(store, name))
+    await this.options.admitImage?.(name)
     const image = await this.presentImage(name, platform, emit, isBase)
     this.held.hold(image)
     await gate.admit({ ref: name, id: image.id }, this.signal)

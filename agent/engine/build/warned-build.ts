@@ -32,7 +32,10 @@ export function checkFor(
     allStages,
     named: new NamedContexts(namedContexts),
     ignored: appliedIgnore,
-    imageOf,
+    imageOf: async (name, wanted) => {
+      await options.admitImage?.(name)
+      return imageOf(name, wanted)
+    },
   })
 }
 

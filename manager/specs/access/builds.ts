@@ -52,6 +52,7 @@ export function buildLimitsOf(tx: ReadTx, actor: Actor): BuildLimits | undefined
       const refused = tags.filter((tag) => imageAccess(tx, stacks, tag) !== 'own')
       if (refused.length > 0) throw refusal('build', refused)
     },
+    isImageGranted: (image) => ['own', 'granted'].includes(imageAccess(tx, stacks, image)),
     checkImage(image, isLocal) {
       const access = imageAccess(tx, stacks, image)
       if (access === 'foreign' || (access === 'open' && isLocal)) throw refusal('image', [image])

@@ -11,20 +11,19 @@ import { exportImage, requireExporters } from '#buildkit/exporter.js'
 import { dockerfileFrontend, readFrontend } from '#buildkit/frontend.js'
 import { BuildProgress } from '#buildkit/progress.js'
 import type { BuildKitServer } from '#buildkit/server.js'
-import type { BuildLimits, BuildMessage, ResultAdditions, StepEvent } from '#model/engine-api/build.js'
+import type { BuildMessage, ResultAdditions, StepEvent } from '#model/engine-api/build.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import type { Builder } from '#engine/build/builder.js'
-import type { BaseImages } from '#engine/build/dockerfile-build.js'
 import { requireAttestations, scannerOf } from '#engine/build/attestations/predicates.js'
-import type { Emit, Pull } from '#engine/build/build-options.js'
+import type { Emit } from '#engine/build/build-options.js'
 import { hostPlatform, runnablePlatforms } from '#engine/image/descriptor.js'
 import { loadImages } from '#engine/image/image-load.js'
 import type { Images } from '#engine/image/images.js'
-import { isLocalImage } from '#engine/image/local-image.js'
 import { canonicalName, parseReference, withDefaultTag } from '#model/image-reference.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 import { emulatedArchitectures } from '#engine/runtime/emulation.js'
 import { cacheWriter, importCaches } from './build-caches.js'
+import { baseImagesFor, type BaseImageSource } from './base-images.js'
 import { credentialsOf } from '#registry/credentials.js'
 
 /** Builds images, pulling base images with the client's credentials. */
@@ -37,6 +36,7 @@ export function buildBackend(
   clock: Clock,
   ids: IdSource,
 ): BuildBackend {
+  const parts = { store: images.store, registries }
   return {
     build: async (sent, { auths, outputs, cacheImports, cacheExports, contextFromSession, ...given }, emit, signal) => {
       const { session = '', platform } = given
@@ -66,11 +66,12 @@ export function buildBackend(
         : undefined
       const options = { ...given, ...files?.options }
       const credentials = (domain: string): Promise<AuthConfig> => Promise.resolve(authFor(auths, domain))
-      const parts = { store: images.store, registries }
       const imports = sources.map((source) => cacheImport(exporters, session, source, signal))
       const found = await importCaches(parts, imports, platform, credentials, emit, signal)
+      const bases = baseImagesFor(parts, options, credentials, signal)
       const request = {
         ...options,
+        admitImage: bases.admit,
         // The record of the build has its progress all the same.
         quiet: options.quiet && !options.steps,
         cacheBesides: found.images,
@@ -78,10 +79,9 @@ export function buildBackend(
         exportsAllStages: wantsAllStages(caches),
       }
       const shown: Emit = (message) => (options.quiet && message.aux === undefined ? Promise.resolve() : emit(message))
-      const pull = pullWith(registries, credentials, options.forServices)
-      await pullScanner(images, options.additions?.attestations ?? {}, options.limits, pull, signal)
+      await pullScanner(images, options.additions?.attestations ?? {}, bases, signal)
       const run = async (emit: Emit): Promise<string> => {
-        const image = await builder.build(files?.archive ?? sent, request, pull, emit, signal, found.caches)
+        const image = await builder.build(files?.archive ?? sent, request, bases.pull, emit, signal, found.caches)
         const sendStatus = (event: Omit<StepEvent, 'lane'>, message: BuildMessage = {}): Promise<void> =>
           options.steps ? emit({ ...message, step: { lane: 'export', ...event } }) : Promise.resolve()
         await sendStatus({ starts: 'exporting to image' })
@@ -98,7 +98,8 @@ export function buildBackend(
     },
     answer: (sent, { auths, ...options }, question, signal) => {
       const credentials = (domain: string): Promise<AuthConfig> => Promise.resolve(authFor(auths, domain))
-      return builder.answer(sent, options, question, baseImages(registries, credentials), signal)
+      const { admit, readConfig } = baseImagesFor(parts, options, credentials, signal)
+      return builder.answer(sent, { ...options, admitImage: admit }, question, readConfig, signal)
     },
     session: (id, connection) => builder.sessions.serve(id, connection),
     grpc: (connection) => buildkit.serve(connection),
@@ -109,21 +110,23 @@ export function buildBackend(
 
 /** The build backend for clients that use BuildKit's protocol. */
 export function buildKitBackend(builder: Builder, images: Images, registries: Registries): BuildKitBackend {
+  const parts = { store: images.store, registries }
   return {
     platform: hostPlatform(),
     platforms: () => runnablePlatforms(hostPlatform(), emulatedArchitectures()),
     hostGateways: () => builder.hostGateways(),
     build: async (context, { credentials, cacheImports, attestations, ...options }, emit, signal) => {
       requireAttestations(attestations)
-      const parts = { store: images.store, registries }
       const found = await importCaches(parts, cacheImports, options.platform, credentials, emit, signal)
-      const request = { ...options, cacheBesides: found.images }
-      const pull = pullWith(registries, credentials)
-      await pullScanner(images, attestations, options.limits, pull, signal)
-      return builder.build(context, request, pull, emit, signal, found.caches)
+      const bases = baseImagesFor(parts, options, credentials, signal)
+      const request = { ...options, admitImage: bases.admit, cacheBesides: found.images }
+      await pullScanner(images, attestations, bases, signal)
+      return builder.build(context, request, bases.pull, emit, signal, found.caches)
     },
-    answer: (context, { credentials, ...options }, question, signal) =>
-      builder.answer(context, options, question, baseImages(registries, credentials), signal),
+    answer: (context, { credentials, ...options }, question, signal) => {
+      const { admit, readConfig } = baseImagesFor(parts, options, credentials, signal)
+      return builder.answer(context, { ...options, admitImage: admit }, question, readConfig, signal)
+    },
     solveGraph: (graph, { credentials: _credentials, ...options }, client, emit, signal) =>
       builder.solveGraph(graph, options, client, emit, signal),
     importFiles: (archive, signal) => builder.importFiles(archive, signal),
@@ -172,39 +175,13 @@ function fullName(tag: string): string {
 async function pullScanner(
   { store }: Images,
   attestations: ResultAdditions['attestations'],
-  limits: BuildLimits | undefined,
-  pull: Pull,
+  { admit, pull }: BaseImageSource,
   signal: AbortSignal,
 ): Promise<void> {
   const scanner = scannerOf(attestations)
   if (scanner === undefined) return
-  limits?.checkImage(scanner, isLocalImage(store, scanner))
+  await admit(scanner)
   if (!store.lookUp(scanner)) await pull(scanner, undefined, () => undefined, signal)
-}
-
-function pullWith(
-  registries: Registries,
-  authOf: (domain: string) => AuthConfig | Promise<AuthConfig>,
-  forServices = false,
-): Pull {
-  return async (name, platform, progress, signal) => {
-    const reference = withDefaultTag(parseReference(name))
-    const pull = {
-      forServices,
-      credentials: credentialsOf(await authOf(reference.domain)),
-      ...(platform !== undefined && { platform }),
-    }
-    await registries.pull(reference, pull, progress, signal)
-  }
-}
-
-/** Gets the configurations of images from their registries. */
-function baseImages(registries: Registries, authOf: (domain: string) => Promise<AuthConfig>): BaseImages {
-  return async (name, platform, signal) => {
-    const reference = withDefaultTag(parseReference(name))
-    const credentials = credentialsOf(await authOf(reference.domain))
-    return registries.imageConfig(reference, { credentials, ...(platform !== undefined && { platform }) }, signal)
-  }
 }
 
 /** The credentials for a registry. Clients use an old address for Docker Hub. */

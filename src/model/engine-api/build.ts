@@ -61,6 +61,8 @@ export interface BuildLimits {
   /** Only builds with the same scope share cached steps, cache mounts and contexts. */
   cacheScope: string
   checkTags(tags: readonly string[]): void
+  /** Whether the user may have the image without its registry's consent. */
+  isImageGranted(name: string): boolean
   /** `isLocal`: this host has the image, and has neither pulled nor pushed it under that name. */
   checkImage(name: string, isLocal: boolean): void
   /** For a URL or git repository that the daemon fetches. It reaches more than containers do, such as its loopback. */
@@ -73,6 +75,8 @@ export interface BuildLimits {
 export interface BuildOptions {
   /** Absent for an admin. */
   limits?: BuildLimits | undefined
+  /** Rejects if the user may not have an image. It is called before the image is read or pulled. */
+  admitImage?: (name: string) => Promise<void>
   /** The path of the Dockerfile within the context. */
   dockerfile: string
   /**

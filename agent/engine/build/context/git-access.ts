@@ -22,10 +22,7 @@ export interface GitEnvironment extends AsyncDisposable {
 }
 
 /** Settings for all git commands: no prompts, and no programs from the repository. */
-export async function gitEnvironment(
-  remote: string,
-  { proxies, session, limits }: GitAccess,
-): Promise<GitEnvironment> {
+export async function gitEnvironment(remote: string, { proxies, session, limits }: GitAccess): Promise<GitEnvironment> {
   const variables: NodeJS.ProcessEnv = {
     PATH: process.env['PATH'] ?? '/usr/bin:/bin',
     HOME: '/nonexistent',
@@ -57,7 +54,10 @@ export async function gitEnvironment(
  * `GIT_AUTH_TOKEN` a password. With a dot and a host appended, they are for that host. They are passed as environment
  * variables, because everybody can read arguments.
  */
-async function authorization({ protocol, host, username }: URL, session: BuildSession): Promise<Record<string, string>> {
+async function authorization(
+  { protocol, host, username }: URL,
+  session: BuildSession,
+): Promise<Record<string, string>> {
   // The address contains the credentials.
   if (username !== '') return {}
   for (const [name, isToken] of [

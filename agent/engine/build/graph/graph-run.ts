@@ -125,8 +125,9 @@ export class GraphRun {
         if (this.depth >= nestingMax) throw invalid(`more than ${nestingMax} graphs lead from one to the next`)
         await using held = await this.sourceOf(inputs[operation.input]).hold()
         const path = resolveInRoot(held.root, operation.path)
-        const size = lstatSync(path, { throwIfNoEntry: false })?.size
-        if (size === undefined || size > graphBytesMax)
+        const stat = lstatSync(path, { throwIfNoEntry: false })
+        // A pipe would block the daemon, and a device would be the host's.
+        if (!stat?.isFile() || stat.size > graphBytesMax)
           throw invalid(`${operation.path} is no graph of at most ${graphBytesMax} bytes`)
         const graph = this.client.decode(readFileSync(path))
         const folder = this.newFolder()

@@ -23,8 +23,8 @@ import {
 import { StatusError } from '#base/errors.js'
 import { downloadBlob } from './blob-download.js'
 import type { RegistryClient } from '#registry/client.js'
-import { ContentMismatchError } from '#registry/errors.js'
-import { readBody } from '#registry/transport.js'
+import { ContentMismatchError, RegistryError } from '#registry/errors.js'
+import { dropBody, readBody } from '#registry/transport.js'
 
 /** A manifest or index from a registry, verified by its digest. */
 export interface Fetched {
@@ -228,4 +228,21 @@ export function platformsOf({ manifests }: Index): Platform[] {
   return manifests.flatMap(({ platform, annotations }) =>
     platform && platform.os !== 'unknown' && annotations?.[attestationMark] === undefined ? [platform] : [],
   )
+}
+
+/** Throws like `fetchManifest`. It asks with HEAD, which registries usually do not count as a pull. */
+export async function checkManifest(
+  client: RegistryClient,
+  repository: string,
+  tagOrDigest: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const url = client.url(`${repository}/manifests/${tagOrDigest}`)
+  try {
+    dropBody(await client.ask(url, { method: 'HEAD', headers: { Accept: accepted.join(', ') }, signal }))
+  } catch (thrown) {
+    if (!(thrown instanceof RegistryError) || thrown.passing) throw thrown
+    // Only the answer to a GET has the reason.
+    await fetchManifest(client, repository, tagOrDigest, signal)
+  }
 }

@@ -1,6 +1,9 @@
 import type { Clock } from '#base/clock.js'
 import { must } from '#base/assert.js'
 import { invalid, notFound, StatusError } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import { RecentEntries } from '#base/recent-entries.js'
+import { digestOf } from '#sys/digest.js'
 import type { Rng } from '#base/rng.js'
 import type { DistributionInspect, ImageSearchResponseItem } from '#model/engine-api/image.js'
 import { hostPlatform, parsePlatform, type Descriptor, type Digest, type Platform } from '../descriptor.js'
@@ -16,7 +19,7 @@ import { Endpoints, hubDomain, type Endpoint, type RegistrySettings } from '#reg
 import { ConnectionError, explain, explainRead, RegistryError } from '#registry/errors.js'
 import type { LayerMemory } from './layer-memory.js'
 import { Semaphore } from '#base/semaphore.js'
-import { fetchConfig, fetchManifest, platformsOf, readManifest, resolveManifest } from './manifests.js'
+import { checkManifest, fetchConfig, fetchManifest, platformsOf, readManifest, resolveManifest } from './manifests.js'
 import type { ArrivalDeps } from './arrival.js'
 import { pullImage, type PullDeps } from './pull.js'
 import { repositorySource } from './pull-source.js'
@@ -42,12 +45,15 @@ export interface RegistriesOptions extends RegistrySettings {
 export interface RegistriesDeps {
   store: ImageStore
   memory: LayerMemory
+  /** The results of `checkMayPull`. */
+  allowedPulls: Bucket<true>
   clock: Clock
   rng: Rng
   /** By default, every image is trusted. */
   trust?: ImageTrust
 }
 
+const allowedPullsMax = 10_000
 const hubIndex: Endpoint = { origin: 'https://index.docker.io', prefix: '', mirror: false, insecure: false }
 
 /** The parameters for a user's request to a registry. */
@@ -66,6 +72,7 @@ export class Registries implements Disposable {
   private readonly client: ClientDeps
   private readonly downloads: Semaphore
   private readonly uploads: Semaphore
+  private readonly allowedPulls: RecentEntries<true>
   private readonly arriving = new Map<Digest, Promise<void>>()
 
   constructor(
@@ -73,6 +80,7 @@ export class Registries implements Disposable {
     private options: RegistriesOptions,
   ) {
     this.endpoints = new Endpoints(options)
+    this.allowedPulls = new RecentEntries(deps.allowedPulls, allowedPullsMax)
     this.transport = new Transport(options)
     this.client = {
       transport: this.transport,
@@ -210,6 +218,24 @@ export class Registries implements Disposable {
     } catch (thrown) {
       throw explain(thrown)
     }
+  }
+
+  /**
+   * Throws like `pull` unless the registry gives the image for these credentials, or has once done so for this owner. An
+   * image that is here may have come with another's login.
+   */
+  async checkMayPull(
+    owner: string,
+    reference: Reference,
+    credentials: Credentials,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { domain, path, tag, digest } = withDefaultTag(reference)
+    const version = digest ?? tag ?? ''
+    const key = digestOf(JSON.stringify([owner, domain, path, version]))
+    if (this.allowedPulls.get(key)) return
+    await this.withReadClient(reference, credentials, signal, (client) => checkManifest(client, path, version, signal))
+    await this.allowedPulls.put(key, true)
   }
 
   /** Describes what the registry has for a name. Throws like `pull`. */

@@ -123,6 +123,28 @@ describe('git repositories for builds', () => {
     })
   })
 
+  it('come with their nested submodules, each of which the limits of a deployer can refuse', async () => {
+    let commit = git('rev-parse', 'HEAD')
+    for (const [name, inner] of Object.entries({ b: 'a', c: 'b' })) {
+      const outer = join(folder, name)
+      git('init', '-q', '-b', 'main', outer)
+      writeFileSync(join(outer, '.gitmodules'), `[submodule "m"]\npath = in ${inner}\nurl = ../${inner}.git\n`)
+      git('-C', outer, 'update-index', '--add', '--cacheinfo', `160000,${commit},in ${inner}`, '.gitmodules')
+      git('-C', outer, 'commit', '-qm', name)
+      git('clone', '-q', '--bare', outer, join(folder, `served/${name}.git`))
+      commit = git('-C', outer, 'rev-parse', 'HEAD')
+    }
+    const remote = `http://127.0.0.1:${port}/c.git`
+    assert.equal(readFileSync(join((await get(remote)).folder, 'in b/in a/file'), 'utf8'), 'second')
+    const checkDownload = (address: string): void => assert.notEqual(address, at(''), 'not granted')
+    const access = { proxies, limits: { checkDownload } }
+    await assert.rejects(
+      fetchGit({ remote, ref: '', folder: '' }, false, join(folder, 'limited'), access, signal),
+      /not granted/,
+    )
+    assert.ok(!existsSync(join(folder, 'limited/repository/in b/in a/file')))
+  })
+
   it('are fetched over SSH with the client’s agent', async () => {
     // This program replaces ssh. It greets the agent, and then runs the remote command on this host.
     const programs = join(folder, 'programs')

@@ -1,0 +1,53 @@
+import { StatusError } from '#base/errors.js'
+import type { Pull } from '#engine/build/build-options.js'
+import type { BaseImages } from '#engine/build/dockerfile-build.js'
+import type { ImageStore } from '#engine/image/image-store.js'
+import { isLocalImage } from '#engine/image/local-image.js'
+import type { PullOptions, Registries } from '#engine/image/registry/registries.js'
+import type { BuildOptions } from '#model/engine-api/build.js'
+import type { AuthConfig } from '#model/engine-api/image.js'
+import { parseReference, withDefaultTag, type Reference } from '#model/image-reference.js'
+import { credentialsOf } from '#registry/credentials.js'
+
+/** How one build gets the images that it names. */
+export interface BaseImageSource {
+  /** See `BuildOptions.admitImage`. */
+  admit: (name: string) => Promise<void>
+  pull: Pull
+  readConfig: BaseImages
+}
+
+/** `authOf` gives the client's login for a registry, and `signal` is the build's. */
+export function baseImagesFor(
+  { store, registries }: { store: ImageStore; registries: Registries },
+  { limits, forServices = false }: Pick<BuildOptions, 'limits' | 'forServices'>,
+  authOf: (domain: string) => Promise<AuthConfig>,
+  signal: AbortSignal,
+): BaseImageSource {
+  const optionsFor = async ({ domain }: Reference, platform: string | undefined): Promise<PullOptions> => ({
+    forServices,
+    credentials: credentialsOf(await authOf(domain)),
+    ...(platform !== undefined && { platform }),
+  })
+  return {
+    admit: async (name) => {
+      if (!limits || limits.isImageGranted(name)) return
+      limits.checkImage(name, isLocalImage(store, name))
+      const reference = parseReference(name)
+      await registries.checkMayPull(limits.cacheScope, reference, credentialsOf(await authOf(reference.domain)), signal)
+    },
+    pull: async (name, platform, progress, until) => {
+      if (limits && isLocalImage(store, name))
+        throw new StatusError(
+          'forbidden',
+          `only admins may replace ${name}, which was built or loaded on this host, by a pull: build for its platform, and without --pull`,
+        )
+      const reference = withDefaultTag(parseReference(name))
+      await registries.pull(reference, await optionsFor(reference, platform), progress, until)
+    },
+    readConfig: async (name, platform, until) => {
+      const reference = withDefaultTag(parseReference(name))
+      return registries.imageConfig(reference, await optionsFor(reference, platform), until)
+    },
+  }
+}
