@@ -167,7 +167,9 @@ async function git(
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<string> {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+  // Node.js 20 collects a timeout as garbage if only `any` refers to it.
+  const timeout = AbortSignal.timeout(timeoutMs)
+  const limit = AbortSignal.any([signal, timeout])
   let result
   try {
     // In blocks of 512 bytes. Larger files are not written.
@@ -175,7 +177,7 @@ async function git(
     result = await exec('/bin/sh', limited, { env: variables, signal: limit, ...(cwd !== undefined && { cwd }) })
   } catch (thrown) {
     signal.throwIfAborted()
-    if (limit.aborted) throw invalid(`git ${args[0] ?? ''} took longer than ${timeoutMs / 60_000} minutes`)
+    if (timeout.aborted) throw invalid(`git ${args[0] ?? ''} took longer than ${timeoutMs / 60_000} minutes`)
     // Report it like a missing program.
     if (cwd !== undefined && !existsSync(cwd))
       throw internal(`cannot run git ${args[0] ?? ''}: its directory ${cwd} is gone`, thrown)

@@ -61,7 +61,7 @@ type VariantOptions = Pick<BuildOptions, 'inlineCache' | 'rewriteTimestamps'>
 /** Builds images from Dockerfiles and from BuildKit's graphs (LLB). Independent stages run in parallel. */
 export class Builder implements Disposable {
   /** Connections that clients keep open during their builds. */
-  readonly sessions = new BuildSessions()
+  readonly sessions: BuildSessions
   private readonly deps: BuildDeps
   /** Recent builds by the ids of their results. */
   private readonly facts = new Map<string, KnownBuild>()
@@ -73,6 +73,7 @@ export class Builder implements Disposable {
     options: BuilderOptions,
     private readonly cache: BuildCache,
   ) {
+    this.sessions = new BuildSessions(options.clock)
     this.deps = {
       ...options,
       cache,

@@ -1,4 +1,5 @@
 import { unlessAborted } from '#base/abort.js'
+import { TimeLimit, type Clock } from '#base/clock.js'
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -152,6 +153,8 @@ export class BuildSessions implements Disposable {
   private readonly open = new Map<string, BuildSession>()
   private readonly waiting = new Map<string, Set<(session: BuildSession) => void>>()
 
+  constructor(private readonly clock: Clock) {}
+
   /** Takes over a client's connection for a session. Resolves when it ends. */
   async serve(id: string, socket: Duplex): Promise<void> {
     if (id === '' || id.length > 256) throw invalid('a session needs an id of at most 256 characters')
@@ -183,13 +186,17 @@ export class BuildSessions implements Disposable {
     if (present) return present
     const listeners = this.waiting.get(id) ?? new Set()
     this.waiting.set(id, listeners)
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(waitForSessionMs)])
+    const missing = (): Error =>
+      new StatusError(
+        'notFound',
+        `no active session for ${id}: the client has to open it before its build asks for secrets`,
+      )
+    using limit = new TimeLimit(this.clock, waitForSessionMs, missing, signal)
     let found: (session: BuildSession) => void = () => undefined
     try {
       const opened = new Promise<BuildSession>((resolve) => (found = resolve))
       listeners.add(found)
-      const missing = `no active session for ${id}: the client has to open it before its build asks for secrets`
-      return await unlessAborted(opened, limit, () => new StatusError('notFound', missing))
+      return await unlessAborted(opened, limit.signal, missing)
     } finally {
       listeners.delete(found)
       if (listeners.size === 0) this.waiting.delete(id)
