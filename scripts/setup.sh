@@ -208,6 +208,13 @@ if [ $with_test = 1 ] && [ ! -x .cache/compose-5/bin/docker-compose ] && command
     say "it could not be installed"
 fi
 
+# buildx, for the test of a deployer's build. That test is skipped without it.
+if [ $with_test = 1 ] && [ ! -x .cache/buildx/bin/docker-buildx ] && command -v micromamba >/dev/null 2>&1; then
+  say "installing docker buildx from conda-forge into .cache/buildx"
+  micromamba create -y -q -p "$PWD/.cache/buildx" -c conda-forge docker-buildx=0.34.1 >/dev/null ||
+    say "it could not be installed"
+fi
+
 # The proxy that skep's is measured beside.
 if [ $with_bench = 1 ] && [ ! -x .cache/traefik/bin/traefik ] && command -v micromamba >/dev/null 2>&1; then
   say "installing Traefik from conda-forge into .cache/traefik"

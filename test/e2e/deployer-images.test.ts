@@ -7,6 +7,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
 import type { Lab } from '../lab/lab.js'
 import { BuildKitClient } from '../support/buildkit-client.js'
+import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { startLabRegistry, type LabRegistry } from '../support/lab-registry.js'
 import { addLabUser, type LabUser } from '../support/lab-users.js'
@@ -64,8 +65,11 @@ describe('the images and builds of deployers', function () {
       cliPluginsExtraDirs: [dirname(buildx)],
     }
     writeFileSync(join(configOf(shop), 'config.json'), JSON.stringify(config))
-    await host.docker('tag', 'busybox', privateImage)
-    await host.docker('--config', configOf(shop), 'push', privateImage)
+    const archive = join(lab.folder, 'private.tar')
+    writeFileSync(archive, await busyboxArchive([{ name: privateImage, command: ['true'] }]))
+    await host.docker('load', '-i', archive)
+    // Only a node that has pulled an image has the registry's manifest for other nodes.
+    for (const verb of ['push', 'rmi', 'pull']) await host.docker('--config', configOf(shop), verb, privateImage)
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 10)
@@ -95,7 +99,7 @@ describe('the images and builds of deployers', function () {
     await run(shop, `skep build ${context}`)
     const refusal = /no basic auth credentials/
     assert.match(await build(blog, `FROM ${privateImage}`), refusal)
-    assert.match(await build(blog, `FROM ${privateImage}`, 'call=frontend.lint'), refusal)
+    assert.match(await build(blog, `FROM ${privateImage}`, 'call=lint'), refusal)
     assert.match(await build(blog, `FROM scratch\nCOPY --from=${privateImage} / /`), refusal)
     assert.match(await build(blog, `FROM scratch\nENV A=1\nRUN --mount=from=${privateImage},target=/m true`), refusal)
   })
@@ -127,11 +131,14 @@ describe('the images and builds of deployers', function () {
     assert.match(await add('git://localhost:8000%2f@127.0.0.1:8000/a'), /an address of this form/)
   })
 
-  it("gets no other user's context by its key, and no session by its id", async () => {
+  it("gets no other user's context by its key", async () => {
     for (const user of [shop, blog]) {
       const answer = await build(user, `FROM scratch\nENV OF=${user.name}`, `contextkey=${'a'.repeat(64)}`)
       assert.match(answer, new RegExp(`OF=${user.name}`))
     }
+  })
+
+  it("gets no other user's session by its id", async () => {
     const connect = async (user: LabUser): Promise<BuildKitClient> => {
       const path = join(lab.folder, `${user.name}.sock`)
       const relay = await relayAs(user, host, path)
