@@ -146,6 +146,17 @@ export class Session {
     }
   }
 
+  /** Whether a manager answers a heartbeat now. A session looks connected for some time after its manager has died. */
+  async isAnswered(timeoutMs: number): Promise<boolean> {
+    if (!this.state.connected) return false
+    try {
+      await this.dispatcher().heartbeat({ sessionId: this.sessionId }, { timeoutMs })
+      return true
+    } catch {
+      return false
+    }
+  }
+
   /**
    * These nodes have stopped answering probes. Their managers are avoided, and left unless they answer a heartbeat at
    * once. A large swarm keeps to its pace, because its handshakes would all come together.

@@ -29,14 +29,15 @@ export async function stateAfterJoiningAgain(
   clock: Clock,
 ): Promise<SwarmState | undefined> {
   const hasToken = options.joinToken !== ''
-  if (hasToken && (session.state.connected || !isTokenOf(identity.current().rootsPem, options.joinToken)))
-    return undefined
+  if (hasToken && !isTokenOf(identity.current().rootsPem, options.joinToken)) return undefined
+  const hasManager = await session.isAnswered(answerTimeoutMs)
+  if (hasToken && hasManager) return undefined
   const namesAddress = options.advertiseAddr !== '' || options.dataPathAddr !== ''
   const chosen = namesAddress ? choose(options.advertiseAddr || state.advertiseAddress) : state
   const isReaddressed =
     chosen.advertiseAddress !== state.advertiseAddress ||
     (options.dataPathAddr !== '' && dataPathOf(chosen) !== dataPathOf(state))
-  if (session.state.connected && !isReaddressed) return undefined
+  if (hasManager && !isReaddressed) return undefined
   // The member's own connections may be from an address that it no longer has.
   using connections = new ConnectionPool(identity, clock)
   const managers: WeightedPeer[] = []
