@@ -1,4 +1,4 @@
-import { unlessAborted } from '#base/abort.js'
+import { unlessAborted, timeoutSignal } from '#base/abort.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
@@ -305,7 +305,7 @@ export class ContainerController implements Controller {
     if (preStop.length === 0) return
     const running = await this.find().catch(() => undefined)
     if (!running?.State?.Running) return
-    const timeout = AbortSignal.timeout(this.graceMs)
+    const timeout = timeoutSignal(this.graceMs)
     try {
       await runHooks(this.deps.execs, running.Id ?? this.name, 'pre_stop', preStop, AbortSignal.any([signal, timeout]))
     } catch (thrown) {

@@ -5,6 +5,13 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
   return { [Symbol.dispose]: () => signal?.removeEventListener('abort', listener) }
 }
 
+/** Like `AbortSignal.timeout`, which Node.js 20 collects as garbage if only `AbortSignal.any` refers to it. */
+export function timeoutSignal(ms: number): AbortSignal {
+  const late = new AbortController()
+  setTimeout(() => late.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')), ms).unref()
+  return late.signal
+}
+
 /**
  * The result of the work, or a rejection if the signal is aborted first: with its reason, or with what `toError`
  * returns. The work itself continues.

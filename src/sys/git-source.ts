@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync } from 'node:fs'
+import { timeoutSignal } from '#base/abort.js'
 import { internal, invalid, StatusError } from '#base/errors.js'
 import { exec } from './exec.js'
 import { removeTree } from './remove-tree.js'
@@ -167,8 +168,7 @@ async function git(
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<string> {
-  // Node.js 20 collects a timeout as garbage if only `any` refers to it.
-  const timeout = AbortSignal.timeout(timeoutMs)
+  const timeout = timeoutSignal(timeoutMs)
   const limit = AbortSignal.any([signal, timeout])
   let result
   try {

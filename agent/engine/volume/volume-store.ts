@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { timeoutSignal } from '#base/abort.js'
 import { rfc3339, type Clock } from '#base/clock.js'
 import {
   conflict,
@@ -457,7 +458,7 @@ export class VolumeStore {
     const record = { driver: localDriver, options: {}, labels, createdMs }
     await this.changes.run(name, () => this.renames.run(name, { from, record }))
     // If it were emptied before its first measurement, its next backups would replace the good ones.
-    if (backupSeriesLabel in labels) await this.contents.refresh(name, AbortSignal.timeout(firstMeasurementMaxMs))
+    if (backupSeriesLabel in labels) await this.contents.refresh(name, timeoutSignal(firstMeasurementMaxMs))
   }
 
   /**

@@ -1,7 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { getEventListeners } from 'node:events'
+import { getEventListeners, once } from 'node:events'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { TimeLimit } from '#base/clock.js'
-import { unlessAborted } from '#base/abort.js'
+import { timeoutSignal, unlessAborted } from '#base/abort.js'
 import { ManualClock } from '../../support/manual-clock.js'
 
 describe('work with a signal', () => {
@@ -36,5 +39,17 @@ describe('work with a signal', () => {
       }
       assert.equal(clock.pendingTimers, 0)
     }
+  })
+})
+
+describe('a timeout that only a combined signal refers to', () => {
+  it('outlives a garbage collection', async () => {
+    const signal = AbortSignal.any([timeoutSignal(100)])
+    const aborted = once(signal, 'abort')
+    await nextTurn()
+    setFlagsFromString('--expose-gc')
+    runInNewContext('gc()')
+    await aborted
+    assert.equal((signal.reason as Error).name, 'TimeoutError')
   })
 })
