@@ -252,6 +252,15 @@ describe('the session of a node', () => {
     assert.ok(dispatcher.sessions.length >= 2)
   })
 
+  it('finds out that its manager is silent while it still looks connected', async () => {
+    const dispatcher = await start()
+    assert.equal(await session.isAnswered(100), true)
+    dispatcher.hang = true
+    const isAnswered = session.isAnswered(100)
+    await clock.advance(100)
+    assert.deepEqual([await isAnswered, session.state.connected], [false, true])
+  })
+
   describe('through a manager whose host may be dead', () => {
     /** Starts a session with `m1`, which names `m2` and `m3`. */
     async function startWithThree(): Promise<FakeDispatcher> {
