@@ -2,7 +2,6 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import type { Duplex } from 'node:stream'
 import type { Clock, Timer } from '#base/clock.js'
 import { hostText, type SshHost } from '#client/host.js'
-import type { SshDialer } from '#client/http.js'
 import { execOk, programConnection, runBeforeExit } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
 
@@ -21,16 +20,19 @@ export interface SshOptions {
   environment?: NodeJS.ProcessEnv
 }
 
+/** Connects to the daemon, or to the standard streams of `command`, which the host's shell runs. */
+export type SharedSshDialer = (host: SshHost, command?: string) => Promise<Duplex>
+
 /**
  * A dialer whose connections to a host share one login (ControlMaster in ssh_config(5)). Each login may ask for a
  * password, and firewalls limit their rate. The login ends with this process, or after a minute without use.
  */
-export function createSharedSshDialer(options: SshOptions = {}): SshDialer {
+export function createSharedSshDialer(options: SshOptions = {}): SharedSshDialer {
   const hosts = new Map<string, HostLogins>()
-  return (host) => {
+  return (host, command) => {
     const logins = hosts.get(hostText(host)) ?? new HostLogins(host, options)
     hosts.set(hostText(host), logins)
-    return logins.connect()
+    return logins.connect(command)
   }
 }
 
@@ -44,7 +46,7 @@ interface Login {
 
 class HostLogins {
   private readonly logins: Login[] = []
-  private readonly waiting: { resolve: (connection: Duplex) => void; reject: (thrown: unknown) => void }[] = []
+  private readonly waiting: { start: (login: Login) => void; reject: (thrown: unknown) => void }[] = []
   /** The user's settings for the host, as `ssh -G` prints them. */
   private settings: Promise<string> | undefined
   private refusal: string | undefined
@@ -55,7 +57,7 @@ class HostLogins {
     private readonly options: SshOptions,
   ) {}
 
-  async connect(): Promise<Duplex> {
+  async connect(command: string | undefined): Promise<Duplex> {
     // If this fails, so does the connection, with a better message.
     this.settings ??= execOk('ssh', ['-G', ...sshDestination(this.host)], { env: this.options.environment }).catch(
       () => '',
@@ -64,7 +66,7 @@ class HostLogins {
     if (this.refusal !== undefined) throw new Error(`${this.refusal}: correct the login, and start this command again`)
     if (this.logins.length === 0) this.addLogin(settings)
     return new Promise((resolve, reject) => {
-      this.waiting.push({ resolve, reject })
+      this.waiting.push({ start: (login) => resolve(this.startSession(login, command)), reject })
       this.startSessions()
     })
   }
@@ -87,7 +89,7 @@ class HostLogins {
       if (!login.isOpen && login.sessions > 0) return
       this.timer?.cancel()
       this.timer = undefined
-      this.waiting.shift()?.resolve(this.startSession(login))
+      this.waiting.shift()?.start(login)
     }
   }
 
@@ -99,9 +101,9 @@ class HostLogins {
     })
   }
 
-  private startSession(login: Login): Duplex {
+  private startSession(login: Login, command: string | undefined): Duplex {
     login.sessions++
-    const words = [...login.words, ...sshWords(this.host)]
+    const words = [...login.words, ...sshWords(this.host, command)]
     const connection = programConnection('ssh', words, {
       env: this.options.environment,
       onFirstOutput: () => {
@@ -138,11 +140,14 @@ function reserveSocket(host: SshHost, environment: NodeJS.ProcessEnv | undefined
   return path
 }
 
-/** The arguments for `ssh` that lead to a daemon: the command line on that host forwards its standard streams to it. */
-export function sshWords(host: SshHost): string[] {
+/** The arguments for `ssh` that run `command`. Without one, the host's skep forwards its standard streams to the daemon. */
+export function sshWords(host: SshHost, command?: string): string[] {
   const { path } = host
+  const login = ['-o', 'ConnectTimeout=30', '-T', ...sshDestination(host)]
+  if (command !== undefined) return [...login, command]
   return [
-    ...['-o', 'ConnectTimeout=30', '-T', ...sshDestination(host), 'skep'],
+    ...login,
+    'skep',
     // A shell on the other host splits the words.
     ...(path === undefined ? [] : ['--host', `'unix://${path.replaceAll("'", "'\\''")}'`]),
     ...['system', 'dial-stdio'],

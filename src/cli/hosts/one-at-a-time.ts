@@ -1,0 +1,139 @@
+import { delay, withTimeout } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import type { EngineApi } from '#client/engine.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { Node } from '#model/engine-api/swarm.js'
+import type { Context } from '../context.js'
+import { errorText } from '../errors.js'
+import { escapeInLines } from '../terminal-text.js'
+import { nameOf, type NodeHost } from './node-hosts.js'
+
+const pollMs = 1_000
+const answerTimeoutMs = 60_000
+/** A wait that ends sooner is not worth a line of output. */
+const silentWaitMs = 5_000
+/** Managers learn of a failure a little late, so one good answer proves too little. */
+const healthyPollsMin = 3
+
+export interface SwarmHealth {
+  nodes: readonly Node[]
+  services: readonly SwarmService[]
+}
+
+export async function readHealth(api: EngineApi): Promise<SwarmHealth> {
+  return { nodes: await api.nodes.list(), services: await api.services.list({ status: true }) }
+}
+
+const isReady = (node: Node | undefined): boolean => node?.Status?.State === 'ready'
+const isReachable = (node: Node | undefined): boolean => node?.ManagerStatus?.Reachability === 'reachable'
+
+/** What is worse `now` than `before`, in sentences. What was already broken holds nothing up. */
+export function listRegressions(before: SwarmHealth, now: SwarmHealth): string[] {
+  const found = now.nodes.some((node) => node.ManagerStatus?.Leader) ? [] : ['the managers have no leader']
+  for (const node of now.nodes) {
+    const old = before.nodes.find(({ ID }) => ID === node.ID)
+    if (isReady(old) && !isReady(node)) found.push(`node ${nameOf(node)} is not ready`)
+    if (isReachable(old) && node.ManagerStatus && !isReachable(node))
+      found.push(`manager ${nameOf(node)} is unreachable`)
+  }
+  for (const { ID: id, Spec: spec, ServiceStatus: status } of now.services) {
+    if (spec?.Mode?.ReplicatedJob || spec?.Mode?.GlobalJob) continue
+    const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = status ?? {}
+    const ranBefore = before.services.find(({ ID }) => ID === id)?.ServiceStatus?.RunningTasks ?? 0
+    if (running < Math.min(desired, ranBefore)) found.push(`service ${spec?.Name} runs ${running} of ${desired} tasks`)
+  }
+  return found
+}
+
+/** Whether the other managers are a majority while this node is away. */
+export function keepsQuorumWithout(nodes: readonly Node[], id: string): boolean {
+  const managers = nodes.filter((node) => node.ManagerStatus)
+  return managers.filter((node) => node.ID !== id && isReachable(node)).length > managers.length / 2
+}
+
+/** Followers, then the leader, so that one election is enough, then workers. */
+export function sortManagersFirst<T extends NodeHost>(hosts: readonly T[]): T[] {
+  const rank = ({ node }: T): number => (node.ManagerStatus ? Number(node.ManagerStatus.Leader ?? false) : 2)
+  return [...hosts].sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))
+}
+
+/** Prints a line of progress about a host. */
+export function report({ stdout }: Pick<Context, 'stdout'>, name: string, text: string): void {
+  stdout.write(escapeInLines(`${name}: ${text}\n`))
+}
+
+/**
+ * Polls until `listObstacles` has returned nothing `times` in a row, and prints what it waits for. An error counts as an
+ * obstacle. Throws `unavailable` with the obstacles after `timeoutMs`.
+ */
+export async function waitUntilClear(
+  context: Pick<Context, 'clock' | 'signal' | 'stdout'>,
+  name: string,
+  timeoutMs: number,
+  listObstacles: () => Promise<string[]>,
+  times = 1,
+): Promise<void> {
+  const { clock, signal } = context
+  const startMs = clock.monotonicMs()
+  let [clear, shown] = [0, '']
+  for (;;) {
+    const answer = withTimeout(clock, answerTimeoutMs, listObstacles(), () => unavailable('no answer'))
+    const obstacles = (await answer.catch((thrown: unknown) => [errorText(thrown)])).join('; ')
+    clear = obstacles === '' ? clear + 1 : 0
+    if (clear >= times) return
+    const waitedMs = clock.monotonicMs() - startMs
+    if (clear === 0 && waitedMs >= timeoutMs) throw unavailable(`after ${Math.round(timeoutMs / 1000)} s, ${obstacles}`)
+    if (clear === 0 && waitedMs >= silentWaitMs && obstacles !== shown) {
+      report(context, name, `waiting: ${obstacles}`)
+      shown = obstacles
+    }
+    await delay(clock, pollMs, signal)
+  }
+}
+
+export interface Round<T extends NodeHost> {
+  /** How long the swarm may take to recover from each host. */
+  timeoutMs: number
+  work(host: T): Promise<void>
+  /** What the user can do after a failure on `failed`. `remaining` were not touched. */
+  advise(failed: T, remaining: readonly T[]): string | Promise<string>
+}
+
+/**
+ * Works on each host in turn, and goes on only when the swarm is as healthy as before that host. Throws `unavailable` at
+ * the first failure, with the round's advice.
+ */
+export async function oneAtATime<T extends NodeHost>(
+  context: Context,
+  hosts: readonly T[],
+  round: Round<T>,
+): Promise<void> {
+  for (const [index, current] of hosts.entries()) {
+    const { name, node, host } = current
+    try {
+      const before = await readHealth(context.api)
+      await round.work(current)
+      const listObstacles = async (): Promise<string[]> => {
+        const { LocalNodeState: state, Error: error } = (await host.api.system.info()).Swarm ?? {}
+        if (state !== 'active') return [`its membership is ${state}${error ? `: ${error}` : ''}`]
+        // A manager that answers for the swarm has found the leader again.
+        return listRegressions(before, await readHealth(node.ManagerStatus ? host.api : context.api))
+      }
+      await waitUntilClear(context, name, round.timeoutMs, listObstacles, healthyPollsMin)
+      report(context, name, 'ready')
+    } catch (thrown) {
+      const advice = await round.advise(current, hosts.slice(index + 1))
+      throw unavailable(`Stopped at ${name}: ${errorText(thrown)}\n${advice}`, thrown)
+    }
+  }
+}
+
+/** The key that a restarted manager needs. Undefined unless the swarm locks its managers. */
+export async function readUnlockKey(api: EngineApi): Promise<string | undefined> {
+  return (await api.swarm.inspect()).Spec?.EncryptionConfig?.AutoLockManagers ? api.swarm.unlockKey() : undefined
+}
+
+/** Unlocks the host's manager if it is locked. Rejects while its daemon does not answer. */
+export async function ensureUnlocked({ host: { api } }: NodeHost, key: string | undefined): Promise<void> {
+  if (key !== undefined && (await api.system.info()).Swarm?.LocalNodeState === 'locked') await api.swarm.unlock(key)
+}

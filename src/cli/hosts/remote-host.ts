@@ -1,0 +1,68 @@
+import type { Duplex } from 'node:stream'
+import { invalid, messageOf, unavailable } from '#base/errors.js'
+import { joinWords } from '#base/words.js'
+import { Client } from '#client/client.js'
+import { createSharedSshDialer, type SharedSshDialer } from '#client/config/contexts/shared-ssh.js'
+import { EngineApi } from '#client/engine.js'
+import { hostText, parseHost, type SshHost } from '#client/host.js'
+import type { Context } from '../context.js'
+
+const outputCharactersMax = 1_000_000
+const asRoot = '[ "$(id -u)" = 0 ] || exec sudo -n -- "$@"; exec "$@"'
+
+/** A host on which commands run as root, through the system's ssh and, for other users, sudo. */
+export class RemoteHost {
+  readonly address: SshHost
+  /** The address as `ssh://[user@]host[:port]`. */
+  readonly url: string
+  /** The host's own daemon. Each request has its own connection, so the daemon may restart between two. */
+  readonly api: EngineApi
+  private readonly dial: SharedSshDialer
+
+  /** Throws `invalid` unless `url` begins with `ssh://`. Nothing connects yet. */
+  constructor({ clock, environment }: Pick<Context, 'clock' | 'environment'>, url: string) {
+    const address = url.startsWith('ssh://') ? parseHost(url, false) : undefined
+    if (address?.kind !== 'ssh') throw invalid(`"${url}" is no ssh address: write ssh://[USER@]HOST[:PORT]`)
+    this.address = address
+    this.url = hostText(address)
+    this.dial = createSharedSshDialer({ clock, environment })
+    const socket = address.path === undefined ? [] : ['--host', `unix://${address.path}`]
+    const dialSsh = (): Promise<Duplex> => this.start(['skep', ...socket, 'system', 'dial-stdio'])
+    this.api = new EngineApi(new Client({ host: this.url, dialSsh }))
+  }
+
+  /** Starts a program as root, and returns its standard input and output. Each word stays one argument. */
+  start(words: readonly string[]): Promise<Duplex> {
+    return this.dial(this.address, joinWords(['sh', '-c', asRoot, 'sh', ...words]))
+  }
+
+  /**
+   * Runs a shell script as root, with `args` as "$1" and so on, and returns its output. Other users of both machines can
+   * see the arguments, so secrets belong in `input`. Throws `unavailable`, with the remedy if ssh or sudo has refused.
+   */
+  async run(script: string, args: readonly string[] = [], input?: Uint8Array): Promise<string> {
+    try {
+      const session = await this.start(['sh', '-c', script, 'sh', ...args])
+      let output = ''
+      for await (const text of session.end(input).setEncoding('utf8') as AsyncIterable<string>)
+        output = `${output}${text}`.slice(-outputCharactersMax)
+      return output
+    } catch (thrown) {
+      throw unavailable(explainFailure(this.url, messageOf(thrown)), thrown)
+    }
+  }
+}
+
+/** Adds the remedy to the messages of OpenSSH and sudo. */
+function explainFailure(url: string, message: string): string {
+  const said = message.replace(/^ssh ended with exit code \d+: /, '').replaceAll('\r', '')
+  if (/Host key for .* has changed|IDENTIFICATION HAS CHANGED/.test(said))
+    return `its host key has changed: run "ssh ${url}", which says what to do`
+  if (said.includes('Host key verification failed'))
+    return `its host key is unknown: run "ssh ${url}" once, and compare the fingerprint`
+  if (said.includes('Permission denied (')) return `it refuses the login: make "ssh ${url}" work, or name another user`
+  const sudo = /sudo(?:-rs)?: .*(?:required|not found|tty|afraid).*|.*(?:sudoers|not allowed to execute).*/.exec(said)
+  if (sudo) return `the user cannot become root (${sudo[0]}): log in as root, or allow sudo without a password`
+  if (said.startsWith('cannot run ssh')) return `${said}: install OpenSSH's client`
+  return said
+}
