@@ -7,7 +7,7 @@ import { parseJoinToken } from '#pki/join-token.js'
 import { verifyNodeCertificate } from '#pki/node-certificate.js'
 import { rootDigest } from '#pki/root-ca.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
-import { caService, type CaMethods } from '#wire/services/ca-service.js'
+import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire/services/ca-service.js'
 import { joiningConnection, unverifiedConnection } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
@@ -19,6 +19,8 @@ export interface JoinOptions {
   /** host:port of managers, tried in order. */
   managers: readonly string[]
   availability: Availability
+  /** Called before the swarm learns of this node. It may refuse by throwing. */
+  onSwarm?: (swarm: RootCaCertificateResponse) => void
   clock: Clock
   signal: AbortSignal
 }
@@ -62,6 +64,12 @@ export async function joinCluster(options: JoinOptions): Promise<IssuedIdentity>
     } catch (thrown) {
       options.signal.throwIfAborted()
       const kind = kindOf(thrown)
+      if (kind === 'unsupported') {
+        const remedy = 'use the address and port that "skep swarm join-token worker" prints'
+        throw new StatusError('invalid', `${manager} is no manager of skep, but perhaps of Docker: ${remedy}`, {
+          cause: thrown,
+        })
+      }
       // A refusal is the swarm's answer. A manager that does not answer is not.
       if (kind !== 'unavailable' && kind !== 'deadline') throw thrown
       failures.push(messageOf(thrown))
@@ -69,7 +77,7 @@ export async function joinCluster(options: JoinOptions): Promise<IssuedIdentity>
   }
   throw new StatusError(
     'unavailable',
-    `could not join: ${failures.join('; ')}. Check the address, and that port 2377 is open on the manager`,
+    `could not join: ${failures.join('; ')}. Check the address, and that its port is open on the manager`,
   )
 }
 
@@ -90,27 +98,30 @@ async function inTurn<T>(
 }
 
 async function joinThrough(manager: string, expected: string, options: JoinOptions): Promise<IssuedIdentity> {
-  const rootsPem = await inTurn(() => fetchRoot(manager, expected, options), options)
+  const swarm = await inTurn(() => fetchRoot(manager, expected, options), options)
+  options.onSwarm?.(swarm)
+  const rootsPem = swarm.certificatePem
   using connection = joiningConnection(manager, rootsPem, options.clock)
   const ca = clientOf(caService, connection)
   const issued = await requestCertificate(() => ca, rootsPem, options)
   return { ...issued, manager }
 }
 
-async function fetchRoot(manager: string, expected: string, { clock, signal }: JoinOptions): Promise<string> {
+async function fetchRoot(
+  manager: string,
+  expected: string,
+  { clock, signal }: JoinOptions,
+): Promise<RootCaCertificateResponse> {
   using connection = unverifiedConnection(manager, clock)
-  const { certificatePem } = await clientOf(caService, connection).getRootCaCertificate(
-    {},
-    { signal, timeoutMs: stepTimeoutMs },
-  )
-  if (rootDigest(certificatePem) !== expected) {
+  const swarm = await clientOf(caService, connection).getRootCaCertificate({}, { signal, timeoutMs: stepTimeoutMs })
+  if (rootDigest(swarm.certificatePem) !== expected) {
     throw new StatusError(
       'invalid',
       `remote CA does not match fingerprint. Expected: ${expected.replace('sha256:', '')}. ` +
         `The join token is of another swarm than the manager at ${manager}, or from before its root CA was rotated`,
     )
   }
-  return certificatePem
+  return swarm
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Path } from './tables/cluster-tables.js'
 /** One miss may be a task that has just ended, or a busy host. */
 const missesUntilBlocked = 2
 
-/** Finds the paths that a firewall blocks although their node answers the probes on 7946/udp. */
+/** Finds the paths that a firewall blocks although their node answers the probes of the data path. */
 export class PathProbe {
   private states = new Map<string, { path: Path; misses: number }>()
   private round: Promise<void> | undefined

@@ -26,7 +26,7 @@ const taskOwner = (id: string): string => `task:${id}`
  */
 export class Allocations {
   readonly ipam: Ipam
-  readonly ports = new PortSpace()
+  readonly ports: PortSpace
   /** Networks on which a task did not get its addresses. The caller empties this. */
   readonly shortages = new Set<string>()
   private readonly vnis = new VniPool()
@@ -35,6 +35,7 @@ export class Allocations {
   private readonly lingering = new Set<string>()
 
   constructor(cluster: Cluster | undefined) {
+    this.ports = new PortSpace(cluster?.isBesideDocker ? defaults.dynamicPortFirstBesideDocker : undefined)
     this.ipam = new Ipam(poolsOf(cluster), subnetSizeOf(cluster))
   }
 

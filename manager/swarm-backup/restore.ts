@@ -28,6 +28,8 @@ export interface RestoreOptions {
   /** The new manager's. */
   availability: Availability
   address: string
+  /** Set on a host of Docker's swarm. It returns the VXLAN port to use instead of the backup's. */
+  avoidDockerPort?: (dataPathPort: number) => number
   describe: (certPem: string, rootsPem: string) => Promise<NodeDescription>
   signal: AbortSignal
   clock: Clock
@@ -39,6 +41,7 @@ export interface RestoredCluster {
   identity: TlsIdentity
   unlockKey: Uint8Array | undefined
   snapshot: { index: number; chunks: Iterable<Uint8Array> }
+  isBesideDocker: boolean
   summary: SwarmBackupSummary
   notes: string[]
 }
@@ -63,12 +66,18 @@ export async function restoreCluster(options: RestoreOptions): Promise<RestoredC
   const nowMs = Math.floor(clock.nowMs())
   const tx = new Transaction(draft.state, header.index, nowMs, index)
   tx.create('node', { ...createFirstNode(nodeId, { csrPem, certPem }, options), description })
+  const dataPathPort = options.avoidDockerPort?.(cluster.dataPathPort) ?? cluster.dataPathPort
+  if (options.avoidDockerPort) tx.update('cluster', { ...cluster, dataPathPort, isBesideDocker: true })
   const notes = restoreSteps.flatMap((step) => step(tx, { backupTimeMs: header.timeMs, nodeId, nowMs, ids }))
+  // The kernel cannot change the port of a VXLAN device.
+  if (dataPathPort !== cluster.dataPathPort)
+    notes.push(`Overlay networks now use port ${dataPathPort}/udp. Reboot each old worker after it has joined.`)
   finishSteps(recordEvents(tx))
   return {
     identity: { certPem, keyPem, rootsPem, clusterId: cluster.id, nodeId },
     unlockKey: managerUnlockKey(cluster),
     snapshot: { index, chunks: writeSnapshot(tx.finish().state, wireChangeCodec) },
+    isBesideDocker: options.avoidDockerPort !== undefined || cluster.isBesideDocker === true,
     summary,
     notes,
   }

@@ -74,6 +74,7 @@ import { ImagePinner } from '#node/image-pinner.js'
 import { KeptImages } from '#node/kept-images.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { findNamedImage } from '#node/named-image.js'
+import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import { SwarmNode } from '#node/swarm-node.js'
 import { findVolumeDriver } from '#node/volume-drivers.js'
 import { volumeKindOf } from '#node/volume-kinds.js'
@@ -172,6 +173,7 @@ export async function startDaemon(
         users.follow(manager, signal)
       },
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
+      hostPorts: hostPorts(),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
       networkPlugins: new ClusterNetworkCalls(parts.plugins, log.child({ part: 'network' })),

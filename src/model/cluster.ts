@@ -136,6 +136,8 @@ export interface Cluster {
   subnetSize: number
   /** The UDP port of VXLAN. */
   dataPathPort: number
+  /** Set if the swarm began on a host of Docker's swarm. All nodes then keep off Docker's ports, for one firewall rule. */
+  isBesideDocker?: boolean
   fipsEnabled: boolean
   /** The newest release whose features the swarm has used. Older nodes cannot be managers. Absent for the first. */
   managerReleaseMin?: string

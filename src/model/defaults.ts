@@ -18,9 +18,13 @@ export const defaults = {
   nodeCertExpiryNs: 90 * 24 * 3600 * second,
   remoteApiPort: 2377,
   dataPathPort: 4789,
+  /** The port of Swarm's gossip, which users' firewalls already allow. */
+  probePort: 7946,
   addressPool: ['10.0.0.0/8'],
   subnetSize: 24,
   dynamicPortFirst: 30_000,
+  /** Docker counts up from the first port too, so a swarm beside it begins in the middle. */
+  dynamicPortFirstBesideDocker: 31_384,
   dynamicPortLast: 32_767,
 } as const
 

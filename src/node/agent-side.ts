@@ -21,6 +21,8 @@ export interface SwarmAccess {
   dataPathAddress: string
   /** The address that other nodes send them to, if a router translates it. */
   publicDataPathAddress?: string
+  /** The UDP port for health checks between nodes, unless it is the default one. */
+  probePort?: number | undefined
   /** Somebody says that a manager listens there, which is tried when this node needs one. */
   suggestManager(host: string, port: number): void
   /** These nodes have stopped answering probes, so a manager among them may be dead. */
@@ -54,6 +56,8 @@ export interface AgentSide {
   readonly peers: HostPeers
   /** See `digestOfFindings`. Undefined until the host has been examined. */
   readonly findingsDigest?: number | undefined
+  /** The UDP ports in use. Each is undefined or 0 until it is known. */
+  readonly ports?: { dataPath: number | undefined; probe: number | undefined }
   /** Called when this host takes part in a swarm as this node. Known tasks continue. */
   begin(nodeId: string, swarm: SwarmAccess): Promise<void>
   /** Stops managing tasks. Their containers keep running. */

@@ -88,6 +88,7 @@ export class DataPathWatch {
       const probe = await DataPathProbe.open({
         nodeId,
         address: controller.kernel.localAddress(swarm.dataPathAddress),
+        port: swarm.probePort,
         onHost: (act) => controller.kernel.run(act),
         peers: () => tables.peers.values(),
         nodeCount: () => tables.nodeCount,

@@ -224,6 +224,10 @@ export class LocalAgent implements AgentSide, Disposable {
     deps.parts.attached.serve(attachedContainers(deps.parts.engine, (taskId) => this.worker?.has(taskId) ?? false))
   }
 
+  get ports(): NonNullable<AgentSide['ports']> {
+    return { dataPath: this.deps.parts.networks.dataPath?.port, probe: this.dataPath.port }
+  }
+
   async begin(nodeId: string, swarm: SwarmAccess): Promise<void> {
     this.nodeId = nodeId
     this.swarm = swarm

@@ -13,6 +13,8 @@ export interface SwarmState {
   dataPathAddress: string
   /** The data path address for other nodes, if a router translates it. */
   publicDataPathAddress?: string
+  /** The UDP port for health checks between nodes. Only a node that keeps off the ports of Docker's swarm has it. */
+  probePort?: number
   /** The addresses above that change with the host's addresses. Absent in release 0.1.0. */
   followed?: FollowedAddress[]
   /** The daemon that chose the addresses. Another one has restored this file. Absent in release 0.1.0. */

@@ -262,6 +262,7 @@ function createSwarmAccess(membership: SwarmMembership): SwarmAccess {
   return {
     dataPathAddress,
     ...(publicDataPathAddress !== undefined && { publicDataPathAddress }),
+    probePort: state.probePort,
     suggestManager: (host, port) => managers.suggest(joinAddress(host, port)),
     avoidManagers: (lostNodeIds) => void session.avoidManagers(lostNodeIds),
     describeAgain: () => session.refresh(),

@@ -27,6 +27,7 @@ import { foundCluster } from '#manager/trust/ca/found-cluster.js'
 import { createUnlockKey } from '#manager/trust/keys/unlock-key.js'
 import type { Control } from '#model/control.js'
 import { defaults } from '#model/defaults.js'
+import type { NodePorts } from '#model/engine-api/swarm.js'
 import { NodeRole } from '#model/node.js'
 import type { SwarmRestoreResult } from '#model/swarm-backup.js'
 import { CertificateTimeError } from '#pki/node-certificate.js'
@@ -37,6 +38,8 @@ import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
 import { AddressWatch, CopyOfManagerError } from './address-watch.js'
 import { joinAddress, splitAddress, chooseAddresses, type OutsideHost } from './addresses.js'
 import type { AgentSide } from './agent-side.js'
+import type { HostPorts } from './beside-docker/docker-swarm.js'
+import { keepPorts, PortChoice } from './beside-docker/port-choice.js'
 import { stateAfterJoiningAgain } from './join-again.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
 import { ManagerDisk } from './manager-disk.js'
@@ -60,6 +63,8 @@ export interface SwarmNodeDeps {
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
   alertSender?: AlertSender | undefined
+  /** Without it, the node assumes that Docker is not on this host. */
+  hostPorts?: HostPorts
   /** Set for a daemon without root. */
   outside?: OutsideHost
   clock: Clock
@@ -93,6 +98,8 @@ export class SwarmNode implements AsyncDisposable {
   private isRestarting = false
   /** The parameters to take part once the clock is right, if its time is why this node cannot. */
   private waitingForClock: SwarmState | undefined
+  /** The VXLAN port of a swarm that this node has just entered. Its agent learns it a moment later. */
+  private firstDataPathPort: number | undefined
   private readonly clockWatch: Disposable
   private readonly addresses: AddressWatch
   private readonly work = new Sequencer()
@@ -118,6 +125,18 @@ export class SwarmNode implements AsyncDisposable {
     | Pick<SwarmMembership, 'state' | 'identity' | 'managers' | 'session' | 'manager' | 'managerFailure'>
     | undefined {
     return this.current
+  }
+
+  /** Undefined unless this node keeps off the ports of Docker's swarm. */
+  get portsBesideDocker(): NodePorts | undefined {
+    const { state, manager } = this.current ?? {}
+    if (state?.probePort === undefined) return undefined
+    const { dataPath, probe } = this.deps.agent.ports ?? {}
+    return {
+      Cluster: splitAddress(state.advertiseAddress, defaults.remoteApiPort).port,
+      DataPath: dataPath || (manager?.store.view().list('cluster')[0]?.dataPathPort ?? this.firstDataPathPort ?? 0),
+      Probe: probe ?? state.probePort,
+    }
   }
 
   /** Why this node cannot take part in its swarm. Empty if it can. */
@@ -187,14 +206,19 @@ export class SwarmNode implements AsyncDisposable {
       const known = options.forceNewCluster ? await this.knownState() : undefined
       if (known) return this.forceNewCluster(options, known)
       this.assertInNone()
-      const state = this.founderAddresses(options)
+      const ports = await PortChoice.read(this.deps.hostPorts)
+      const { isBesideDocker } = ports
+      const dataPathPort = ports.chooseDataPathPort(options.dataPathPort)
+      const usual = this.founderAddresses(options)
+      const state = isBesideDocker ? ports.avoidDocker(usual, options.advertiseAddr, dataPathPort) : usual
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
       const founded = await foundCluster({
         spec: options.spec,
         ...(unlockKey && { unlockKey }),
         defaultAddressPool: options.defaultAddrPool.length > 0 ? options.defaultAddrPool : [...defaults.addressPool],
         subnetSize: options.subnetSize > 0 ? options.subnetSize : defaults.subnetSize,
-        dataPathPort: options.dataPathPort > 0 ? options.dataPathPort : defaults.dataPathPort,
+        dataPathPort,
+        isBesideDocker,
         availability: options.availability,
         address: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
         nowMs: this.deps.clock.nowMs(),
@@ -227,15 +251,18 @@ export class SwarmNode implements AsyncDisposable {
       )
     }
     await assertInNone()
-    const state = this.founderAddresses(options)
+    const usual = this.founderAddresses(options)
+    const ports = await PortChoice.read(this.deps.hostPorts)
     // A slow client must not hold up other commands, or the end of the daemon.
-    const { identity, unlockKey, snapshot, summary, notes } = await restoreCluster({
+    const { identity, unlockKey, snapshot, isBesideDocker, summary, notes } = await restoreCluster({
       ...options,
       clock,
       ids,
-      address: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
+      address: splitAddress(usual.advertiseAddress, defaults.remoteApiPort).host,
+      ...(ports.isBesideDocker && { avoidDockerPort: (port) => ports.replaceDataPathPort(port) }),
       describe: (certPem, rootsPem) => agent.describe(certPem, rootsPem),
     })
+    const state = isBesideDocker ? ports.avoidDocker(usual, options.advertiseAddr) : usual
     const { nodeId } = identity
     await this.work.run(async () => {
       options.signal.throwIfAborted()
@@ -262,7 +289,8 @@ export class SwarmNode implements AsyncDisposable {
    */
   join(options: SwarmJoinOptions): Promise<void> {
     return this.work.run(async () => {
-      const chooseAgain = (advertiseAddr: string) => this.hostAddresses({ ...options, advertiseAddr }, '')
+      const chooseAgain = (advertiseAddr: string) =>
+        this.newAddresses({ ...options, advertiseAddr }, must(this.current, 'only a member joins again').state)
       const rejoined =
         this.current && (await stateAfterJoiningAgain(this.current, options, chooseAgain, this.deps.clock))
       if (rejoined) {
@@ -276,7 +304,9 @@ export class SwarmNode implements AsyncDisposable {
         throw new StatusError('invalid', 'a join token is required: see "docker swarm join-token" on a manager')
       if (options.remoteAddrs.length === 0)
         throw new StatusError('invalid', 'at least one address of a manager (host:port) is needed to join')
-      const state = this.hostAddresses(options, this.deps.defaultAdvertiseAddress)
+      const usual = this.hostAddresses(options, this.deps.defaultAdvertiseAddress)
+      const ports = await PortChoice.read(this.deps.hostPorts)
+      let state = usual
       const managers = options.remoteAddrs.map((text) => {
         const { host, port } = splitAddress(text, defaults.remoteApiPort)
         return joinAddress(host, port)
@@ -287,6 +317,12 @@ export class SwarmNode implements AsyncDisposable {
         token: options.joinToken,
         managers,
         availability: options.availability,
+        onSwarm: ({ dataPathPort, isBesideDocker }) => {
+          if (dataPathPort !== undefined) ports.assertCanJoin(dataPathPort)
+          if (isBesideDocker || ports.isBesideDocker)
+            state = ports.avoidDocker(usual, options.advertiseAddr, dataPathPort)
+          this.firstDataPathPort = dataPathPort
+        },
         clock,
         signal: abort.signal,
       })
@@ -399,7 +435,8 @@ export class SwarmNode implements AsyncDisposable {
       if (!renewsItself(identity, state)) identity.assertValid()
       // The node was demoted, and stopped before it had removed a manager's files.
       if (identity.role === NodeRole.worker) await this.disk.forgetAll()
-      const present = await this.addresses.update(state, identity)
+      const ports = await PortChoice.read(this.deps.hostPorts)
+      const present = await this.addresses.update(ports.giveWay(state, identity.role), identity)
       // With a full disk, the next start finds the same addresses again.
       if (present !== state)
         await this.files.save(present).catch((err: unknown) => this.deps.log.warn('cannot save addresses', { err }))
@@ -488,6 +525,10 @@ export class SwarmNode implements AsyncDisposable {
     return this.addresses.follow(state)
   }
 
+  private newAddresses(options: Parameters<typeof chooseAddresses>[0], known: SwarmState): SwarmState {
+    return keepPorts(this.hostAddresses(options, ''), options.advertiseAddr, known)
+  }
+
   private async startMembership(
     state: SwarmState,
     identity: NodeIdentity,
@@ -550,7 +591,7 @@ export class SwarmNode implements AsyncDisposable {
   ): Promise<string> {
     const readdressed = options.advertiseAddr !== '' || options.dataPathAddr !== ''
     const addresses = readdressed
-      ? this.hostAddresses({ ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress }, '')
+      ? this.newAddresses({ ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress }, known)
       : known
     const identity = await NodeIdentity.load(this.identityDeps())
     if (!identity) throw unavailable('the certificate of this node is missing')

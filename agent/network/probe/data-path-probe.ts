@@ -4,6 +4,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import { defaults } from '#model/defaults.js'
 import type { NetworkPeer } from '#model/network-table.js'
 import { familyOf } from '#base/ip-family.js'
 import { openSocket } from '#engine/kernel/socket.js'
@@ -22,8 +23,6 @@ const answer = 2
 /** A manager tells the requested node that it listens at the sender's address. The number starts with its port. */
 const managerCallKind = 3
 
-/** The port of Swarm's gossip, which users' firewalls already allow. Another port if it is taken. */
-const probePortUsual = 7946
 /**
  * How often each node is probed: the first while services have tasks on other nodes, and for new nodes; else the
  * second.
@@ -52,6 +51,8 @@ export interface DataPathProbeDeps {
   nodeId: string
   /** This node's own data path address. */
   address: string
+  /** The port to answer on instead of the default one. If either is taken, the system chooses another. */
+  port?: number | undefined
   /** Runs an action in the host's namespace. */
   onHost: <T>(act: () => T) => T
   /** The nodes of the cluster that this one knows. */
@@ -119,7 +120,7 @@ export class DataPathProbe implements Disposable {
   static async open(deps: DataPathProbeDeps): Promise<DataPathProbe> {
     let fd: number
     try {
-      fd = openAt(deps, probePortUsual)
+      fd = openAt(deps, deps.port ?? defaults.probePort)
     } catch (thrown) {
       if (errnoOf(thrown) !== 'EADDRINUSE') throw thrown
       fd = openAt(deps, 0)

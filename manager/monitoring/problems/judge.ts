@@ -46,7 +46,7 @@ export interface Evidence {
 /** Everything that is wrong in the swarm at this moment. Nothing else decides that. */
 export function* judgeSwarm({ tx, nowMs, answers, services }: Evidence): Steps<JudgedFault[]> {
   const nodes = tx.list('node')
-  const found = [faultsBetweenHosts(nodes, answers)]
+  const found = [faultsBetweenHosts(nodes, answers, tx.list('cluster')[0]?.dataPathPort)]
   yield
   found.push(reportedFaults(tx, answers))
   for (const service of services) {

@@ -1,4 +1,5 @@
 import { listSome } from '#base/list-some.js'
+import { defaults } from '#model/defaults.js'
 import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/problem.js'
 import { isUnreachable } from '#model/unreachable-host.js'
@@ -8,13 +9,22 @@ import type { NodeAnswer, NodeAnswers } from './node-answers.js'
 const clockDifferenceMaxMs = 1_000
 
 /** The faults that the managers see in nodes, and those that a comparison of the nodes shows. */
-export function faultsBetweenHosts(nodes: readonly Node[], answers: NodeAnswers): Fault[] {
+export function faultsBetweenHosts(
+  nodes: readonly Node[],
+  answers: NodeAnswers,
+  dataPathPort: number = defaults.dataPathPort,
+): Fault[] {
+  const ofManagers = new Set(nodes.flatMap(({ managerStatus }) => managerStatus?.address.split(':').at(-1) ?? []))
+  const ports = {
+    managers: [...ofManagers].sort().join(' and ') || `${defaults.remoteApiPort}`,
+    dataPath: dataPathPort,
+  }
   const answered = nodes.flatMap((node) => {
     const answer = answers.get(node.id)
     return typeof answer === 'object' ? [{ node, ...answer }] : []
   })
   return [
-    ...nodes.flatMap((node) => nodeFaults(node, answers.get(node.id))),
+    ...nodes.flatMap((node) => nodeFaults(node, answers.get(node.id), ports)),
     ...quorumFaults(nodes),
     ...clockFaults(answered),
     ...mtuFaults(answered),
@@ -23,7 +33,11 @@ export function faultsBetweenHosts(nodes: readonly Node[], answers: NodeAnswers)
 
 export const isDeadHost = (node: Node | undefined): boolean => node?.status.state === 'down' || isUnreachable(node)
 
-function nodeFaults(node: Node, answer: NodeAnswer | string | undefined): Fault[] {
+function nodeFaults(
+  node: Node,
+  answer: NodeAnswer | string | undefined,
+  ports: { managers: string; dataPath: number },
+): Fault[] {
   const { id, status, managerStatus } = node
   const name = nodeName(node)
   const fault = (code: Fault['code'], level: Fault['level'], message: string, more?: Partial<Fault>): Fault => ({
@@ -39,14 +53,21 @@ function nodeFaults(node: Node, answer: NodeAnswer | string | undefined): Fault[
     const remedy = `run "skep swarm join MANAGER" there, or give it up with "skep node rm ${id}"`
     return [fault('node-down', 'problem', `${name} is down`, { remedy })]
   }
-  if (isDeadHost(node)) return [fault('node-down', 'problem', `${name} (${status.address}) is down`)]
+  if (isDeadHost(node)) {
+    const remedy = `start skepd there, and let it reach the managers on port ${ports.managers}/tcp`
+    return [fault('node-down', 'problem', `${name} (${status.address}) is down`, { remedy })]
+  }
   if (status.state === 'disconnected') return [fault('node-away', 'warning', `${name}: ${status.message}`)]
   const found: Fault[] = []
   if (typeof answer === 'string') found.push(fault('node-silent', 'warning', `${name} did not answer: ${answer}`))
   // After an election, each node is unknown until it has a session again, or is found to be down.
   if (status.state === 'unknown')
     found.push(fault('node-away', 'warning', `${name} has not reported to the leader yet`, { isPassing: true }))
-  else if (status.message !== '') found.push(fault('node-impaired', 'problem', `${name}: ${status.message}`))
+  else if (status.message !== '') {
+    const probePort = node.description?.dataPathProbePort ?? defaults.probePort
+    const remedy = `let ${ports.dataPath}/udp and ${probePort}/udp through between the hosts, and check --data-path-addr`
+    found.push(fault('node-impaired', 'problem', `${name}: ${status.message}`, { remedy }))
+  }
   if (managerStatus?.reachability === 'unreachable') {
     const message = `the other managers do not reach ${name} at ${managerStatus.address}`
     const remedy = `let them connect to port ${managerStatus.address.split(':').at(-1)}/tcp`

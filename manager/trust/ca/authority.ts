@@ -50,7 +50,8 @@ export class Authority {
     return {
       getRootCaCertificate: async (_request, call) => {
         this.bound(call)
-        return { certificatePem: this.cluster().rootCa.certPem }
+        const { rootCa, dataPathPort, isBesideDocker = false } = this.cluster()
+        return { certificatePem: rootCa.certPem, dataPathPort, isBesideDocker }
       },
       issueNodeCertificate: async (request, call) => {
         this.bound(call)

@@ -19,6 +19,7 @@ export interface FoundOptions {
   defaultAddressPool: string[]
   subnetSize: number
   dataPathPort: number
+  isBesideDocker?: boolean
   /** The first node's. */
   availability: Availability
   address: string
@@ -82,6 +83,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
       defaultAddressPool: options.defaultAddressPool,
       subnetSize: options.subnetSize,
       dataPathPort: options.dataPathPort,
+      ...(options.isBesideDocker && { isBesideDocker: true }),
       fipsEnabled: false,
     },
     node: createFirstNode(nodeId, { csrPem, certPem }, options),

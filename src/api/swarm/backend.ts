@@ -13,6 +13,7 @@ export interface SwarmInitOptions {
   listenAddr: string
   advertiseAddr: string
   dataPathAddr: string
+  /** With 0, the node chooses. */
   dataPathPort: number
   defaultAddrPool: string[]
   subnetSize: number

@@ -55,7 +55,7 @@ function swarmHandlers(swarm: SwarmBackend) {
       listenAddr: listenAddress(body.ListenAddr),
       advertiseAddr: body.AdvertiseAddr ?? '',
       dataPathAddr: body.DataPathAddr ?? '',
-      dataPathPort: port === 0 ? defaults.dataPathPort : port,
+      dataPathPort: port,
       defaultAddrPool:
         body.DefaultAddrPool === undefined || body.DefaultAddrPool.length === 0
           ? [...defaults.addressPool]

@@ -53,7 +53,7 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
 
 /** Everything that does not need the store. */
 function localInfo(node: SwarmNode): SwarmInfo {
-  const { membership, locked } = node
+  const { membership, locked, portsBesideDocker } = node
   if (locked) {
     const NodeAddr = splitAddress(locked.advertiseAddress, defaults.remoteApiPort).host
     return {
@@ -94,6 +94,7 @@ function localInfo(node: SwarmNode): SwarmInfo {
     ControlAvailable: manager !== undefined,
     Error: managerFailure !== '' || isActive || connection.connected ? managerFailure : connection.error,
     RemoteManagers: managers.known.map(({ nodeId, address }) => ({ NodeID: nodeId, Addr: address })),
+    ...(portsBesideDocker && { Skep: { Ports: portsBesideDocker } }),
   }
 }
 

@@ -24,7 +24,7 @@ export async function listWatchFindings(deps: {
 
 function* findFaults(view: ReadTx, nowMs: number): Steps<Fault[]> {
   const nodes = view.list('node')
-  const faults = faultsBetweenHosts(nodes, new Map())
+  const faults = faultsBetweenHosts(nodes, new Map(), view.list('cluster')[0]?.dataPathPort)
   for (const service of view.list('service')) {
     yield
     faults.push(...judgeService(view, nodes, service, nowMs))

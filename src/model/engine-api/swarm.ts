@@ -250,6 +250,18 @@ export interface SwarmInfo {
   Nodes?: number | null
   Managers?: number | null
   Cluster?: ClusterInfo
+  /** Only a node that keeps off the ports of Docker's swarm has it. */
+  Skep?: { Ports?: NodePorts }
+}
+
+/** The ports on which other nodes have to reach a node. */
+export interface NodePorts {
+  /** TCP, instead of 2377. */
+  Cluster: number
+  /** UDP, instead of 4789. It is 0 until the node has learned it. */
+  DataPath: number
+  /** UDP, instead of 7946. */
+  Probe: number
 }
 
 export type LocalNodeState = '' | 'inactive' | 'pending' | 'active' | 'error' | 'locked'

@@ -3443,6 +3443,9 @@ export namespace skep {
             /** Cluster apiCa. */
             apiCa?: (skep.v1.ApiCa.$Properties|null);
 
+            /** Cluster isBesideDocker. */
+            isBesideDocker?: (boolean|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -3516,6 +3519,9 @@ export namespace skep {
 
                 /** Cluster apiCa */
                 apiCa?: (skep.v1.ApiCa.$Properties|null);
+
+                /** Cluster isBesideDocker */
+                isBesideDocker?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16568,6 +16574,12 @@ export namespace skep {
             /** RootCaCertificateResponse certificatePem. */
             certificatePem: string;
 
+            /** RootCaCertificateResponse dataPathPort. */
+            dataPathPort?: (number|null);
+
+            /** RootCaCertificateResponse isBesideDocker. */
+            isBesideDocker?: (boolean|null);
+
             /**
              * Creates a new RootCaCertificateResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -16602,6 +16614,12 @@ export namespace skep {
 
                 /** RootCaCertificateResponse certificatePem */
                 certificatePem?: (string|null);
+
+                /** RootCaCertificateResponse dataPathPort */
+                dataPathPort?: (number|null);
+
+                /** RootCaCertificateResponse isBesideDocker */
+                isBesideDocker?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5140,12 +5140,19 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.scheduleHold = null;
             Cluster.prototype.rebalanceRequest = null;
             Cluster.prototype.apiCa = null;
+            Cluster.prototype.isBesideDocker = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Cluster.prototype, "_managerReleaseMin", {
                 get: $util.oneOfGetter($oneOfFields = ["managerReleaseMin"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Cluster.prototype, "_isBesideDocker", {
+                get: $util.oneOfGetter($oneOfFields = ["isBesideDocker"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5193,6 +5200,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.RebalanceRequest.encode(message.rebalanceRequest, writer.uint32(106).fork(), _depth + 1).ldelim();
                 if (message.apiCa != null)
                     $root.skep.v1.ApiCa.encode(message.apiCa, writer.uint32(114).fork(), _depth + 1).ldelim();
+                if (message.isBesideDocker != null)
+                    writer.uint32(120).bool(message.isBesideDocker);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5355,6 +5364,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.apiCa = $root.skep.v1.ApiCa.decode(reader, reader.size(), $undefined, _depth + 1, message.apiCa);
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            message.isBesideDocker = reader.bool();
+                            message._isBesideDocker = "isBesideDocker";
                             continue;
                         }
                     }
@@ -25624,6 +25640,22 @@ export const skep = $root.skep = (() => {
             };
 
             RootCaCertificateResponse.prototype.certificatePem = "";
+            RootCaCertificateResponse.prototype.dataPathPort = null;
+            RootCaCertificateResponse.prototype.isBesideDocker = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RootCaCertificateResponse.prototype, "_dataPathPort", {
+                get: $util.oneOfGetter($oneOfFields = ["dataPathPort"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RootCaCertificateResponse.prototype, "_isBesideDocker", {
+                get: $util.oneOfGetter($oneOfFields = ["isBesideDocker"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             RootCaCertificateResponse.create = function(properties) {
                 return new RootCaCertificateResponse(properties);
@@ -25638,6 +25670,10 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.certificatePem != null && message.certificatePem !== "")
                     writer.uint32(10).string(message.certificatePem);
+                if (message.dataPathPort != null)
+                    writer.uint32(16).uint32(message.dataPathPort);
+                if (message.isBesideDocker != null)
+                    writer.uint32(24).bool(message.isBesideDocker);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25678,6 +25714,20 @@ export const skep = $root.skep = (() => {
                                 message.certificatePem = value;
                             else
                                 delete message.certificatePem;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.dataPathPort = reader.uint32();
+                            message._dataPathPort = "dataPathPort";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.isBesideDocker = reader.bool();
+                            message._isBesideDocker = "isBesideDocker";
                             continue;
                         }
                     }

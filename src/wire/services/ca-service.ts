@@ -8,6 +8,8 @@ const requestBytesMax = 16 * 1024
 
 export interface RootCaCertificateResponse {
   certificatePem: string
+  dataPathPort?: number
+  isBesideDocker?: boolean
 }
 
 export interface IssueNodeCertificateRequest {

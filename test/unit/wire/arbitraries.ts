@@ -525,6 +525,7 @@ export const anyCluster = record<Cluster>({
   defaultAddressPool: list(text),
   subnetSize: small,
   dataPathPort: small,
+  isBesideDocker: flag,
   fipsEnabled: flag,
   managerReleaseMin: text,
   apiCa: record<NonNullable<Cluster['apiCa']>>({ certPem: text, keyPem: text }),

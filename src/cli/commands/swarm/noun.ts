@@ -4,6 +4,7 @@ import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
 import { backup, passphraseFlags, restoreSwarm } from './backup.js'
 import { ca } from './ca.js'
+import { portsNotice } from './ports.js'
 import { rebalance } from './rebalance.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
@@ -88,6 +89,7 @@ const init = verb({
       `To add a worker to this swarm, run the following command:\n\n    skep swarm join --token ${swarm.JoinTokens?.Worker ?? ''} ${address}\n\n` +
         "To add a manager to this swarm, run 'skep swarm join-token manager' and follow the instructions.\n\n",
     )
+    stdout.write(portsNotice(info))
     if (flags.autolock || swarm.Spec?.EncryptionConfig?.AutoLockManagers) {
       const key = await api.swarm.unlockKey()
       stdout.write(unlockKeyText(key))
@@ -118,6 +120,7 @@ const join = verb({
     })
     const info = await api.system.info()
     stdout.write(`This node joined a swarm as a ${info.Swarm?.ControlAvailable ? 'manager' : 'worker'}.\n`)
+    stdout.write(portsNotice(info))
   },
 })
 

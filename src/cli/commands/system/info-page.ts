@@ -3,6 +3,7 @@ import type { SystemInfo } from '#model/engine-api/system.js'
 import type { ClusterInfo, SwarmInfo } from '#model/engine-api/swarm.js'
 import { goDuration } from '#base/human-duration.js'
 import { binarySize } from '#base/byte-size.js'
+import { listPorts } from '../swarm/ports.js'
 
 /** The output of `info`: the command line's part and, if it can be reached, the daemon's. */
 export function infoPage(
@@ -108,6 +109,7 @@ function swarmLines(swarm: SwarmInfo): string[] {
   lines.push(`  Is Manager: ${String(swarm.ControlAvailable ?? false)}`)
   if (swarm.Cluster && swarm.ControlAvailable && !swarm.Error) lines.push(...clusterLines(swarm, swarm.Cluster))
   lines.push(`  Node Address: ${swarm.NodeAddr ?? ''}`)
+  if (swarm.Skep?.Ports) lines.push(`  Ports: ${listPorts(swarm)}`)
   const managers = (swarm.RemoteManagers ?? []).map(({ Addr: address = '' }) => address).sort()
   if (managers.length > 0) lines.push('  Manager Addresses:', ...managers.map((address) => `   ${address}`))
   return lines

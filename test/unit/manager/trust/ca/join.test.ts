@@ -236,7 +236,7 @@ describe('a node that joins a swarm', () => {
     assert.equal(joined.manager, authority.address)
     await assert.rejects(authority.join(authority.tokens.worker, ['127.0.0.1:1']), {
       kind: 'unavailable',
-      message: /could not join: cannot connect to 127\.0\.0\.1:1: .*port 2377/,
+      message: /could not join: cannot connect to 127\.0\.0\.1:1: .*its port is open/,
     })
   })
 

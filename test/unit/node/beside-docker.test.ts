@@ -1,0 +1,105 @@
+import { strict as assert } from 'node:assert'
+import { createSocket } from 'node:dgram'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { hostPorts } from '#node/beside-docker/docker-swarm.js'
+import { keepPorts, PortChoice } from '#node/beside-docker/port-choice.js'
+import type { SwarmState } from '#node/state-file.js'
+
+describe("finding Docker's swarm on a host", () => {
+  let root: string
+  beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'skep-host-'))))
+  afterEach(() => rmSync(root, { recursive: true }))
+
+  function write(path: string, text: string): void {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), text)
+  }
+  function addProcess(pid: string, network: number, ...command: string[]): void {
+    write(`proc/${pid}/comm`, `${command[0]}\n`)
+    write(`proc/${pid}/cmdline`, `${command.join('\0')}\0`)
+    mkdirSync(join(root, `proc/${pid}/ns`))
+    symlinkSync(`net:[${network}]`, join(root, `proc/${pid}/ns/net`))
+    symlinkSync(root, join(root, `proc/${pid}/root`))
+  }
+  const find = () => hostPorts(root).findDockerSwarm()
+
+  it('reads the files of a stopped dockerd, in the directory that daemon.json names', async () => {
+    addProcess('1', 1, 'init')
+    addProcess('self', 1, 'skepd')
+    assert.equal(await find(), undefined)
+    write('var/lib/docker/swarm/docker-state.json', '{"Listen')
+    assert.equal((await find())?.listenPort, 2377)
+    write('etc/docker/daemon.json', '{"data-root":"/srv/my docker"}')
+    assert.equal(await find(), undefined)
+    const statePath = '/srv/my docker/swarm/docker-state.json'
+    write(statePath, '{"ListenAddr":"[::]:2378"}')
+    assert.deepEqual(await find(), { statePath, listenPort: 2378, isRunning: false })
+  })
+
+  it('follows the flags of a running dockerd, and ignores other network namespaces', async () => {
+    addProcess('1', 1, 'init')
+    addProcess('self', 2, 'skepd')
+    addProcess('20', 1, 'dockerd')
+    for (const folder of ['var/lib/docker', 'other']) write(`${folder}/swarm/docker-state.json`, '{}')
+    assert.equal(await find(), undefined)
+    addProcess('30', 2, 'dockerd', '--data-root=/other')
+    assert.deepEqual(await find(), { statePath: '/other/swarm/docker-state.json', listenPort: 2377, isRunning: true })
+  })
+
+  it('lists a port that is bound', async () => {
+    await using socket = createSocket('udp4').bind(0, '127.0.0.1')
+    await once(socket, 'listening')
+    assert.ok((await hostPorts().listBound()).has(`${socket.address().port}/udp`))
+  })
+})
+
+describe("the ports of a node beside Docker's swarm", () => {
+  const docker = { statePath: '/docker-state.json', listenPort: 2377, isRunning: true }
+  const beside = (...bound: string[]): PortChoice => new PortChoice(docker, new Set(bound))
+  const at = (listened: number, advertised = listened, probePort?: number): SwarmState => ({
+    listenAddress: `0.0.0.0:${listened}`,
+    advertiseAddress: `[2001:db8::1]:${advertised}`,
+    dataPathAddress: '2001:db8::1',
+    managers: [],
+    ...(probePort && { probePort }),
+  })
+
+  it('are the usual ones without Docker', () => {
+    const alone = new PortChoice(undefined, new Set(['4789/udp']))
+    assert.equal(alone.chooseDataPathPort(0), 4789)
+    assert.deepEqual(alone.giveWay(at(2377), 'worker'), at(2377))
+  })
+
+  it("skip Docker's, also while those are closed, and those of other programs", () => {
+    assert.deepEqual(beside().avoidDocker(at(2377), ''), at(2378, 2378, 7947))
+    assert.deepEqual(beside('2378/tcp', '7947/udp').avoidDocker(at(2377), 'eth0', 7948), at(2379, 2379, 7949))
+    assert.deepEqual([beside().chooseDataPathPort(0), beside('4790/udp').chooseDataPathPort(0)], [4790, 4791])
+    const moved = new PortChoice({ ...docker, listenPort: 2378 }, new Set())
+    assert.deepEqual(moved.avoidDocker(at(2377), ''), at(2379, 2379, 7947))
+  })
+
+  it("are those that the user names, unless they are Docker's", () => {
+    assert.deepEqual(beside().avoidDocker(at(3000, 2377), 'eth0:2377'), at(3000, 2377, 7947))
+    assert.deepEqual(beside().avoidDocker(at(2377, 3000), 'eth0:3000'), at(3000, 3000, 7947))
+    assert.equal(beside().chooseDataPathPort(5000), 5000)
+    assert.throws(() => beside().avoidDocker(at(2377), 'eth0:2377'), /2377\/tcp is not free.*Name no port/)
+    assert.throws(() => beside().chooseDataPathPort(7946), /7946\/udp is not free.*Leave out --data-path-port/)
+    assert.throws(() => beside().assertCanJoin(4789), /4789\/udp is not free.*--data-path-port 4790/)
+  })
+
+  it('give way once, if the node chose them without knowing of Docker', () => {
+    assert.deepEqual(beside().giveWay(at(2377), 'worker'), at(2378, 2378, 7947))
+    assert.deepEqual(beside().giveWay(at(2377), 'manager'), at(2377, 2377, 7947))
+    assert.deepEqual(beside('7947/udp').giveWay(at(2378, 2378, 7947), 'worker'), at(2378, 2378, 7947))
+    const stopped = new PortChoice({ ...docker, isRunning: false }, new Set())
+    assert.deepEqual(stopped.giveWay(at(2378), 'manager'), at(2378, 2378, 7947))
+    assert.deepEqual(stopped.giveWay(at(2377), 'worker'), at(2377))
+  })
+
+  it('stay when the node gets another address', () => {
+    assert.deepEqual(keepPorts(at(2377), 'eth1', at(2379, 2379, 7948)), at(2379, 2379, 7948))
+  })
+})
