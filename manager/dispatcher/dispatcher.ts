@@ -85,7 +85,7 @@ export class Dispatcher {
     this.sessions = new Sessions(ids, clock, () => this.assignmentStreams.restMs)
     const sendTables = (nodeId: string): void => this.networkTables.sendPending(nodeId)
     this.assignmentStreams = new AssignmentStreams({ store, clock, sessions: this.sessions, sendTables })
-    this.updates = new NodeUpdates(store)
+    this.updates = new NodeUpdates(store, clock)
     this.liveness = new NodeLiveness({
       ...deps,
       sessions: this.sessions,

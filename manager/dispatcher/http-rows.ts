@@ -1,6 +1,7 @@
 import { httpSettingsOf } from '#model/http-settings.js'
 import { drainedRowKey, httpSettingsKey } from '#model/network-table.js'
 import { Availability, type Node } from '#model/node.js'
+import { isRebooting } from '#model/reboot.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import { canaryRows } from './http-canary-rows.js'
 import { certificateRows, thumbprintRows, userRows } from './http-secret-rows.js'
@@ -29,7 +30,8 @@ const settingsRows: HttpRowSource = {
   changed: (tx, event) => (event.table === 'cluster' ? settingsRows.all(tx) : []),
 }
 
-const isDrained = (node: Node | undefined): boolean => node?.spec.availability === Availability.drain
+const isDrained = (node: Node | undefined): boolean =>
+  node?.spec.availability === Availability.drain || isRebooting(node)
 
 const drainedRows: HttpRowSource = {
   all: (tx) =>

@@ -11,6 +11,7 @@ import { TaskState } from '#model/task-state.js'
 import { BatchWriter } from './batch-writer.js'
 import { batch } from '../store/batch.js'
 import type { Store, WriteTx } from '../store/store.js'
+import { finishReboot } from './reboots.js'
 
 interface NodeUpdate {
   status: Partial<Node['status']>
@@ -25,8 +26,8 @@ interface NodeUpdate {
 export class NodeUpdates {
   private readonly writer: BatchWriter<NodeUpdate>
 
-  constructor(store: Store) {
-    this.writer = new BatchWriter(store, merge, decide)
+  constructor(store: Store, clock: Clock) {
+    this.writer = new BatchWriter(store, merge, (tx, nodeId, update) => decide(tx, nodeId, update, clock.nowMs()))
   }
 
   /** The node has a session. Resolves when the store has recorded it. */
@@ -76,7 +77,12 @@ function merge(waiting: NodeUpdate, update: NodeUpdate): NodeUpdate {
   return { ...rest, status, ...(onlyReady && { onlyReady }) }
 }
 
-function decide(tx: WriteTx, nodeId: string, { status, description, observedRole, onlyReady }: NodeUpdate): void {
+function decide(
+  tx: WriteTx,
+  nodeId: string,
+  { status, description, observedRole, onlyReady }: NodeUpdate,
+  nowMs: number,
+): void {
   const node = tx.get('node', nodeId)
   if (!node || (onlyReady && node.status.state !== 'ready')) return
   const changed: Node = {
@@ -85,9 +91,10 @@ function decide(tx: WriteTx, nodeId: string, { status, description, observedRole
     ...(description && { description: withOwnKeys(tx, nodeId, sanitizeDescription(description)) }),
     ...(observedRole && { observedRole }),
   }
-  if (!deepEqual(changed, node)) tx.update('node', changed)
+  if (!deepEqual(changed, node)) tx.update('node', finishReboot(tx, node, changed, nowMs))
 }
 
+const bootIdLengthMax = 64
 const problemLengthMax = 300
 /** The longest spelling of an IPv6 address with a prefix is shorter. */
 const subnetLengthMax = 64
@@ -101,10 +108,12 @@ function sanitizeDescription({
   csi,
   copied,
   restored,
+  bootId,
   ...rest
 }: NodeDescription): NodeDescription {
   return {
     ...rest,
+    ...(bootId !== undefined && { bootId: bootId.slice(0, bootIdLengthMax) }),
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
     ...(copied && { copied: { volumes: copied.volumes.filter(isCopiedVolume).slice(0, copiedVolumesMax) } }),
     ...(restored && {

@@ -1,4 +1,5 @@
 import { Availability, NodeState } from '#model/node.js'
+import { isRebooting } from '#model/reboot.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { readyFilter } from './filters/ready.js'
@@ -8,10 +9,11 @@ import { defaultFilters, Pipeline } from './pipeline.js'
 const lastingFilters = defaultFilters.filter((filter) => filter !== readyFilter)
 
 /**
- * Whether a task that prefers the node gets it now or soon. Neither a short disconnection is a reason to leave the data
- * behind, nor a port or reservation that the task's predecessor or a stopping task still has.
+ * Whether a task that prefers the node gets it now or soon. Neither a short disconnection or a reboot is a reason to
+ * leave the data behind, nor a port or reservation that the task's predecessor or a stopping task still has.
  */
 export function isWorthWaitingFor(task: Task, info: NodeInfo | undefined): boolean {
+  if (isRebooting(info?.node)) return true
   if (!info || info.node.status.state === NodeState.down || info.node.spec.availability !== Availability.active)
     return false
   const later = new NodeInfo(info.node)

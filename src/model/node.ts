@@ -96,6 +96,8 @@ export interface NodeDescription {
   peerPort?: number
   /** Its volumes whose own labels ask for a standby copy. Absent if there are none. */
   copied?: { volumes: CopiedVolume[] }
+  /** The kernel's id for the present boot of its host. */
+  bootId?: string
   /** Its latest restores, each of which outdates a standby copy. */
   restored?: { volumes: RestoredVolume[] }
 }

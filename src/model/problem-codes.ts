@@ -35,6 +35,12 @@ export const problemCodes = {
     meaning: 'Packets of overlay networks do not reach a node.',
     remedy: 'let 4789/udp and 7946/udp through between the hosts, and check --data-path-addr',
   },
+  'reboot-unfinished': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'A node takes no tasks until its reboot, or still waits for its turn.',
+    remedy: 'if "skep node reboot" has ended, run it again',
+  },
   'manager-unreachable': {
     section: 'between',
     check: 'managers',

@@ -65,3 +65,6 @@ export interface RebalanceProgressJson {
   /** The decisions about moves since the latest request that services still have, oldest first. */
   Steps: { Time: string; Service: string; Kind: string; Reason: string }[]
 }
+
+/** The reasons for skipping a service that a client can wait for. */
+export const passingObstacles = { update: 'its update has not ended', move: 'another of its tasks is moving' } as const

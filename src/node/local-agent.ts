@@ -45,6 +45,7 @@ import { encryptionCheck } from './encryption-check.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Engine } from '#engine/containers/engine.js'
+import { bootId, readSysctl } from '#engine/kernel/sysctl.js'
 import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
 import { isLocalImage } from '#engine/image/local-image.js'
 import { keepForUser } from '#engine/image/service-images.js'
@@ -348,6 +349,7 @@ export class LocalAgent implements AgentSide, Disposable {
       ...(this.dataPath.port !== undefined && { dataPathProbePort: this.dataPath.port }),
       ...facts,
       ...(encryption && { encryption }),
+      bootId: readSysctl(bootId) ?? '',
       containerFieldMax: newestContainerField,
       csi: { drivers: storage },
       ...this.copiedVolumes.describe(),

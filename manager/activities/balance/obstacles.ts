@@ -1,7 +1,7 @@
 import { obstacleTo } from '#model/activity.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, mayHaveUnknownData, type TaskData } from '#model/data/task-data.js'
-import { rebalanceLabel, rebalanceModeOf, type MoveFailures } from '#model/rebalance.js'
+import { passingObstacles, rebalanceLabel, rebalanceModeOf, type MoveFailures } from '#model/rebalance.js'
 import { RestartCondition, type Service } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import type { Task } from '#model/task.js'
@@ -21,6 +21,8 @@ export interface Occasion {
   nowMs: number
   /** The number of a user's request. Absent for automatic moves. */
   request?: number | undefined
+  /** Set while a node is about to reboot. Only its tasks move then, and also those of a service that lacks replicas. */
+  isForReboot?: boolean
 }
 
 const firstRestMs = 10 * 60_000
@@ -85,14 +87,14 @@ function findTemporaryObstacle(
   tx: ReadTx,
   service: Service,
   wanted: readonly Task[],
-  { nowMs, request }: Occasion,
+  { nowMs, request, isForReboot }: Occasion,
 ): string | undefined {
-  if (isUpdating(tx, service, wanted)) return 'its update has not ended'
-  if (obstacleTo('rebalance', service)) return 'another of its tasks is moving'
+  if (isUpdating(tx, service, wanted)) return passingObstacles.update
+  if (obstacleTo('rebalance', service)) return passingObstacles.move
   const isSettled =
     new Set(wanted.map(({ slot }) => slot)).size === wanted.length &&
     wanted.every(({ status, rejection }) => status.state === TaskState.running && !rejection)
-  if (!isSettled) return 'some of its tasks are starting or cannot start'
+  if (!isSettled && !isForReboot) return 'some of its tasks are starting or cannot start'
   if (wanted.some(mayHaveUnknownData)) return 'a node of 0.1.0 cannot say whether its image declares a volume'
   const failures = service.moveFailures
   if (!failures) return undefined

@@ -2,7 +2,9 @@ import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
+import { isRebooting } from '#model/reboot.js'
 import type { Service } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { findObstacle, type Obstacle, type Occasion } from './obstacles.js'
 import { Spread, type Gain } from './spread.js'
@@ -42,6 +44,10 @@ export function isActive({ spec, status }: Node): boolean {
   return spec.availability === Availability.active && status.state === NodeState.ready
 }
 
+function isAboutToReboot(node: Node): boolean {
+  return isRebooting(node) && node.spec.availability === Availability.pause && node.status.state !== NodeState.down
+}
+
 /** As `planTaskMoves`, for the applied state, with pauses for other work. */
 export async function planInTurns(
   { store, clock }: { store: Store; clock: Clock },
@@ -54,10 +60,12 @@ export async function planInTurns(
 }
 
 /** Pure: adds to `plan` the moves that even out the swarm, each as if those before it had been made. */
-export function* planTaskMoves(tx: ReadTx, scope: Scope, plan: BalancePlan): Steps {
+export function* planTaskMoves(tx: ReadTx, asked: Scope, plan: BalancePlan): Steps {
+  const scope = { ...asked, isForReboot: false }
   const nodes = new NodeSet()
   for (const part of tx.listInParts('node')) {
     for (const node of part) addNode(tx, nodes, node)
+    scope.isForReboot ||= part.some(isRebooting)
     yield
   }
   const movable: Replicas[] = []
@@ -113,8 +121,9 @@ function urgencyOf({ from, level }: Gain): number {
 export function confirmTaskMove(
   tx: ReadTx,
   { serviceId, slot, fromId, toId }: PlannedTaskMove,
-  scope: Scope,
+  asked: Scope,
 ): { service: Service; task: Task; reason: string } | undefined {
+  const scope = { ...asked, isForReboot: isRebooting(tx.get('node', fromId)) }
   const service = tx.get('service', serviceId)
   if (!service || !scope.includes(service)) return undefined
   const wanted = tx.tasksByService(serviceId).filter(isWanted)
@@ -148,7 +157,9 @@ class Replicas {
     private readonly nodes: NodeSet,
     private readonly scope: Scope,
   ) {
-    const placed = wanted.filter(isPlaced)
+    const placed = wanted.filter((task) =>
+      scope.isForReboot ? task.status.state === TaskState.running : isPlaced(task),
+    )
     this.like = placed[0]
     for (const task of placed) {
       const node = nodes.get(task.nodeId)?.node ?? tx.get('node', task.nodeId)
@@ -159,11 +170,18 @@ class Replicas {
   findTaskMove(): FoundTaskMove | undefined {
     const { like } = this
     if (!like) return undefined
-    const sources = [...this.byNode.keys()].filter(isActive).flatMap(({ id }) => this.nodes.get(id) ?? [])
+    const { isForReboot } = this.scope
+    const sources = [...this.byNode.keys()]
+      .filter(isForReboot ? isAboutToReboot : isActive)
+      .flatMap(({ id }) => this.nodes.get(id) ?? [])
     let pipeline: Pipeline | undefined
     const accepts = (node: NodeInfo): boolean =>
       this.scope.mayReceive(node.node.id) && (pipeline ??= new Pipeline(this.successorOf(like))).accepts(node)
     const spread = new Spread(this.service, this.byNode)
+    if (isForReboot) {
+      const gain = sources[0] && spread.findWayOut(sources[0], this.nodes.loads.emptiestFirst(), accepts)
+      return gain && { gain, reason: 'its node is about to reboot' }
+    }
     const gain = spread.findGain(sources, this.nodes.loads.emptiestFirst(), accepts)
     return gain && { gain, reason: spread.explain(gain) }
   }

@@ -65,6 +65,16 @@ export class Spread {
     return undefined
   }
 
+  /** The move to the emptiest of `nodes` that `accepts`, for a task that has to leave `source`. */
+  findWayOut(source: NodeInfo, nodes: Iterable<NodeInfo>, accepts: (node: NodeInfo) => boolean): Gain | undefined {
+    const [to] = firstInBranches(
+      [...nodes].filter(accepts).map((node) => this.standingOf(node)),
+      0,
+      1,
+    ).values()
+    return to && { from: this.standingOf(source), to, level: 0 }
+  }
+
   /** `h1 runs 3 tasks of web and h3 runs 0` */
   explain({ from, to, level }: Gain): string {
     const preference = this.preferences[level]

@@ -6,6 +6,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
+import { isRebooting, rebootGraceMs } from '#model/reboot.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
@@ -147,7 +148,9 @@ function failoverAfterMs(tx: ReadTx, { primaryId, volumes, last }: VolumeStandby
   const isGivenUp = ({ status }: Task): boolean =>
     status.state === TaskState.orphaned && status.timestampMs >= (last?.momentMs ?? 0)
   const specs = [...tasks.filter(isGivenUp).map(({ spec }) => spec), ...slots.map(({ service }) => service.spec.task)]
-  return Math.max(...specs.map((spec) => stoppedAfterMs({ spec }) ?? Infinity))
+  // A promotion loses the latest writes, and a host that reboots is expected back with them.
+  const graceMs = isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
+  return Math.max(graceMs, ...specs.map((spec) => stoppedAfterMs({ spec }) ?? Infinity))
 }
 
 /** The loop behind the label `skep.promote=auto`. Start it while leading. */

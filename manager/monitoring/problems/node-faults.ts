@@ -2,6 +2,7 @@ import { listSome } from '#base/list-some.js'
 import { defaults } from '#model/defaults.js'
 import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/problem.js'
+import { isRebooting, rebootLabel, rebootMarkOf } from '#model/reboot.js'
 import { isUnreachable } from '#model/unreachable-host.js'
 import type { NodeAnswer, NodeAnswers } from './node-answers.js'
 
@@ -25,6 +26,7 @@ export function faultsBetweenHosts(
   })
   return [
     ...nodes.flatMap((node) => nodeFaults(node, answers.get(node.id), ports)),
+    ...nodes.flatMap(rebootFaults),
     ...quorumFaults(nodes),
     ...clockFaults(answered),
     ...mtuFaults(answered),
@@ -74,6 +76,24 @@ function nodeFaults(
     found.push(fault('manager-unreachable', 'problem', message, { remedy }))
   }
   return found
+}
+
+/** The command silences a node while it works on it, so an alert means that it has ended too early. */
+function rebootFaults(node: Node): Fault[] {
+  const mark = rebootMarkOf(node.spec.labels)
+  if (!mark) return []
+  const hasTurn = isRebooting(node)
+  const cancel = `skep node update ${hasTurn ? `--availability ${mark.restore} ` : ''}--label-rm ${rebootLabel} ${node.id}`
+  return [
+    {
+      code: 'reboot-unfinished',
+      level: hasTurn ? 'problem' : 'warning',
+      message: `${nodeName(node)} ${hasTurn ? 'takes no tasks until it has rebooted' : 'waits for its turn to reboot'}`,
+      remedy: `if "skep node reboot" has ended, run it again, or cancel with "${cancel}"`,
+      subject: nodeSubject(node),
+      nodeId: node.id,
+    },
+  ]
 }
 
 function quorumFaults(nodes: readonly Node[]): Fault[] {

@@ -9043,6 +9043,9 @@ export namespace skep {
             /** NodeDescription copied. */
             copied?: (skep.v1.CopiedVolumes.$Properties|null);
 
+            /** NodeDescription bootId. */
+            bootId?: (string|null);
+
             /** NodeDescription restored. */
             restored?: (skep.v1.LatestRestores.$Properties|null);
 
@@ -9131,6 +9134,9 @@ export namespace skep {
 
                 /** NodeDescription copied */
                 copied?: (skep.v1.CopiedVolumes.$Properties|null);
+
+                /** NodeDescription bootId */
+                bootId?: (string|null);
 
                 /** NodeDescription restored */
                 restored?: (skep.v1.LatestRestores.$Properties|null);

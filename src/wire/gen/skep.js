@@ -13797,6 +13797,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.spaceProblem = null;
             NodeDescription.prototype.peerPort = null;
             NodeDescription.prototype.copied = null;
+            NodeDescription.prototype.bootId = null;
             NodeDescription.prototype.restored = null;
             NodeDescription.prototype.proxyProblem = null;
 
@@ -13835,6 +13836,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeDescription.prototype, "_peerPort", {
                 get: $util.oneOfGetter($oneOfFields = ["peerPort"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_bootId", {
+                get: $util.oneOfGetter($oneOfFields = ["bootId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -13891,6 +13898,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(360).uint32(message.peerPort);
                 if (message.copied != null)
                     $root.skep.v1.CopiedVolumes.encode(message.copied, writer.uint32(370).fork(), _depth + 1).ldelim();
+                if (message.bootId != null)
+                    writer.uint32(386).string(message.bootId);
                 if (message.proxyProblem != null)
                     writer.uint32(402).string(message.proxyProblem);
                 if (message.restored != null)
@@ -14072,6 +14081,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.copied = $root.skep.v1.CopiedVolumes.decode(reader, reader.size(), $undefined, _depth + 1, message.copied);
+                            continue;
+                        }
+                    case 48: {
+                            if (wireType !== 2)
+                                break;
+                            message.bootId = reader.stringVerify();
+                            message._bootId = "bootId";
                             continue;
                         }
                     case 55: {

@@ -20,6 +20,7 @@ import {
 } from './drain.js'
 import { ls } from './ls.js'
 import { prettyNode } from './pretty.js'
+import { reboot } from './reboot/verb.js'
 import { escapeInLines } from '../../terminal-text.js'
 
 const inspect = verb({
@@ -170,6 +171,7 @@ export const node = noun('node', 'Manage Swarm nodes', [
   ),
   roleVerb('demote', 'worker', 'Demote one or more nodes from manager in the swarm', 'demoted in the swarm.'),
   ps,
+  reboot,
   rm,
   usageVerb('node'),
 ])

@@ -48,7 +48,7 @@ function describeSkipped({ Service, Reason }: RebalancePlanJson['Skipped'][numbe
 }
 
 /** Prints each step until the request has ended. Returns their kinds. */
-async function followMoves(context: Context): Promise<string[]> {
+export async function followMoves(context: Context): Promise<string[]> {
   const seen = new Map<string, string>()
   for (;;) {
     const { Running: isRunning, Steps: steps } = await readProgress(context)

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
 import { hostSubnetsMax } from '#model/node.js'
+import { systemClock } from '#sys/system-clock.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { node } from '#test/support/objects.js'
 import { description } from './fixture.js'
@@ -25,7 +26,7 @@ describe('the description that a node sends', () => {
       'fd00:9::/64',
       ...good,
     ]
-    await new NodeUpdates(store).ready(
+    await new NodeUpdates(store, systemClock).ready(
       'n1',
       { ...description, hostNetworks: { subnets }, encryptionProblem: 'no'.repeat(1_000) },
       '192.0.2.1',
@@ -33,7 +34,7 @@ describe('the description that a node sends', () => {
     const kept = store.view().get('node', 'n1')?.description
     assert.deepEqual(kept?.hostNetworks?.subnets, ['fd00:9::/64', ...good].slice(0, hostSubnetsMax))
     assert.equal(kept.encryptionProblem?.length, 300)
-    await new NodeUpdates(store).ready('n1', description, '192.0.2.1')
+    await new NodeUpdates(store, systemClock).ready('n1', description, '192.0.2.1')
     assert.deepEqual(store.view().get('node', 'n1')?.description, description)
   })
 })

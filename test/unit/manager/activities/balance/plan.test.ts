@@ -86,6 +86,29 @@ const spread = fc.constantFrom([], ['zone'], ['zone', 'rack'])
 const differenceOf = (counts: number[]): number => Math.max(...counts) - Math.min(...counts)
 
 describe('the plan of a rebalancing', () => {
+  it('only empties a node that is about to reboot, as far as other nodes can take its tasks', async () => {
+    const store = await createStore({
+      nodes: ['a', 'b', 'b'].map((zone) => ({ zone, rack: '1' })),
+      services: [{ on: [0, 0, 1, 1, 1] }, { on: [1, 1, 1] }, { on: [0], constraints: ['node.labels.zone==a'] }],
+    })
+    await store.update((tx) => {
+      const [node, late] = [must(tx.get('node', 'n0'), 'it exists'), must(tx.get('task', 's0.5'), 'it exists')]
+      const labels = { ...node.spec.labels, 'skep.reboot': 'active@2026-01-31T04:00:00Z' }
+      tx.update('node', { ...node, spec: { ...node.spec, labels, availability: 'pause' } })
+      tx.update('task', { ...late, status: { ...late.status, state: TaskState.starting } })
+    })
+    const made: string[] = []
+    await makeMoves(store, (serviceId, toId) => made.push(`${serviceId} ${toId}`))
+    assert.deepEqual(made, ['s0 n2', 's0 n2'])
+    assert.deepEqual(
+      store
+        .view()
+        .tasksByNode('n0')
+        .map(({ id }) => id),
+      ['s2.1'],
+    )
+  })
+
   it('ends, leaves nothing to do, and breaks no limit of the scheduler', async () => {
     const limited = fc.record({
       on,

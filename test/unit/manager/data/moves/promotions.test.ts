@@ -261,6 +261,18 @@ describe('the automatic promotion of a standby copy', () => {
     assertTakenOver()
   })
 
+  it('waits a quarter of an hour for a host that reboots', async () => {
+    await standby.deploy(stopping('auto'))
+    await swarm.manager.store.update((tx) => {
+      const node = must(tx.get('node', 'n1'), 'it exists')
+      const labels = { 'skep.reboot': 'active@2026-01-31T04:00:00Z' }
+      tx.update('node', { ...node, spec: { ...node.spec, labels, availability: 'pause' } })
+    })
+    await lose('n1')
+    await standby.pass(14 * 60_000)
+    await assertPromotedAfterAMinute()
+  })
+
   it('does not undo a restore', async () => {
     await standby.deploy(stopping('auto'))
     standby.stalled.add('receive')

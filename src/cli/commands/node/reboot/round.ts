@@ -1,0 +1,147 @@
+import { withTimeout, type Timer } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import type { Node } from '#model/engine-api/swarm.js'
+import { rebootGraceMs } from '#model/reboot.js'
+import type { Context } from '../../../context.js'
+import { errorText } from '../../../errors.js'
+import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
+import { ensureUnlocked, keepsQuorumWithout, report, waitUntilClear, type Round } from '../../../hosts/one-at-a-time.js'
+import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks } from './evacuate.js'
+import { beginTurn, cancelTurn, hasTurn, markOf, setSilences } from './marks.js'
+
+const answerTimeoutMs = 30_000
+/** The leader needs a moment to see that a problem has ended, and would send it if its silence ended at once. */
+const silenceAfterFailureMs = 30_000
+
+export interface HostToReboot extends NodeHost {
+  /** Whether an interrupted run has rebooted it, so that it only has to return to the swarm. */
+  hasRebooted: boolean
+  /** Whether this command runs on it. */
+  isOwn: boolean
+}
+
+export interface RebootOptions {
+  timeoutMs: number
+  movesVolumes: boolean
+  unlockKey: string | undefined
+}
+
+/** With one or two managers, no waiting can keep the quorum. */
+export function listQuorumObstacles(nodes: readonly Node[], id: string): string[] {
+  const managers = nodes.filter((node) => node.ManagerStatus)
+  if (managers.length <= 2 || keepsQuorumWithout(nodes, id)) return []
+  const missing = managers.filter((node) => node.ManagerStatus?.Reachability !== 'reachable').map(nameOf)
+  return [`its reboot would end the quorum: first bring back or demote ${missing.join(', ')}`]
+}
+
+/** The steps for each host. All of them may be repeated. */
+export class RebootRound implements Round<HostToReboot> {
+  readonly timeoutMs: number
+  /** The nodes whose hosts may have begun to shut down. */
+  private readonly ordered = new Set<string>()
+  /** The targets of silences, by the node for which they were set. */
+  private readonly silenced = new Map<string, string[]>()
+
+  constructor(
+    private readonly context: Context,
+    private readonly options: RebootOptions,
+  ) {
+    this.timeoutMs = options.timeoutMs
+  }
+
+  async work(target: HostToReboot): Promise<void> {
+    const { context } = this
+    const isDue = async (): Promise<boolean> => markOf(await context.api.nodes.inspect(target.id)) !== undefined
+    if (target.hasRebooted) this.ordered.add(target.id)
+    else {
+      if (await isDue()) await this.prepare(target)
+      if (await isDue()) await this.orderReboot(target)
+      else report(context, target.name, 'skipped: it has rebooted meanwhile, or its reboot was cancelled')
+    }
+    await waitUntilClear(context, target.name, this.timeoutMs, async () => {
+      // This fails until the host is back, and only a locked manager needs it.
+      if (target.node.ManagerStatus) await ensureUnlocked(target, this.options.unlockKey).catch(() => undefined)
+      return (await isDue()) ? ['it has not returned from its reboot'] : []
+    })
+  }
+
+  async advise({ id, name }: HostToReboot, remaining: readonly HostToReboot[]): Promise<string> {
+    const { api, clock } = this.context
+    const cleanUp = async (): Promise<string> => {
+      const targets = this.silenced.get(id) ?? []
+      if (targets.length > 0 && !this.ordered.has(id)) await api.nodes.change(id, cancelTurn)
+      await setSilences(api, targets, silenceAfterFailureMs)
+      const node = await api.nodes.inspect(id)
+      const state = hasTurn(node)
+        ? 'takes no tasks until it has rebooted'
+        : `has the availability ${node.Spec?.Availability}`
+      return `${name} ${state}${targets.length > 0 ? `, and its alerts resume in ${silenceAfterFailureMs / 1000} s` : ''}.`
+    }
+    const state = await withTimeout(clock, answerTimeoutMs, cleanUp(), () => unavailable('no answer')).catch(
+      () =>
+        `${name} may take no tasks until it has rebooted, and its alerts resume within ${rebootGraceMs / 60_000} minutes.`,
+    )
+    const untouched = remaining.length > 0 ? ` Still to reboot: ${remaining.map((one) => one.name).join(', ')}.` : ''
+    return `${state}${untouched}\nRun the same command again to continue. "skep doctor" says how to cancel instead.`
+  }
+
+  private async prepare(target: HostToReboot): Promise<void> {
+    const { context, timeoutMs } = this
+    const { api } = context
+    const { id, name, node } = target
+    // Another user may run this command too, and managers may fail while tasks move.
+    const listObstacles = async (): Promise<string[]> => {
+      const nodes = await api.nodes.list()
+      const others = nodes.filter((other) => other.ID !== id && hasTurn(other))
+      return [...others.map((other) => `${nameOf(other)} is being rebooted`), ...listQuorumObstacles(nodes, id)]
+    }
+    await waitUntilClear(context, name, timeoutMs, listObstacles)
+    const keepsQuorum = keepsQuorumWithout(await api.nodes.list(), id)
+    const targets = [`node/${node.Spec?.Name || name}`, ...(keepsQuorum ? [] : ['no-leader'])]
+    this.silenced.set(id, targets)
+    // The pause comes first, so that doctor shows whatever a killed command has left.
+    await api.nodes.change(id, (spec) => beginTurn(spec, 'pause'))
+    await setSilences(api, targets, rebootGraceMs)
+    using _renewal = this.renewSilences(targets)
+    report(context, name, 'takes no new tasks, and its alerts are silenced')
+    await moveReplicas(context, target, timeoutMs)
+    if (this.options.movesVolumes) await moveVolumes(context, target)
+    await waitUntilClear(context, name, timeoutMs, async () => [
+      ...(await listUnfinishedWork(context, target)),
+      ...(await listObstacles()),
+    ])
+    await reportRemainingTasks(context, target)
+    if (!keepsQuorum) report(context, name, 'the swarm has no quorum until it is back. Other hosts keep their tasks')
+    await setSilences(api, targets, rebootGraceMs)
+  }
+
+  private renewSilences(targets: readonly string[]): Disposable {
+    const { api, clock } = this.context
+    const schedule = (): Timer =>
+      clock.setTimer(rebootGraceMs / 3, () => {
+        timer = schedule()
+        // The silences outlast the next attempt.
+        setSilences(api, targets, rebootGraceMs).catch(() => undefined)
+      })
+    let timer = schedule()
+    return { [Symbol.dispose]: () => timer.cancel() }
+  }
+
+  private async orderReboot({ id, name, host, isOwn }: HostToReboot): Promise<void> {
+    const { context } = this
+    // Later, a failed login could not be told from a connection that the shutdown has closed.
+    await host.run('true')
+    context.signal.throwIfAborted()
+    const afterwards = this.options.unlockKey ? 'Run "skep swarm unlock" there afterwards' : 'It returns by itself'
+    report(context, name, isOwn ? `rebooting, which ends this command. ${afterwards}` : 'rebooting')
+    this.ordered.add(id)
+    // An exit code above 128 means that the shutdown has killed the program.
+    const running = host.run('said=$(reboot 2>&1) || [ $? -gt 128 ] || printf "reboot failed: %s" "$said"')
+    const output = await withTimeout(context.clock, answerTimeoutMs, running, () => unavailable('no answer')).catch(
+      (thrown: unknown) => report(context, name, `the connection has ended: ${errorText(thrown)}`),
+    )
+    if (!output?.includes('reboot failed')) return
+    this.ordered.delete(id)
+    throw unavailable(output)
+  }
+}

@@ -1,0 +1,125 @@
+import { hostname } from 'node:os'
+import { messageOf, unavailable } from '#base/errors.js'
+import { flag, UsageError } from '#base/flags.js'
+import type { Node } from '#model/engine-api/swarm.js'
+import { TaskMoveDecision } from '#model/rebalance.js'
+import { rebootGraceMs, rebootSince } from '#model/reboot.js'
+import { firstRelease, isAtLeast } from '#model/release.js'
+import { verb } from '../../../command.js'
+import type { Context } from '../../../context.js'
+import { Faults } from '../../../hosts/faults.js'
+import { nameOf, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
+import { oneAtATime, readUnlockKey, report, sortManagersFirst, waitUntilClear } from '../../../hosts/one-at-a-time.js'
+import { followMoves } from '../../swarm/rebalance.js'
+import { enqueue, findInterruptedRun, hasTurn, markOf, readTimeMs } from './marks.js'
+import { listQuorumObstacles, RebootRound, type HostToReboot } from './round.js'
+
+export const reboot = verb({
+  name: 'reboot',
+  summary: 'Reboot the hosts of nodes over ssh, one at a time',
+  details:
+    'Replicas start on other nodes first, and a task with a volume waits for its host. After a failure, the same command continues.',
+  usage: 'NODE [NODE...]',
+  maxArgs: Infinity,
+  flags: {
+    all: flag.bool('Reboot every node, and then rebalance the tasks', { short: 'a' }),
+    'move-volumes': flag.bool('Drain each node, so that tasks with volumes move instead of waiting'),
+    timeout: flag.duration('How long to wait for each host, and for its services', { default: rebootGraceMs * 1e6 }),
+  },
+  async run({ context, args, flags }) {
+    const hasNames = args.length > 0
+    if (flags.all === hasNames) throw new UsageError('name the nodes to reboot, or use --all instead')
+    if (flags.timeout <= 0) throw new UsageError('--timeout must be longer than 0')
+    if (context.globals.node !== undefined) throw new UsageError('leave out --node, and name the nodes after "reboot"')
+    const { api } = context
+    const timeoutMs = flags.timeout / 1e6
+    const { hosts, startedAtMs } = await planReboots(context, args, timeoutMs)
+    const options = { timeoutMs, movesVolumes: flags['move-volumes'], unlockKey: await readUnlockKey(api) }
+    for (const { id, hasRebooted } of hosts)
+      if (!hasRebooted) await api.nodes.change(id, (spec) => enqueue(spec, startedAtMs))
+    await runInterruptibly(context, (inner) => oneAtATime(inner, hosts, new RebootRound(inner, options)))
+    if (!flags.all) return 0
+    context.stdout.write('All hosts have rebooted.\n')
+    await api.rebalance.start()
+    return (await followMoves(context)).includes(TaskMoveDecision.failed) ? 1 : 0
+  },
+})
+
+/** Checks all hosts, and returns them in their order. Changes nothing. No `refs` means all nodes. */
+async function planReboots(
+  context: Context,
+  refs: readonly string[],
+  timeoutMs: number,
+): Promise<{ hosts: HostToReboot[]; startedAtMs: number }> {
+  const { api } = context
+  const faults = new Faults()
+  const atFirst = await api.nodes.list()
+  const named = await Promise.all(refs.map((ref) => faults.attempt(ref, () => api.nodes.inspect(ref))))
+  const isChosen = ({ ID }: Node): boolean => refs.length === 0 || named.some((node) => node?.ID === ID)
+  const interruptedAtMs = findInterruptedRun(atFirst.filter(isChosen), await readTimeMs(api))
+  const underWay = atFirst.filter(isChosen).filter(hasTurn)
+  for (const node of underWay) await waitForLogin(context, node, timeoutMs)
+
+  const nodes = await api.nodes.list()
+  for (const node of nodes) {
+    const [name, version] = [nameOf(node), node.Description?.Engine?.EngineVersion ?? firstRelease]
+    if ((isChosen(node) || node.ManagerStatus) && !isAtLeast(version, rebootSince))
+      faults.add(name, `it runs skep ${version}: first run "skep swarm upgrade"`)
+    if (!isChosen(node) && hasTurn(node)) faults.add(name, 'its reboot has not ended: wait for it, or name it too')
+    // A manager that has just rebooted may not count yet. Each host's turn checks the quorum again.
+    if (isChosen(node) && interruptedAtMs === undefined)
+      for (const fault of listQuorumObstacles(nodes, node.ID ?? '')) faults.add(name, fault)
+  }
+  const hosts: HostToReboot[] = []
+  for (const one of sortManagersFirst(await reachNodes(context, nodes.filter(isChosen), faults))) {
+    const bootMs = (await faults.attempt(one.name, () => readBootTimeMs(context, one))) ?? 0
+    hosts.push({ ...one, hasRebooted: bootMs > (interruptedAtMs ?? Infinity), isOwn: one.name === hostname() })
+  }
+  faults.throwIfAny()
+
+  const startedAtMs = interruptedAtMs ?? (await readTimeMs(api))
+  for (const { name } of hosts.filter(({ hasRebooted }) => hasRebooted))
+    report(context, name, `has rebooted since the interrupted run began at ${new Date(startedAtMs).toISOString()}`)
+  const wasUnderWay = ({ id }: NodeHost): boolean => underWay.some(({ ID }) => ID === id)
+  const rank = (one: HostToReboot): number => (wasUnderWay(one) ? -1 : Number(one.isOwn))
+  const due = hosts.filter((one) => !one.hasRebooted || wasUnderWay(one) || markOf(one.node))
+  return { hosts: due.sort((a, b) => rank(a) - rank(b)), startedAtMs }
+}
+
+/** An interrupted run may have left the host in the middle of its reboot. */
+function waitForLogin(context: Context, node: Node, timeoutMs: number): Promise<void> {
+  return waitUntilClear(context, nameOf(node), timeoutMs, async () => {
+    const faults = new Faults()
+    await reachNodes(context, [node], faults)
+    try {
+      faults.throwIfAny('it may still be rebooting, or need "skep swarm unlock":')
+    } catch (thrown) {
+      // Hosts ban an address after a few refused logins. The checks that follow report these faults.
+      if (!/refuses the login|cannot become root/.test(messageOf(thrown))) throw thrown
+    }
+    return []
+  })
+}
+
+/** When the host has booted, by the manager's clock. Throws also if it has no program to reboot it. */
+async function readBootTimeMs({ api }: Context, { host }: NodeHost): Promise<number> {
+  const nowMs = await readTimeMs(api)
+  const uptime = await host.run('if command -v reboot >/dev/null; then cat /proc/uptime; fi')
+  if (uptime === '') throw unavailable('root has no program "reboot" in its PATH there: install it')
+  return nowMs - Number.parseFloat(uptime) * 1000
+}
+
+/** The first Ctrl-C only aborts the signal of `work`, so that it can put a paused node back. The second ends the command. */
+async function runInterruptibly(context: Context, work: (context: Context) => Promise<void>): Promise<void> {
+  const interrupted = new AbortController()
+  const signals = context.takeSignals((signal) => {
+    if (!['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'].includes(signal)) return
+    signals[Symbol.dispose]()
+    interrupted.abort(unavailable('interrupted'))
+  })
+  try {
+    await work({ ...context, signal: interrupted.signal })
+  } finally {
+    if (!interrupted.signal.aborted) signals[Symbol.dispose]()
+  }
+}
