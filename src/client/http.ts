@@ -250,11 +250,14 @@ function sendWhenAsked(request: ClientRequest, stream: Readable): void {
   const decide = (send: boolean): void => {
     if (decided) return
     decided = true
-    request.setTimeout(0)
     if (send) stream.pipe(request)
   }
   request.once('continue', () => decide(true))
-  request.setTimeout(askedWithinMs, () => decide(true))
+  // `request.setTimeout` needs a real socket, which a connection over SSH is not.
+  request.once('socket', () => {
+    const timer = setTimeout(() => decide(true), askedWithinMs)
+    request.once('close', () => clearTimeout(timer))
+  })
   request.once('response', (response) => {
     decide(false)
     // Node.js would keep the connection open for the rest of the request.
