@@ -1,6 +1,7 @@
 // Makes packages with a Node.js of their own: skep_<version>_<arch>.deb and skep-<version>-linux-<arch>.tar.gz.
 //   npm run package                  for amd64 and arm64, into dist/packages
 //   npm run package -- amd64         for one of them
+//   npm run package -- --deb amd64   without the archive
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
@@ -40,7 +41,8 @@ const libraries = ['libc6 (>= 2.28)', 'libstdc++6 (>= 5)', 'libgcc-s1 | libgcc1'
 const cgroup = `skep-${createHash('sha256').update('/run/skep').digest('hex').slice(0, 8)}`
 
 process.umask(0o022)
-const wanted = process.argv.slice(2)
+const isDebOnly = process.argv.includes('--deb')
+const wanted = process.argv.slice(2).filter((word) => word !== '--deb')
 for (const arch of wanted) {
   if (arch in cpus) continue
   console.error(`unknown architecture '${arch}' (known: ${Object.keys(cpus).join(', ')})`)
@@ -87,6 +89,7 @@ function foreignPackages(cpu) {
 /** The files of the package, as they are on the host. */
 function tree(arch) {
   const cpu = cpus[arch]
+  const runsHere = process.platform === 'linux' && cpu === process.arch
   const folder = join(work, `tree-${arch}`)
   rmSync(folder, { recursive: true, force: true })
   const at = (path) => {
@@ -96,11 +99,11 @@ function tree(arch) {
   }
   const program = downloadNode(work, nodeVersion, cpu)
   // The compiled code beside the program is for the Node.js that wrote it.
-  const builder = cpu === process.arch ? program : process.execPath
+  const builder = runsHere ? program : process.execPath
   run(builder, [join(root, 'scripts/build.mjs'), at(`${home}/.`)], {
     env: { ...process.env, SKEP_INTERPRETER: `${home}/node` },
   })
-  if (cpu !== process.arch) {
+  if (!runsHere) {
     rmSync(at(`${home}/skep.cache`), { force: true })
     rmSync(at(`${home}/node_modules`), { recursive: true })
     renameSync(foreignPackages(cpu), at(`${home}/node_modules`))
@@ -108,8 +111,7 @@ function tree(arch) {
   // Programs get it from the npm package.
   rmSync(at(`${home}/client.mjs`))
   prune(at(`${home}/node_modules`))
-  if (cpu === process.arch)
-    run(program, ['-e', native.map((name) => `require('${name}')`).join()], { cwd: at(`${home}/.`) })
+  if (runsHere) run(program, ['-e', native.map((name) => `require('${name}')`).join()], { cwd: at(`${home}/.`) })
   cpSync(program, at(`${home}/node`))
   chmodSync(at(`${home}/node`), 0o755)
   symlinkSync(`..${home.slice(4)}/skep`, at('/usr/bin/skep'))
@@ -194,7 +196,9 @@ function deb(arch, folder) {
   }
   for (const [name, body] of Object.entries(scripts)) writeFileSync(join(control, name), script(body), { mode: 0o755 })
   const path = join(out, `skep_${version}_${arch}.deb`)
-  run('dpkg-deb', ['--root-owner-group', `-Z${compression}`, '--build', folder, path])
+  // An interrupted run must leave no package that a later command would take.
+  run('dpkg-deb', ['--root-owner-group', `-Z${compression}`, '--build', folder, `${path}.partial`])
+  renameSync(`${path}.partial`, path)
   rmSync(control, { recursive: true })
   return path
 }
@@ -218,6 +222,6 @@ mkdirSync(out, { recursive: true })
 for (const arch of wanted.length > 0 ? wanted : Object.keys(cpus)) {
   console.log(`packing for ${arch}: about a minute`)
   const folder = tree(arch)
-  for (const path of [deb(arch, folder), archive(arch, folder)])
+  for (const path of [deb(arch, folder), ...(isDebOnly ? [] : [archive(arch, folder)])])
     console.log(`${path} (${(statSync(path).size / 1e6).toFixed(1)} MB)`)
 }

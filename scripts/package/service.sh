@@ -133,7 +133,7 @@ remove_subvolumes() {
 # Removes the data too: containers, images, volumes, settings, and the node's identity.
 purge_host() {
   clean_kernel
-  rm -rf /etc/skep
+  rm -rf /etc/skep /var/cache/skep
   remove_subvolumes /var/lib/skep
   # A volume may still be mounted there, with files of another host.
   rm -rf --one-file-system /var/lib/skep || mountpoint -q /var/lib/skep

@@ -2,6 +2,7 @@ import { isIP } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { invalid } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
+import { innerInterfaces } from '#model/inner-interfaces.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
@@ -14,10 +15,6 @@ export interface OutsideHost {
   interfaces: Interfaces
   network: OutsideNetwork
 }
-
-/** Bridges of containers and virtual machines, also of other programs, and their veth pairs: no other host is there. */
-const innerInterfaces =
-  /^(?:skep\d+|docker0$|docker_gwbridge$|br-[0-9a-f]{12}|(?:cni-)?podman\d+|(?:vir|lxc|lxd)br\d+|veth|skv|sk-)/
 
 /** Parses `address[:port]`. The address may be the name of an interface, or an IPv6 address in brackets. */
 export function splitAddress(text: string, defaultPort: number): { host: string; port: number } {

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { printLogs } from '../e2e/support.js'
 import { repositoryRoot } from '../lab/lab-paths.js'
+import { backupToolOrSkip } from '../support/backup-tools.js'
 import { PageLab } from '../support/page-lab.js'
 import { startWithPublicImages } from '../support/public-images.js'
 
@@ -22,5 +23,8 @@ describe('the manual, followed on three fresh hosts', function () {
 
   it('prints what the tutorial shows', () => pages.follow('docs/tutorial.md', example('guestbook')))
 
-  it("runs the README's first service and its example for HTTPS", () => pages.follow('README.md', example('https')))
+  it("runs the README's first swarm from a laptop", async function () {
+    using _ssh = await pages.serveSsh(backupToolOrSkip(this, 'sshd'))
+    await pages.follow('README.md', example('https'))
+  })
 })

@@ -8,7 +8,7 @@ export interface PageBlock {
 
 /** A command of a page, and the output that the page shows for it. */
 export interface PageCommand {
-  /** The number in the prompt: 2 for `host2#`. */
+  /** The number in the prompt: 2 for `host2#`. It is 0 for `laptop$`, which reaches the hosts over ssh. */
   host: number
   command: string
   output: string
@@ -39,12 +39,12 @@ export function readSteps(markdown: string): (PageCommand | PageFile)[] {
   const uncommented = markdown.replaceAll(/^<!-- (host\d# .*) -->$/gm, '```console\n$1\n…\n```')
   return readBlocks(uncommented).flatMap(({ language, title, text }): (PageCommand | PageFile)[] => {
     if (title !== undefined) return [{ path: title, content: text }]
-    return language === 'console' ? text.split(/^(?=host\d# )/m).map(readCommand) : []
+    return language === 'console' ? text.split(/^(?=host\d# |laptop\$ )/m).map(readCommand) : []
   })
 }
 
 function readCommand(text: string): PageCommand {
-  const [, host, command, output] = /^host(\d)# (.*?)(?<!\\)\n(.*)$/s.exec(text) ?? []
+  const [, host = 0, command, output] = /^(?:host(\d)#|laptop\$) (.*?)(?<!\\)\n(.*)$/s.exec(text) ?? []
   if (command === undefined || output === undefined) throw new Error(`a console block needs a prompt: ${text}`)
   return { host: Number(host), command, output }
 }

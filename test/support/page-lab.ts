@@ -2,8 +2,9 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Lab } from '../lab/lab.js'
-import { builtDaemon } from '../lab/lab-host.js'
+import { builtDaemon, type Outcome } from '../lab/lab-host.js'
 import { repositoryRoot } from '../lab/lab-paths.js'
+import { skepScript, SshHosts } from '../lab/ssh-hosts.js'
 import { matchesPage, readSteps, withoutProgressBars, type PageCommand, type PageFile } from './console-page.js'
 import { eventually } from './eventually.js'
 import { runInPageShell, timedOutCode } from './page-shell.js'
@@ -38,6 +39,7 @@ export class PageLab {
   /** The token and address of the last join command that was printed. A reader pastes these. */
   private joinArguments = ''
   private readonly root: string
+  private ssh: SshHosts | undefined
 
   private constructor(readonly lab: Lab) {
     this.root = join(lab.folder, 'root')
@@ -48,6 +50,15 @@ export class PageLab {
   /** The caller starts the daemons, and closes the lab. */
   static async create(): Promise<PageLab> {
     return new PageLab(await Lab.create({ hosts: 3, daemon: ['sh', '-c', renameHost, 'sh', ...builtDaemon] }))
+  }
+
+  /** Lets the commands after `laptop$` log in to the hosts, which have skep already. */
+  async serveSsh(sshd: string): Promise<Disposable> {
+    // The page's shell cannot write to /tmp, where skep would put the socket.
+    this.ssh = await SshHosts.create(this.lab, sshd, `ControlPath ${this.root}/login-%h`)
+    for (const host of this.lab.hosts) this.ssh.write(host, { 'usr/bin/skep': skepScript })
+    writeFileSync(join(this.root, 'hosts'), this.lab.hosts.map(({ ipv4, n }) => `${ipv4} host${n}\n`).join(''))
+    return this.ssh
   }
 
   /**
@@ -70,7 +81,7 @@ export class PageLab {
       const { code, printed, isAsShown } = await this.runUntilSettled(step, directory, timeoutMs)
       if (isAsShown) continue
       mismatches.push(
-        `host${step.host}# ${step.command}\n${printed}---- It ended with ${code}. The page shows:\n${step.output}`,
+        `${step.host === 0 ? 'laptop$' : `host${step.host}#`} ${step.command}\n${printed}---- It ended with ${code}. The page shows:\n${step.output}`,
       )
       if (code === timedOutCode) break
     }
@@ -94,10 +105,18 @@ export class PageLab {
 
   private async run({ host, command, output }: PageCommand, directory: string): Promise<CommandResult> {
     const typed = this.withLabPaths(command).replace(/SWMTKN-\S+ \S+/, this.joinArguments)
-    const { code, stdout } = await runInPageShell(this.lab.host(host), directory, typed)
+    const { code, stdout } = await (host === 0
+      ? this.runOnLaptop(directory, typed)
+      : runInPageShell(this.lab.host(host), directory, typed))
     this.joinArguments = /SWMTKN-\S+ \S+/.exec(stdout)?.[0] ?? this.joinArguments
     const printed = withoutProgressBars(stdout).replaceAll(this.root, '')
     return { code, printed, isAsShown: code === 0 && matchesPage(printed, output) }
+  }
+
+  private runOnLaptop(directory: string, typed: string): Promise<Outcome> {
+    assert.ok(this.ssh, 'a page with a laptop needs serveSsh')
+    const env = { ...this.ssh.env, SKEP_HOST: '', DOCKER_HOST: '' }
+    return runInPageShell(this.lab.outside, directory, `mount --bind ${this.root}/hosts /etc/hosts && ${typed}`, env)
   }
 
   private withLabPaths(text: string): string {

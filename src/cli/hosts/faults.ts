@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
+import { escapeInLines } from '../terminal-text.js'
 
 /** Collects what speaks against a command, so that its user learns all of it at once. */
 export class Faults {
@@ -22,7 +23,15 @@ export class Faults {
 
   /** Throws `invalid` with all faults, if there is one. */
   throwIfAny(heading = 'Nothing was changed. Correct this, and run the command again:'): void {
-    if (this.lines.size > 0) throw invalid([heading, ...[...this.lines].sort()].join('\n'))
+    if (this.lines.size > 0) throw invalid(this.describe(heading))
+  }
+
+  warnIfAny({ stderr }: Context, heading: string): void {
+    if (this.lines.size > 0) stderr.write(escapeInLines(`WARNING: ${this.describe(heading)}\n`))
+  }
+
+  private describe(heading: string): string {
+    return [heading, ...[...this.lines].sort()].join('\n')
   }
 }
 
@@ -36,4 +45,9 @@ export async function logInToEach<T, R>(
   if (stdin.isTTY) for (const item of items) results.push(await logIn(item))
   else results.push(...(await Promise.all(items.map(logIn))))
   return results.filter((result) => result !== undefined)
+}
+
+/** Prints what is wrong with a host, but does not stop the command. */
+export function warn({ stderr }: Context, subject: string, text: string): void {
+  stderr.write(escapeInLines(`WARNING: ${subject}: ${text}\n`))
 }

@@ -15,7 +15,7 @@ export class RemoteHost {
   readonly address: SshHost
   /** The address as `ssh://[user@]host[:port]`. */
   readonly url: string
-  /** The host's own daemon. Each request has its own connection, so the daemon may restart between two. */
+  /** The host's own daemon, which may restart between two requests. */
   readonly api: EngineApi
   private readonly dial: SharedSshDialer
 
@@ -28,7 +28,7 @@ export class RemoteHost {
     this.dial = createSharedSshDialer({ clock, environment })
     const socket = address.path === undefined ? [] : ['--host', `unix://${address.path}`]
     const dialSsh = (): Promise<Duplex> => this.start(['skep', ...socket, 'system', 'dial-stdio'])
-    this.api = new EngineApi(new Client({ host: this.url, dialSsh }))
+    this.api = new EngineApi(new Client({ host: this.url, dialSsh, reusesSessions: true }))
   }
 
   /** Starts a program as root, and returns its standard input and output. Each word stays one argument. */

@@ -10,6 +10,7 @@ import { labelsOf } from '../../options/key-value.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { usageVerb } from '../../usage/usage-verb.js'
 import { availabilityOf } from '../swarm/noun.js'
+import { add } from './add.js'
 import {
   followDrain,
   listEndedMoves,
@@ -170,6 +171,7 @@ export const node = noun('node', 'Manage Swarm nodes', [
     'promoted to a manager in the swarm.',
   ),
   roleVerb('demote', 'worker', 'Demote one or more nodes from manager in the swarm', 'demoted in the swarm.'),
+  add,
   ps,
   reboot,
   rm,

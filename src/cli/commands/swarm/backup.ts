@@ -24,28 +24,33 @@ export const backup = verb({
   minArgs: 1,
   flags: passphraseFlags,
   async run({ context, args: [path = ''], flags }) {
-    const { api, stdout, stderr, signal } = context
     if (path === '-' || path === '') throw invalid('name a file: the backup is read back after it was written')
     refuseIrregular(path, 'cannot write the backup')
     const target = followLink(path)
     const passphrase = await readPassphrase(context, flags['passphrase-file'], 'twice')
-    const summary = await writeVerifiedFile(
-      target,
-      () => api.swarmBackups.backUp(passphrase),
-      async (written) => {
-        const made = await api.swarmBackups.verify(written, passphrase)
-        await checkReplaceable(context, path, passphrase, made)
-        return made
-      },
-      signal,
-    ).catch((thrown: unknown) => {
-      const isOfDisk = errnoOf(thrown) !== undefined && errnoOf(thrown) !== 'ECONNRESET'
-      throw isOfDisk ? invalid(`cannot write the backup to ${path}: ${messageOf(thrown)}`, thrown) : thrown
-    })
-    stdout.write(`Backed up swarm ${summary.ClusterID} to ${path}: ${listContents(summary)}.\n`)
-    if (!summary.Confirmed) stderr.write(`WARNING: ${unconfirmed}\n`)
+    await writeBackup(context, path, passphrase, target)
   },
 })
+
+/** Writes and verifies a backup, and says what it has. `target` is where a link at `path` leads. */
+export async function writeBackup(context: Context, path: string, passphrase: string, target = path): Promise<void> {
+  const { api, stdout, stderr, signal } = context
+  const summary = await writeVerifiedFile(
+    target,
+    () => api.swarmBackups.backUp(passphrase),
+    async (written) => {
+      const made = await api.swarmBackups.verify(written, passphrase)
+      await checkReplaceable(context, path, passphrase, made)
+      return made
+    },
+    signal,
+  ).catch((thrown: unknown) => {
+    const isOfDisk = errnoOf(thrown) !== undefined && errnoOf(thrown) !== 'ECONNRESET'
+    throw isOfDisk ? invalid(`cannot write the backup to ${path}: ${messageOf(thrown)}`, thrown) : thrown
+  })
+  stdout.write(`Backed up swarm ${summary.ClusterID} to ${path}: ${listContents(summary)}.\n`)
+  if (!summary.Confirmed) stderr.write(`WARNING: ${unconfirmed}\n`)
+}
 
 const unconfirmed = 'the manager that wrote the backup reached no majority, so it may lack the last changes.'
 
@@ -103,7 +108,11 @@ function listContents({ Services, Networks, Secrets, Configs, Nodes }: SwarmBack
     .join(', ')
 }
 
-async function readPassphrase(context: Context, path: string | undefined, asks: 'once' | 'twice'): Promise<string> {
+export async function readPassphrase(
+  context: Context,
+  path: string | undefined,
+  asks: 'once' | 'twice',
+): Promise<string> {
   if (path !== undefined && path !== '-') return readPassphraseFile(path)
   if (!context.stdin.isTTY) {
     const text = await secretFrom(context, 'passphrase')

@@ -1,13 +1,16 @@
 import { invalid } from '#base/errors.js'
-import type { SwarmSpec } from '#model/engine-api/swarm.js'
+import type { SwarmInitRequest, SwarmSpec } from '#model/engine-api/swarm.js'
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
+import { packageFlags } from '../../hosts/packages.js'
 import { backup, passphraseFlags, restoreSwarm } from './backup.js'
 import { ca } from './ca.js'
 import { portsNotice } from './ports.js'
 import { rebalance } from './rebalance.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
+import { initOnHost } from './init-host.js'
+import { upgrade } from './upgrade.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
@@ -30,6 +33,10 @@ const flagsOfNewSwarms = [
 const init = verb({
   name: 'init',
   summary: 'Initialize a swarm',
+  details:
+    'With an ssh address, it checks that host, installs skep there, and makes the new swarm the current context. The user must be root, or have sudo without a password. After a failure, run the same command again.',
+  usage: '[ssh://[USER@]HOST[:PORT]]',
+  maxArgs: 1,
   flags: {
     ...swarmSpecFlags,
     'advertise-addr': flag.string('Advertised address (format: "<ip|interface>[:port]")'),
@@ -46,14 +53,19 @@ const init = verb({
     }),
     'force-new-cluster': flag.bool('Force create a new cluster from current state'),
     from: flag.string('Make the swarm of a file of "skep swarm backup" again', { valueName: 'file' }),
+    ...packageFlags,
     ...passphraseFlags,
     'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', {
       default: '0.0.0.0:2377',
       valueName: 'node-addr',
     }),
   },
-  async run({ context, flags, given }) {
-    const { api, stdout } = context
+  async run({ context, args: [url], flags, given }) {
+    if (url === undefined && given.has('package')) throw invalid('--package needs a host: add ssh://HOST')
+    const recovery = ['from', 'force-new-cluster'].find((name) => given.has(name))
+    if (url !== undefined && recovery !== undefined)
+      throw invalid(`--${recovery} is for a host that has skep: run "skep -H ${url} swarm init --${recovery} ..."`)
+    const { stdout } = context
     if (flags.from !== undefined) {
       const other = flagsOfNewSwarms.find((name) => given.has(name))
       if (other !== undefined)
@@ -69,7 +81,7 @@ const init = verb({
       const spec: SwarmSpec = {}
       applySwarmFlags(spec, flags, given)
       warnOfCronjobZone(context, flags['cronjob-zone'])
-      const nodeId = await api.swarm.init({
+      const request: SwarmInitRequest = {
         ListenAddr: flags['listen-addr'],
         AdvertiseAddr: flags['advertise-addr'] ?? '',
         DataPathAddr: flags['data-path-addr'] ?? '',
@@ -80,9 +92,12 @@ const init = verb({
         Availability: availabilityOf(flags.availability),
         AutoLockManagers: flags.autolock,
         Spec: spec,
-      })
+      }
+      if (url !== undefined) return initOnHost(context, url, request, flags.package)
+      const nodeId = await context.api.swarm.init(request)
       stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`)
     }
+    const { api } = context
     const [swarm, info] = await Promise.all([api.swarm.inspect(), api.system.info()])
     const address = info.Swarm?.RemoteManagers?.[0]?.Addr ?? ''
     stdout.write(
@@ -136,4 +151,5 @@ export const swarm = noun('swarm', 'Manage Swarm', [
   backup,
   rebalance,
   resume,
+  upgrade,
 ])

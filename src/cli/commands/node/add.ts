@@ -1,0 +1,184 @@
+import { isIP } from 'node:net'
+import { invalid } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { defaults } from '#model/defaults.js'
+import type { Node } from '#model/engine-api/swarm.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { Faults, warn } from '../../hosts/faults.js'
+import { readFacts } from '../../hosts/host-facts.js'
+import {
+  ensureInstalled,
+  examineNewHosts,
+  finishNode,
+  isInSwarm,
+  resolveAddress,
+  splitPort,
+  type NewHost,
+} from '../../hosts/new-hosts.js'
+import { nameOf, reachNodes } from '../../hosts/node-hosts.js'
+import { report } from '../../hosts/one-at-a-time.js'
+import { packageFlags } from '../../hosts/packages.js'
+import { checkPorts, listTakenPorts, predictPorts, readPorts, type Peer } from '../../hosts/ports.js'
+import { portsNotice } from '../swarm/ports.js'
+
+/** The swarm that the hosts join, and how. */
+interface Destination {
+  role: 'worker' | 'manager'
+  token: string
+  nodes: readonly Node[]
+  /** The addresses of the reachable managers, with their ports. */
+  managers: string[]
+  dataPathPort: number
+  isBesideDocker: boolean
+}
+
+export const add = verb({
+  name: 'add',
+  summary: 'Install skep on hosts over ssh, and join them to the swarm',
+  details:
+    'Checks all hosts, and the ports between them and the nodes, before it changes anything. The user must be root, or have sudo without a password. After a failure, run the same command again.',
+  usage: 'ssh://[USER@]HOST[:PORT]...',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: {
+    'advertise-addr': flag.string('Address or interface for other nodes (default: the one that leads to the managers)'),
+    ...packageFlags,
+    role: flag.string('Role of the nodes ("worker", "manager")', { default: 'worker' }),
+  },
+  async run({ context, args, flags }) {
+    const swarm = await readDestination(context, flags.role.toLowerCase())
+    const faults = new Faults()
+    const { hosts, packages } = await examineNewHosts(context, args, flags.package, faults)
+    const peers = await checkHosts(context, hosts, swarm, flags['advertise-addr'], faults)
+    faults.throwIfAny()
+    await packages.make(
+      context,
+      hosts.filter(({ needsPackage }) => needsPackage),
+    )
+    const notices = new Set<string>()
+    const addHost = async (target: NewHost): Promise<void> => {
+      const { name, host, facts } = target
+      await ensureInstalled(context, target, packages)
+      if (!isInSwarm(facts)) {
+        report(context, name, 'joining')
+        const ip = peers.get(target)?.ip ?? ''
+        // The token travels in the body of a request, inside the ssh session.
+        await host.api.swarm.join({
+          ListenAddr: isIP(ip) === 6 ? '[::]' : '0.0.0.0',
+          AdvertiseAddr: ip,
+          RemoteAddrs: swarm.managers,
+          JoinToken: swarm.token,
+        })
+      }
+      await finishNode(context, context.api, target)
+      notices.add(portsNotice(await host.api.system.info()))
+    }
+    await Promise.all(hosts.map((target) => faults.attempt(target.name, () => addHost(target))))
+    context.stdout.write([...notices].join(''))
+    faults.throwIfAny('Not all hosts were added. Correct this, and run the command again:')
+  },
+})
+
+async function readDestination({ api }: Context, role: string): Promise<Destination> {
+  if (role !== 'worker' && role !== 'manager') throw invalid(`invalid role "${role}": use worker or manager`)
+  const { JoinTokens: tokens, DataPathPort: port } = await api.swarm.inspect()
+  const token = role === 'worker' ? tokens?.Worker : tokens?.Manager
+  if (!token) throw invalid('only an admin can add nodes')
+  const nodes = await api.nodes.list()
+  return {
+    role,
+    token,
+    nodes,
+    managers: nodes.flatMap(({ ManagerStatus: status }) => (status?.Reachability === 'reachable' && status.Addr) || []),
+    dataPathPort: port || defaults.dataPathPort,
+    isBesideDocker: (await api.system.info()).Swarm?.Skep?.Ports !== undefined,
+  }
+}
+
+/** Adds what keeps the hosts from working in the swarm. Returns their addresses and ports there. */
+async function checkHosts(
+  context: Context,
+  hosts: readonly NewHost[],
+  swarm: Destination,
+  advertised: string | undefined,
+  faults: Faults,
+): Promise<Map<NewHost, Peer>> {
+  const ids = new Set(hosts.map(({ facts }) => facts.info?.Swarm?.NodeID))
+  const others = await reachOthers(
+    context,
+    swarm.nodes.filter(({ ID }) => !ids.has(ID)),
+    swarm,
+  )
+  const found = await Promise.all(
+    hosts.map((target) => faults.attempt(target.name, () => checkHost(target, swarm, advertised, faults))),
+  )
+  const peers = new Map<NewHost, Peer>()
+  for (const [index, target] of hosts.entries()) {
+    const peer = found[index]
+    const twin = [...others, ...peers.values()].find(({ ip }) => ip === peer?.ip)
+    if (twin) faults.add(target.name, `its address ${twin.ip} is also that of ${twin.name}: each node needs its own`)
+    else if (peer) peers.set(target, peer)
+  }
+  await checkPorts(context, [...peers.values()], others, faults)
+  return peers
+}
+
+async function checkHost(
+  target: NewHost,
+  swarm: Destination,
+  advertised: string | undefined,
+  faults: Faults,
+): Promise<Peer> {
+  const { name, host, facts } = target
+  const { NodeID: id, NodeAddr: ip = '', LocalNodeState: state } = facts.info?.Swarm ?? {}
+  const common = { name, host, isManager: swarm.role === 'manager' }
+  if (!facts.programs.has('perl')) throw invalid('the check of the ports needs perl: install it')
+  if (state === 'locked') throw invalid(`it manages a locked swarm: run "skep -H ${host.url} swarm unlock"`)
+  if (isInSwarm(facts)) {
+    const node = swarm.nodes.find(({ ID }) => ID === id)
+    if (!node)
+      throw invalid('it is a node of another swarm, or was removed from this one: run "skep swarm leave" there')
+    if (node.Spec?.Role !== swarm.role)
+      throw invalid(
+        `it is a ${node.Spec?.Role} of this swarm: change that with "skep node ${common.isManager ? 'promote' : 'demote'} ${nameOf(node)}"`,
+      )
+    return { ...common, ip, ports: readPorts(facts, swarm.dataPathPort, managerAddressOf(node).port) }
+  }
+  const ports = predictPorts(facts, swarm.dataPathPort, swarm.isBesideDocker)
+  for (const fault of listTakenPorts(facts, ports)) faults.add(name, fault)
+  if (advertised !== undefined) return { ...common, ports, ip: resolveAddress(facts, advertised) }
+  const manager = splitPort(swarm.managers[0] ?? '').host
+  const source = / src (\S+)/.exec(await host.run('ip -o route get "$1" || true', [manager]))?.[1] ?? ''
+  if (isIP(source) === 0) throw invalid(`it has no route to the manager at ${manager}: connect it to that network`)
+  return { ...common, ports, ip: source }
+}
+
+const managerAddressOf = (node: Node): ReturnType<typeof splitPort> => splitPort(node.ManagerStatus?.Addr ?? '')
+
+/** The present nodes. One that is down or has no login must not keep its replacement out, so that is only a warning. */
+async function reachOthers(context: Context, nodes: readonly Node[], { dataPathPort }: Destination): Promise<Peer[]> {
+  const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
+  for (const node of nodes)
+    if (!ready.includes(node)) warn(context, nameOf(node), 'it is down, so its ports are not checked')
+  const unchecked = new Faults()
+  const reached = await reachNodes(context, ready, unchecked)
+  const peers = await Promise.all(
+    ready.map(async (node): Promise<Peer> => {
+      const name = nameOf(node)
+      const host = reached.find(({ id }) => id === node.ID)?.host
+      const facts = host && (await unchecked.attempt(name, () => readFacts(host)))
+      if (facts && !facts.programs.has('perl')) unchecked.add(name, 'it has no perl')
+      const manager = managerAddressOf(node)
+      return {
+        name,
+        host: facts?.programs.has('perl') ? host : undefined,
+        ip: manager.host || facts?.info?.Swarm?.NodeAddr || (node.Status?.Addr ?? ''),
+        ports: readPorts(facts, dataPathPort, manager.port),
+        isManager: node.ManagerStatus !== undefined,
+      }
+    }),
+  )
+  unchecked.warnIfAny(context, 'the ports of these nodes are not checked. Run "skep doctor" afterwards.')
+  return peers
+}

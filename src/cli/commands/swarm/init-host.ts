@@ -1,0 +1,138 @@
+import { contextNameOf } from '#client/config/contexts/endpoint.js'
+import { defaultContextName, type ContextStore } from '#client/config/contexts/store.js'
+import { defaults } from '#model/defaults.js'
+import type { SwarmInitRequest } from '#model/engine-api/swarm.js'
+import type { Context } from '../../context.js'
+import { createEngineApi } from '../../engine-api.js'
+import { errorText } from '../../errors.js'
+import { Faults, warn } from '../../hosts/faults.js'
+import {
+  ensureInstalled,
+  examineNewHosts,
+  finishNode,
+  isInSwarm,
+  resolveAddress,
+  splitPort,
+  type NewHost,
+} from '../../hosts/new-hosts.js'
+import { readUnlockKey, report } from '../../hosts/one-at-a-time.js'
+import { listTakenPorts } from '../../hosts/ports.js'
+import type { RemoteHost } from '../../hosts/remote-host.js'
+import { storeOf } from '../context/stored.js'
+import { portsNotice } from './ports.js'
+import { unlockKeyText } from './tokens.js'
+
+/** `swarm init ssh://HOST`: installs skep, creates the swarm, and makes it the current context. */
+export async function initOnHost(
+  context: Context,
+  url: string,
+  request: SwarmInitRequest,
+  packagePaths: readonly string[],
+): Promise<void> {
+  const faults = new Faults()
+  const store = storeOf(context)
+  await faults.attempt('cannot save a context', () => store.checkWritable())
+  const { hosts, packages } = await examineNewHosts(context, [url], packagePaths, faults)
+  for (const target of hosts) await checkFounder(target, request, store, faults)
+  faults.throwIfAny()
+  await packages.make(
+    context,
+    hosts.filter(({ needsPackage }) => needsPackage),
+  )
+  for (const target of hosts) {
+    await faults.attempt(target.name, async () => {
+      await ensureInstalled(context, target, packages)
+      await createSwarm(context, target, request, store)
+    })
+  }
+  faults.throwIfAny('The swarm is not ready. Correct this, and run the command again:')
+}
+
+async function checkFounder(
+  { name, host, facts }: NewHost,
+  request: SwarmInitRequest,
+  store: ContextStore,
+  faults: Faults,
+): Promise<void> {
+  if (isInSwarm(facts)) {
+    const leave = 'run "skep swarm leave" there'
+    if (facts.info?.Swarm?.LocalNodeState === 'locked')
+      faults.add(name, `it manages a locked swarm: run "skep -H ${host.url} swarm unlock"`)
+    else if (!facts.info?.Swarm?.ControlAvailable) faults.add(name, `it is a node of another swarm: ${leave}`)
+    else if (findContext(store, host) === undefined)
+      faults.add(
+        name,
+        `it manages another swarm: use that with "skep context create NAME --docker host=${host.url}", or ${leave}`,
+      )
+    return
+  }
+  const listen = splitPort(request.ListenAddr ?? '')
+  const listened = ['0.0.0.0', '::'].includes(listen.host) ? '' : listen.host
+  const dataPath = request.DataPathAddr
+  await faults.attempt(name, () => resolveAddress(facts, splitPort(request.AdvertiseAddr ?? '').host || listened))
+  if (dataPath) await faults.attempt(name, () => resolveAddress(facts, dataPath, '--data-path-addr'))
+  // Beside Docker, the daemon replaces the default ports with free ones. 0 stands for those.
+  const { port = defaults.remoteApiPort } = listen
+  const ports = facts.isInDockerSwarm
+    ? { Cluster: port === defaults.remoteApiPort ? 0 : port, DataPath: request.DataPathPort ?? 0 }
+    : { Cluster: port, DataPath: request.DataPathPort || defaults.dataPathPort }
+  for (const fault of listTakenPorts(facts, ports)) faults.add(name, fault)
+}
+
+async function createSwarm(
+  context: Context,
+  target: NewHost,
+  request: SwarmInitRequest,
+  store: ContextStore,
+): Promise<void> {
+  const { name, host, facts } = target
+  const { stdout, globals, environment } = context
+  // The context is saved first: it tells a repeated command that this swarm is the user's own.
+  const contextName = findContext(store, host) ?? saveContext(store, host)
+  if (isInSwarm(facts)) report(context, name, 'has its swarm already, whose settings stay as they are')
+  else {
+    report(context, name, 'creating the swarm')
+    await host.api.swarm.init(request)
+  }
+  const unlockKey = await readUnlockKey(host.api)
+  if (unlockKey !== undefined) stdout.write(unlockKeyText(unlockKey))
+  if (facts.sudoUser !== '') await admitUser(context, target)
+  await finishNode(context, host.api, target)
+  store.use(contextName)
+  stdout.write(portsNotice(await host.api.system.info()))
+  stdout.write(`The current context is now "${contextName}". Add hosts with "skep node add ssh://HOST".\n`)
+  if (contextNameOf({ ...globals, host: [], context: undefined }, environment) !== contextName)
+    warn(
+      context,
+      contextName,
+      'commands go elsewhere until you unset DOCKER_HOST, SKEP_HOST, SKEP_CONTEXT and SKEP_KEY',
+    )
+}
+
+/** A context logs in without sudo, so its user needs the group of the daemon's socket. */
+async function admitUser(context: Context, { name, host, facts }: NewHost): Promise<void> {
+  report(context, name, `adding ${facts.sudoUser} to the group docker`)
+  await host.run('usermod --append --groups docker -- "$1"', [facts.sudoUser])
+  try {
+    await createEngineApi({ host: host.url, tls: undefined }, undefined).system.ping()
+  } catch (thrown) {
+    warn(
+      context,
+      name,
+      `${errorText(thrown)}\nA shared login lacks the new group: end it with "ssh -O exit ${host.url}".`,
+    )
+  }
+}
+
+const findContext = (store: ContextStore, { url }: RemoteHost): string | undefined =>
+  store.list().find(({ host }) => host === url)?.name
+
+/** Names the context after the host, with a number if that name is taken or not allowed. */
+function saveContext(store: ContextStore, { url, address }: RemoteHost): string {
+  const base = address.hostname.replace(/[^\w.-]+/g, '-').replace(/^[_.-]+/, '') || 'swarm'
+  let name = base
+  for (let number = 2; name.length < 2 || name === defaultContextName || store.has(name); number++)
+    name = `${base}-${number}`
+  store.save({ name, description: '', host: url })
+  return name
+}

@@ -1,0 +1,106 @@
+import { kindOf } from '#base/errors.js'
+import type { SystemInfo } from '#model/engine-api/system.js'
+import { innerInterfaces } from '#model/inner-interfaces.js'
+import { errorText } from '../errors.js'
+import type { RemoteHost } from './remote-host.js'
+
+/** Where a host keeps the installed package, and the one before it as the way back. */
+export const packageCache = '/var/cache/skep'
+/** Room for the package, its unpacked files and the programs that it depends on. */
+const freeMibMin = 500
+export const architectures: readonly string[] = ['amd64', 'arm64']
+
+/** What a host is like. Reading it changes nothing there. */
+export interface HostFacts {
+  /** Such as `Debian GNU/Linux 13 (trixie)`. */
+  system: string
+  /** Debian's name of the CPU, or the kernel's on other systems. */
+  architecture: string
+  /** Which of apt-get, perl, ip, ss, systemd and skep it has. */
+  programs: ReadonlySet<string>
+  /** Such as `2.36`. */
+  glibc: string
+  freeMib: number
+  /** The user who logs in. Empty for root. */
+  sudoUser: string
+  /** dpkg's word for skep's package, such as `installed` or `half-configured`. Empty without the package. */
+  packageState: string
+  /** The paths in `packageCache`. */
+  keptPackages: readonly string[]
+  hasSwarmFiles: boolean
+  isInDockerSwarm: boolean
+  addresses: readonly { device: string; ip: string }[]
+  /** Such as `22/tcp`. */
+  boundPorts: ReadonlySet<string>
+  /** The daemon's answer. Undefined if there is none, and `silence` then says why. */
+  info: SystemInfo | undefined
+  silence: string
+}
+
+const script = `exec 2>/dev/null
+echo "system $(. /etc/os-release && echo "$PRETTY_NAME")"
+echo "architecture $(dpkg --print-architecture || uname -m)"
+for program in apt-get perl ip ss skep; do command -v $program >/dev/null && echo "program $program"; done
+[ -d /run/systemd/system ] && echo "program systemd"
+getconf GNU_LIBC_VERSION
+df -Pm /usr /var | awk 'NR > 1 { print "free", $4 }'
+echo "user $SUDO_USER"
+dpkg-query -W -f 'package \${db:Status-Status}\\n' skep
+for path in ${packageCache}/skep_*.deb; do [ -f "$path" ] && echo "kept $path"; done
+[ -e /var/lib/skep/swarm/state.json ] && echo "swarm skep"
+docker=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json)
+[ -e "\${docker:-/var/lib/docker}/swarm/docker-state.json" ] && echo "swarm docker"
+ip -o address show up scope global | awk '{ sub("/.*", "", $4); print "address", $2, $4 }'
+ss -Hlntu | awk '{ sub(".*:", "", $5); print "bound", $5 "/" $1 }'`
+
+/** Throws `unavailable` if the host cannot be reached as root. */
+export async function readFacts(host: RemoteHost): Promise<HostFacts> {
+  const facts = parseFacts(await host.run(script))
+  if (!facts.programs.has('skep')) return facts
+  try {
+    return { ...facts, info: await host.api.system.info() }
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'unavailable') throw thrown
+    return { ...facts, silence: errorText(thrown) }
+  }
+}
+
+export function parseFacts(output: string): HostFacts {
+  const lines = output.split('\n')
+  const all = (key: string): string[] =>
+    lines.flatMap((line) => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []))
+  const one = (key: string): string => all(key)[0] ?? ''
+  return {
+    system: one('system') || 'an unknown system',
+    architecture: one('architecture'),
+    programs: new Set(all('program')),
+    glibc: one('glibc'),
+    freeMib: Math.min(...all('free').map(Number)),
+    sudoUser: one('user'),
+    packageState: one('package').replace(/^(?:not-installed|config-files)$/, ''),
+    keptPackages: all('kept'),
+    hasSwarmFiles: all('swarm').includes('skep'),
+    isInDockerSwarm: all('swarm').includes('docker'),
+    addresses: all('address').flatMap((line) => {
+      const [device = '', ip = ''] = line.split(' ')
+      return innerInterfaces.test(device) ? [] : [{ device, ip }]
+    }),
+    boundPorts: new Set(all('bound')),
+    info: undefined,
+    silence: 'it is not installed',
+  }
+}
+
+/** Why the package cannot be installed on the host. */
+export function listInstallFaults({ system, architecture, programs, glibc, freeMib }: HostFacts): string[] {
+  const faults: string[] = []
+  const byHand = 'install skep by hand, as docs/install.md says'
+  if (!programs.has('apt-get')) faults.push(`it runs ${system}, and the package is for Debian and Ubuntu: ${byHand}`)
+  else if (Number(glibc.split('.')[1]) < 28)
+    faults.push(`${system} has glibc ${glibc}, and skep needs 2.28: upgrade it`)
+  if (![...architectures, 'x86_64', 'aarch64'].includes(architecture))
+    faults.push(`its CPU is ${architecture}: use a host with ${architectures.join(' or ')}`)
+  if (!programs.has('systemd')) faults.push(`it does not run systemd, which starts skepd: ${byHand}`)
+  if (freeMib < freeMibMin) faults.push(`/usr or /var has ${freeMib} MiB free: make room for ${freeMibMin} MiB`)
+  return faults
+}

@@ -1,0 +1,101 @@
+import { isIP } from 'node:net'
+import { invalid } from '#base/errors.js'
+import type { EngineApi } from '#client/engine.js'
+import { isAtLeast } from '#model/release.js'
+import type { Context } from '../context.js'
+import { logInToEach, warn, type Faults } from './faults.js'
+import { readFacts, type HostFacts } from './host-facts.js'
+import { installPackage, stagePackage } from './install.js'
+import { sshLabel } from './node-hosts.js'
+import { report, waitUntilClear } from './one-at-a-time.js'
+import { Packages, type ExaminedHost } from './packages.js'
+import { RemoteHost } from './remote-host.js'
+
+const readyTimeoutMs = 5 * 60_000
+
+/** A host that `swarm init` or `node add` was given. */
+export interface NewHost extends ExaminedHost {
+  needsPackage: boolean
+}
+
+export const isInSwarm = ({ info }: HostFacts): boolean => (info?.Swarm?.LocalNodeState ?? 'inactive') !== 'inactive'
+
+/** Logs in to the hosts, and adds what keeps skepd from running there. Those that cannot be reached are left out. */
+export async function examineNewHosts(
+  context: Context,
+  urls: readonly string[],
+  packagePaths: readonly string[],
+  faults: Faults,
+): Promise<{ hosts: NewHost[]; packages: Packages }> {
+  const examined = await logInToEach(context, [...new Set(urls)], (url) => {
+    const name = url.replace(/^ssh:\/\/(?:[^@]*@)?(?=.)/, '')
+    return faults.attempt(name, async (): Promise<ExaminedHost> => {
+      const host = new RemoteHost(context, url)
+      report(context, name, 'checking')
+      return { name, host, facts: await readFacts(host) }
+    })
+  })
+  const packages = await Packages.read(packagePaths, examined, faults)
+  const hosts = examined.map((one): NewHost => {
+    const { name, facts } = one
+    const { info, packageState, programs } = facts
+    const isOutdated = packageState !== 'installed' || !isAtLeast(info?.ServerVersion ?? '0.0.0', packages.version)
+    const needsPackage = packageState === '' ? !programs.has('skep') : isOutdated && !isInSwarm(facts)
+    if (needsPackage) packages.check(one, faults)
+    if (!info && facts.hasSwarmFiles)
+      faults.add(
+        name,
+        'it is a node of a swarm, and skepd does not run: start it, or remove /var/lib/skep/swarm to give that swarm up',
+      )
+    else if (!info && !needsPackage) faults.add(name, `skepd does not answer: start it (${facts.silence})`)
+    if (!programs.has('ip') || !programs.has('ss')) faults.add(name, 'the checks need ip and ss: install iproute2')
+    return { ...one, needsPackage }
+  })
+  return { hosts, packages }
+}
+
+/** Splits `<ip|interface>[:port]`. */
+export function splitPort(text: string): { host: string; port: number | undefined } {
+  const [, host = text, port] = (isIP(text) === 0 && /^\[?(.*?)\]?(?::(\d+))?$/.exec(text)) || []
+  return { host, port: port === undefined ? undefined : Number(port) }
+}
+
+/** The IP address that an address or an interface stands for, or the host's only one for ''. Throws `invalid`. */
+export function resolveAddress({ addresses }: HostFacts, wanted: string, flagName = '--advertise-addr'): string {
+  if (isIP(wanted) !== 0) return wanted
+  const found = addresses.filter(({ device }) => wanted === '' || device === wanted)
+  const ipv4 = found.filter(({ ip }) => isIP(ip) === 4)
+  const [first, second] = ipv4.length > 0 ? ipv4 : found
+  if (first && !second) return first.ip
+  const choices = addresses.map(({ device, ip }) => `${ip} on ${device}`).join(', ') || 'none'
+  const fault = `it has ${first ? 'several addresses' : 'no address'}${wanted && ` on "${wanted}"`}`
+  throw invalid(`${fault}: name the one for other nodes with ${flagName} (it has ${choices})`)
+}
+
+/** Installs the package if the host needs it, and passes on what its daemon finds wrong there. */
+export async function ensureInstalled(context: Context, target: NewHost, packages: Packages): Promise<void> {
+  const { name, host, facts } = target
+  if (!target.needsPackage) return report(context, name, `has skep ${facts.info?.ServerVersion}`)
+  await stagePackage(context, target, packages.for(target))
+  await installPackage(context, target, packages.for(target))
+  const { Hosts: hosts } = await host.api.system.doctor(context.signal)
+  for (const { Level: level, Message: message, Remedy: remedy } of hosts[0]?.Findings ?? [])
+    if (level !== 'ok') warn(context, name, remedy ? `${message}: ${remedy}` : message)
+}
+
+/** Waits until the host's node is ready in the swarm of `api`, and records its ssh address there. */
+export async function finishNode(context: Context, api: EngineApi, { name, host }: NewHost): Promise<void> {
+  let role = ''
+  await waitUntilClear(context, name, readyTimeoutMs, async () => {
+    const { NodeID: id, Error: error } = (await host.api.system.info()).Swarm ?? {}
+    if (!id || error) return [error || 'it has not joined yet']
+    const { Spec: spec = {}, Status: status, ManagerStatus: manager, Version: version } = await api.nodes.inspect(id)
+    if (status?.State !== 'ready') return ['the node is not ready']
+    role = spec.Role ?? ''
+    if (role === 'manager' && manager?.Reachability !== 'reachable') return ['the manager is not reachable']
+    if (spec.Labels?.[sshLabel] !== host.url)
+      await api.nodes.update(id, version?.Index ?? 0, { ...spec, Labels: { ...spec.Labels, [sshLabel]: host.url } })
+    return []
+  })
+  report(context, name, `ready as a ${role}`)
+}

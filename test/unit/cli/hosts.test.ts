@@ -1,0 +1,109 @@
+import { strict as assert } from 'node:assert'
+import { PassThrough } from 'node:stream'
+import { listInstallFaults, parseFacts } from '#cli/hosts/host-facts.js'
+import { resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
+import { listAddresses } from '#cli/hosts/node-hosts.js'
+import { keepsQuorumWithout, listRegressions, waitUntilClear, type SwarmHealth } from '#cli/hosts/one-at-a-time.js'
+import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
+import type { Node } from '#model/engine-api/swarm.js'
+import { PortChoice } from '#node/beside-docker/port-choice.js'
+import { ManualClock, settle } from '../../support/manual-clock.js'
+
+describe('the checks of a host', () => {
+  it('name another distribution, CPU and init system, and a full disk', () => {
+    const faults = listInstallFaults(parseFacts('system Alpine Linux\narchitecture armv7l\nfree 9000\nfree 12'))
+    assert.match(faults.join('\n'), /^it runs Alpine Linux.*\nits CPU is armv7l.*\n.*systemd.*\n.* 12 MiB free.*$/)
+    const debian = 'architecture arm64\nprogram apt-get\nprogram systemd\nfree 9000\nglibc '
+    assert.deepEqual(listInstallFaults(parseFacts(`${debian}2.28`)), [])
+    assert.match(listInstallFaults(parseFacts(`${debian}2.27`)).join(), /has glibc 2.27/)
+  })
+
+  it("find its only address beside Docker's bridges, and ask which of several is meant", () => {
+    const lines = 'address eth0 192.0.2.1\naddress eth0 2001:db8::1\naddress docker0 172.17.0.1'
+    assert.equal(resolveAddress(parseFacts(lines), ''), '192.0.2.1')
+    const two = parseFacts(`${lines}\naddress eth1 10.0.0.1`)
+    assert.throws(() => resolveAddress(two, ''), /several addresses.*--advertise-addr.*10.0.0.1 on eth1/)
+    assert.equal(resolveAddress(two, splitPort('eth1:2400').host), '10.0.0.1')
+    assert.deepEqual(splitPort('[2001:db8::1]:2400'), { host: '2001:db8::1', port: 2400 })
+    assert.deepEqual(splitPort('2001:db8::1'), { host: '2001:db8::1', port: undefined })
+  })
+
+  it("expect the ports that the daemon chooses beside Docker's swarm", () => {
+    for (const bound of ['', 'bound 2378/tcp\nbound 7947/udp\nbound 7948/tcp']) {
+      const facts = parseFacts(bound)
+      const usual = {
+        listenAddress: '0.0.0.0:2377',
+        advertiseAddress: '192.0.2.1:2377',
+        dataPathAddress: '',
+        managers: [],
+      }
+      const chosen = new PortChoice(undefined, facts.boundPorts).avoidDocker(usual, '', 4790)
+      const { Cluster, Probe } = predictPorts(facts, 4790, true)
+      assert.deepEqual([`0.0.0.0:${Cluster}`, Probe], [chosen.listenAddress, chosen.probePort])
+    }
+  })
+
+  it('name ports that another program or Docker has', () => {
+    const ports = { Cluster: 2377, DataPath: 4789 }
+    assert.match(listTakenPorts(parseFacts('bound 2377/tcp'), ports).join(), /another program has port 2377\/tcp/)
+    assert.match(listTakenPorts(parseFacts('swarm docker'), ports).join(), /Docker, which needs 4789\/udp/)
+  })
+})
+
+describe('the ssh address of a node', () => {
+  const node: Node = { ID: 'a', Description: { Hostname: 'web' }, Status: { Addr: '2001:db8::1' } }
+
+  it("is the context's, the label's, or a guess with the context's user and port", () => {
+    const labelled = { ...node, Spec: { Labels: { 'skep.ssh': 'ssh://own' } } }
+    assert.deepEqual(listAddresses(labelled, 'ssh://first', 'a'), ['ssh://first', 'ssh://own'])
+    assert.deepEqual(listAddresses(node, 'ssh://me@first:22', 'b'), ['ssh://me@web:22', 'ssh://me@[2001:db8::1]:22'])
+  })
+
+  it('is no host name with blanks, quotes or a leading dash', () => {
+    for (const Hostname of ['a b', "it's", '-v'])
+      assert.deepEqual(listAddresses({ ...node, Description: { Hostname } }, 'unix:///s', 'a'), ['ssh://[2001:db8::1]'])
+  })
+})
+
+describe('a round through the hosts', () => {
+  const manager = (ID: string, isUp = true): Node => ({
+    ID,
+    Status: { State: isUp ? 'ready' : 'down' },
+    ManagerStatus: { Leader: ID === 'a' && isUp, Reachability: isUp ? 'reachable' : 'unreachable' },
+  })
+  const health = (nodes: Node[], RunningTasks: number, DesiredTasks = 3): SwarmHealth => ({
+    nodes,
+    services: [{ ID: 's', Spec: { Name: 'web' }, ServiceStatus: { RunningTasks, DesiredTasks } }],
+  })
+
+  it('waits for what has become worse, but not for what was broken or is scaled down', () => {
+    const nodes = [manager('a'), manager('b', false)]
+    assert.deepEqual(listRegressions(health(nodes, 2), health(nodes, 2)), [])
+    assert.deepEqual(listRegressions(health(nodes, 3), health(nodes, 1, 1)), [])
+    assert.deepEqual(listRegressions(health(nodes, 2), health([manager('a', false)], 1)), [
+      'the managers have no leader',
+      'node a is not ready',
+      'manager a is unreachable',
+      'service web runs 1 of 3 tasks',
+    ])
+  })
+
+  it('counts only reachable managers towards the quorum', () => {
+    assert.equal(keepsQuorumWithout([manager('a'), manager('b'), manager('c')], 'a'), true)
+    assert.equal(keepsQuorumWithout([manager('a'), manager('b'), manager('c', false)], 'a'), false)
+  })
+
+  it('gives up on a task that keeps failing between good answers', async () => {
+    const clock = new ManualClock()
+    const context = { clock, signal: new AbortController().signal, stdout: new PassThrough() }
+    let polls = 0
+    const waited = waitUntilClear(context, 'a', 10_000, async () => (++polls % 3 === 0 ? ['web is down'] : []), 3)
+    const passTime = async (): Promise<void> => {
+      for (let second = 0; second < 20; second++) {
+        await settle()
+        await clock.advance(1_000)
+      }
+    }
+    await Promise.all([assert.rejects(waited, /after 10 s, web is down/), passTime()])
+  })
+})
