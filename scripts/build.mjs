@@ -51,7 +51,9 @@ function findPackage(name, from) {
     if (folder === dirname(folder)) return undefined
   }
 }
-for (const name of native) copyPackage(name, root)
+/** The command line needs none. */
+const needed = wanted.length === 0 || wanted.includes('skepd') ? native : []
+for (const name of needed) copyPackage(name, root)
 
 /** Moves what was built into place. */
 function install() {
@@ -161,8 +163,9 @@ await Promise.all(
     chmodSync(path, 0o755)
   }),
 )
-// Load every native package once, so that a broken copy fails the build and not the first start.
+// Load every native package once, so that a broken copy fails the build and not the first start. Other systems
+// cannot run the daemon, and Windows lacks one of the packages.
 const require = createRequire(join(staging, 'package.json'))
-for (const name of native) require(name)
+if (process.platform === 'linux') for (const name of needed) require(name)
 install()
 console.log(`built ${entries.map(({ name }) => join(relative(process.cwd(), out), name)).join(' and ')}`)

@@ -1,7 +1,9 @@
 // Makes packages with a Node.js of their own: skep_<version>_<arch>.deb and skep-<version>-linux-<arch>.tar.gz.
+// Also makes skep-client-<version>.tgz, the command line for npm.
 //   npm run package                  for amd64 and arm64, into dist/packages
 //   npm run package -- amd64         for one of them
-//   npm run package -- --deb amd64   without the archive
+//   npm run package -- --deb amd64   only the .deb
+//   npm run package -- client        only the command line, which needs no tools of Linux
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
@@ -20,6 +22,7 @@ import {
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { downloadNode } from './download-node.mjs'
+import { packClient } from './package/client.mjs'
 import { debianRelations, shellChecks } from './package/programs.mjs'
 import { isNeededAtRuntime } from './package/runtime-files.mjs'
 
@@ -44,8 +47,8 @@ process.umask(0o022)
 const isDebOnly = process.argv.includes('--deb')
 const wanted = process.argv.slice(2).filter((word) => word !== '--deb')
 for (const arch of wanted) {
-  if (arch in cpus) continue
-  console.error(`unknown architecture '${arch}' (known: ${Object.keys(cpus).join(', ')})`)
+  if (arch in cpus || arch === 'client') continue
+  console.error(`unknown architecture '${arch}' (known: ${Object.keys(cpus).join(', ')}, client)`)
   process.exit(2)
 }
 
@@ -219,9 +222,10 @@ function archive(arch, folder) {
 }
 
 mkdirSync(out, { recursive: true })
-for (const arch of wanted.length > 0 ? wanted : Object.keys(cpus)) {
+const announce = (path) => console.log(`${path} (${(statSync(path).size / 1e6).toFixed(1)} MB)`)
+if (!isDebOnly) announce(await packClient(root, work, out))
+for (const arch of Object.keys(cpus).filter((one) => wanted.length === 0 || wanted.includes(one))) {
   console.log(`packing for ${arch}: about a minute`)
   const folder = tree(arch)
-  for (const path of [deb(arch, folder), ...(isDebOnly ? [] : [archive(arch, folder)])])
-    console.log(`${path} (${(statSync(path).size / 1e6).toFixed(1)} MB)`)
+  for (const path of [deb(arch, folder), ...(isDebOnly ? [] : [archive(arch, folder)])]) announce(path)
 }

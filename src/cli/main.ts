@@ -1,8 +1,9 @@
-import { constants } from 'node:os'
+import { constants, homedir } from 'node:os'
 import type { EngineApi } from '#client/engine.js'
 import { systemClock } from '#sys/system-clock.js'
 import type { Context } from './context.js'
 import { endpointOf, type Endpoint, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
+import { isWindows } from '#sys/portable-files.js'
 import { loadCommand } from './command-loaders.js'
 import { createEngineApi } from './engine-api.js'
 import { runProgram, type Program } from './program.js'
@@ -67,6 +68,8 @@ const forwardedSignals: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGQUIT', 'SIGUS
 
 /** Without a prototype, so that a variable named `constructor` exists only if somebody set it. */
 const environment: NodeJS.ProcessEnv = Object.assign(Object.create(null) as NodeJS.ProcessEnv, process.env)
+// Windows has no HOME, and spells the other one `Path`, which only `process.env` itself forgives.
+if (isWindows()) Object.assign(environment, { HOME: homedir(), PATH: process.env['PATH'] })
 
 function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
   let endpoint: Endpoint | undefined

@@ -1,5 +1,6 @@
 import { open, rename, rm } from 'node:fs/promises'
 import { dirname, join, basename } from 'node:path'
+import { isWindows } from './portable-files.js'
 
 /**
  * Writes a file so that a crash leaves the old content or the new one, never a part: writes a temporary file beside it,
@@ -26,6 +27,8 @@ export async function writeFileAtomic(path: string, data: string | Uint8Array, m
 
 /** Makes renames and new files in a directory durable. */
 export async function syncFolder(folder: string): Promise<void> {
+  // Windows refuses to sync a directory.
+  if (isWindows()) return
   const handle = await open(folder, 'r')
   try {
     await handle.sync()

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { timeoutSignal } from '#base/abort.js'
 import { internal, invalid, StatusError } from '#base/errors.js'
+import { isWindows } from './portable-files.js'
 import { exec } from './exec.js'
 import { removeTree } from './remove-tree.js'
 
@@ -174,7 +175,9 @@ async function git(
   try {
     // In blocks of 512 bytes. Larger files are not written.
     const limited = ['-c', 'ulimit -f "$0" && exec git "$@"', String(fileBytesMax / 512), ...args]
-    result = await exec('/bin/sh', limited, { env: variables, signal: limit, ...(cwd !== undefined && { cwd }) })
+    const options = { env: variables, signal: limit, ...(cwd !== undefined && { cwd }) }
+    // Windows, where the command line fetches Compose files, has neither that shell nor such a limit.
+    result = await (isWindows() ? exec('git', args, options) : exec('/bin/sh', limited, options))
   } catch (thrown) {
     signal.throwIfAborted()
     if (timeout.aborted) throw invalid(`git ${args[0] ?? ''} took longer than ${timeoutMs / 60_000} minutes`)

@@ -17,6 +17,7 @@ import { invalid } from '#base/errors.js'
 import type { TarEntry } from '#base/tar/header.js'
 import { copyLimits, entryPath, TarReader } from '#base/tar/reader.js'
 import { execOk } from '#sys/exec.js'
+import { isWindows } from '#sys/portable-files.js'
 
 export interface ExtractOptions {
   /** Replaces the first part of the names in the archive. */
@@ -45,8 +46,11 @@ export async function extractFiles(source: Readable, folder: string, options: Ex
 
 class EntryWriter {
   private readonly folderTimes = new Map<string, number>()
-  /** Links from this archive, which no later entry may pass through. */
-  private readonly links = new Set<string>()
+  /**
+   * Links from this archive, which no later entry may pass through. They are known by their inodes, because macOS and
+   * Windows find a file under several spellings.
+   */
+  private readonly links = new Set<bigint>()
 
   constructor(
     private readonly root: string,
@@ -84,7 +88,7 @@ class EntryWriter {
         break
       case 'symlink':
         symlinkSync(header.linkName, path)
-        this.links.add(path)
+        this.links.add(lstatSync(path, { bigint: true }).ino)
         this.applyOwner(path, header)
         break
       case 'link': {
@@ -130,11 +134,12 @@ class EntryWriter {
     let at = this.root
     for (const part of name.split('/').slice(0, -1)) {
       at = join(at, part)
-      if (this.links.has(at))
+      const present = lstatSync(at, { bigint: true, throwIfNoEntry: false })
+      if (present?.isSymbolicLink() && this.links.has(present.ino))
         throw invalid(
           `${JSON.stringify(shown)} leads through the link ${JSON.stringify(at)}, which is from the same archive`,
         )
-      if (!lstatSync(at, { throwIfNoEntry: false })) mkdirSync(at)
+      if (!present) mkdirSync(at)
     }
   }
 
@@ -147,5 +152,8 @@ class EntryWriter {
 function cleanName(name: string): string {
   const parts = name.split('/').filter((part) => part !== '' && part !== '.')
   if (parts.includes('..')) throw invalid(`${JSON.stringify(name)} leads outside of the archive`)
+  // There, a backslash would begin another directory, and a colon a hidden stream of a file.
+  if (isWindows() && /[\\:]/.test(name))
+    throw invalid(`Windows cannot store a file named ${JSON.stringify(name)}: ask for a tar archive instead`)
   return parts.join('/')
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { encodeHeader, endOfArchive, entryName, paddingFor, tarEntry } from '#base/tar/writer.js'
+import { archiveModeOf, hardLinkIdOf, withSlashes } from '#sys/portable-files.js'
 
 /** A local path, and its name in an archive. */
 export interface PackSource {
@@ -42,12 +43,13 @@ async function* packPath(
     } finally {
       folder.closeSync()
     }
-  } else if (stat.isSymbolicLink()) yield header({ type: TarType.symlink, linkName: entryName(readlinkSync(path)) })
+  } else if (stat.isSymbolicLink())
+    yield header({ type: TarType.symlink, linkName: entryName(withSlashes(readlinkSync(path))) })
   else if (stat.isFile()) {
-    const id = `${stat.dev}:${stat.ino}`
-    const first = stat.nlink > 1 ? firstNames.get(id) : undefined
+    const id = hardLinkIdOf(stat)
+    const first = id === undefined ? undefined : firstNames.get(id)
     if (first !== undefined) return yield header({ type: TarType.link, linkName: entryName(first) })
-    if (stat.nlink > 1) firstNames.set(id, name)
+    if (id !== undefined) firstNames.set(id, name)
     yield header({ size: stat.size })
     if (stat.size > 0) yield* packContent(path, stat.size)
   } else if (stat.isFIFO()) yield header({ type: TarType.fifo })
@@ -57,8 +59,9 @@ async function* packPath(
   }
 }
 
-function entryOf({ mode, uid, gid, mtimeMs }: Stats, name: string): TarEntry {
-  return tarEntry({ name: entryName(name), mode, uid, gid, mtimeSeconds: mtimeMs / 1000 })
+function entryOf(stat: Stats, name: string): TarEntry {
+  const { uid, gid, mtimeMs } = stat
+  return tarEntry({ name: entryName(name), mode: archiveModeOf(stat), uid, gid, mtimeSeconds: mtimeMs / 1000 })
 }
 
 /** If the file grows, its original length is sent. If it shrinks, the archive fails. */

@@ -4,6 +4,7 @@ import { basename, isAbsolute, join, relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { errnoOf, invalid } from '#base/errors.js'
 import type { BuildQuery } from '#client/build.js'
+import { withSlashes } from '#sys/portable-files.js'
 import type { InputStream } from '../context.js'
 import { contextArchive } from './context-archive.js'
 import type { ContextPart } from './context-files.js'
@@ -73,7 +74,7 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
     throw invalid(
       `unable to prepare context: unable to evaluate symlinks in Dockerfile path: lstat ${given}: no such file or directory`,
     )
-  const inside = given === undefined ? undefined : relative(folder, given)
+  const inside = given === undefined ? undefined : withSlashes(relative(folder, given))
   const rules = given === undefined ? undefined : textIfThere(`${given}.dockerignore`)
   const common = textIfThere(join(folder, '.dockerignore'))
   const ignore = rules ?? common ?? ''

@@ -4,6 +4,7 @@ import { errnoOf, invalid } from '#base/errors.js'
 import { ArchiveChunks } from '#base/tar/archive-chunks.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { entryName, tarEntry } from '#base/tar/writer.js'
+import { archiveModeOf } from '#sys/portable-files.js'
 import { contextFiles, type ContextFile, type ContextPart } from './context-files.js'
 import type { EarlierContext } from './context-listing.js'
 
@@ -88,7 +89,7 @@ function entryOf({ type, name, linkName, stat }: ContextFile): TarEntry {
     name: entryName(name),
     linkName: entryName(linkName),
     type,
-    mode: stat.mode & 0o7777,
+    mode: archiveModeOf(stat),
     size: type === TarType.file ? stat.size : 0,
     mtimeSeconds: stat.mtimeMs / 1000,
   })

@@ -2,6 +2,7 @@ import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
 import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 import { TarType } from '#base/tar/header.js'
+import { hardLinkIdOf, withSlashes } from '#sys/portable-files.js'
 
 /** A local directory that is part of the context. */
 export interface ContextPart {
@@ -84,13 +85,14 @@ class Walk {
   /** Anything but a directory. Archives cannot contain sockets, and images need no devices. */
   private leaf(name: string, path: string, stat: Stats): ContextFile | undefined {
     if (stat.isFile()) {
-      const id = stat.nlink > 1 ? `${stat.dev}:${stat.ino}` : undefined
+      const id = hardLinkIdOf(stat)
       const first = id === undefined ? undefined : this.linked.get(id)
       if (first !== undefined) return { type: TarType.link, name, linkName: first, path, stat }
       if (id !== undefined) this.linked.set(id, name)
       return { type: TarType.file, name, linkName: '', path, stat }
     }
-    if (stat.isSymbolicLink()) return { type: TarType.symlink, name, linkName: readlinkSync(path), path, stat }
+    if (stat.isSymbolicLink())
+      return { type: TarType.symlink, name, linkName: withSlashes(readlinkSync(path)), path, stat }
     return stat.isFIFO() ? { type: TarType.fifo, name, linkName: '', path, stat } : undefined
   }
 

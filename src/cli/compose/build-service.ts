@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path'
 import { Readable } from 'node:stream'
 import type { Build } from '#compose/specification.js'
 import type { Context } from '../context.js'
@@ -124,7 +125,7 @@ function keysWithoutEffect({ privileged, entitlements = [], secrets = [] }: Buil
 
 /** A Dockerfile is relative to the directory that is built, not to the current one. */
 function dockerfilePath(folder: string, file: string): string {
-  return file.startsWith('/') || /^[a-z]+:\/\/|^git@/.test(folder) ? file : `${folder}/${file}`
+  return isAbsolute(file) || /^[a-z]+:\/\/|^git@/.test(folder) ? file : `${folder}/${file}`
 }
 
 function secretsOf(project: BuildProject, references: readonly { source?: string; target?: string }[] = []): string[] {

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { invalid, messageOf } from '#base/errors.js'
 import type { Project } from '#compose/project.js'
 import { service as serviceShape, type Service } from '#compose/specification.js'
 import { exec, programConnection } from '#sys/exec.js'
+import { isWindows } from '#sys/portable-files.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
 import { imageName } from './names.js'
@@ -173,8 +174,10 @@ function programOf(type: string, environment: NodeJS.ProcessEnv): string {
   ]
   const found = [
     ...folders.map((folder) => join(folder, `docker-${type}`)),
-    ...(environment['PATH'] ?? '').split(':').flatMap((folder) => (folder === '' ? [] : join(folder, type))),
-  ].find((file) => existsSync(file))
+    ...(environment['PATH'] ?? '').split(delimiter).flatMap((folder) => (folder === '' ? [] : join(folder, type))),
+  ]
+    .map((file) => (isWindows() ? `${file}.exe` : file))
+    .find((file) => existsSync(file))
   if (found === undefined)
     throw invalid(`provider ${JSON.stringify(type)}: there is no program docker-${type} or ${type}`)
   return found

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { onAbort } from '#base/abort.js'
 import { startDetached } from '#sys/exec.js'
+import { isWindows } from '#sys/portable-files.js'
 
 /**
  * Opens the URL in the user's browser, if there is one. Every user of the machine can read a program's arguments, so the
@@ -26,5 +27,6 @@ export function openBrowser(url: string, environment: NodeJS.ProcessEnv, signal:
 function findOpener({ BROWSER, DISPLAY, WAYLAND_DISPLAY, SSH_CONNECTION }: NodeJS.ProcessEnv): string | undefined {
   if (BROWSER) return BROWSER === 'none' ? undefined : BROWSER
   if (process.platform === 'darwin') return SSH_CONNECTION ? undefined : 'open'
+  if (isWindows()) return SSH_CONNECTION ? undefined : 'explorer.exe'
   return DISPLAY || WAYLAND_DISPLAY ? 'xdg-open' : undefined
 }

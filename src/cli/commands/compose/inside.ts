@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path'
 import { flag } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
 import { findComposeFiles } from '#compose/project.js'
@@ -142,7 +143,7 @@ const cp = composeVerb({
     const words = [...(flags.archive ? ['--archive'] : []), ...(flags['follow-link'] ? ['--follow-link'] : [])]
     const parts = (path: string): [string, string] | undefined => {
       const [, service, rest = ''] = /^([a-zA-Z0-9._-]+):(.*)$/.exec(path) ?? []
-      return service === undefined ? undefined : [service, rest]
+      return service === undefined || isAbsolute(path) ? undefined : [service, rest]
     }
     const copy = (from: string, to: string): Promise<number> =>
       isDryRun(context) ? Promise.resolve(0) : containerCp.invoke(context, [...words, from, to], 'skep compose cp')

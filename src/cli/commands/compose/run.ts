@@ -199,7 +199,9 @@ function mountOf(text: string): VolumeMount {
   const { source, target = '', ...mount } = parseVolume(text)
   return {
     ...mount,
-    ...(source !== undefined && { source: mount.type === 'bind' ? resolve(source) : source }),
+    ...(source !== undefined && {
+      source: mount.type === 'bind' && !posix.isAbsolute(source) ? resolve(source) : source,
+    }),
     target: posix.normalize(target).replace(/(?<=.)\/$/, ''),
   }
 }

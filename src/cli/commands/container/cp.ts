@@ -1,5 +1,5 @@
 import { lstatSync, realpathSync, statSync, type Stats } from 'node:fs'
-import { basename, dirname, posix, resolve } from 'node:path'
+import { basename, dirname, isAbsolute, posix, resolve } from 'node:path'
 import { pipeline, Transform, type Readable } from 'node:stream'
 import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
@@ -8,6 +8,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { writeAll } from '../../streams/write-all.js'
 import { humanSize } from '#base/byte-size.js'
+import { withSlashes } from '#sys/portable-files.js'
 
 /** Bits of a mode as in the API, which are the bits of Go's `os.FileMode`. */
 const goDirectory = 2 ** 31
@@ -57,8 +58,8 @@ export const cp = verb({
 /** `CONTAINER:PATH`, or a local path: absolute, beginning with a dot, or without a colon. */
 function splitArgument(argument: string): { container: string | undefined; path: string } {
   const colon = argument.indexOf(':')
-  if (argument.startsWith('/') || argument.startsWith('.') || colon <= 0)
-    return { container: undefined, path: argument }
+  if (isAbsolute(argument) || argument.startsWith('.') || colon <= 0)
+    return { container: undefined, path: withSlashes(argument) }
   return { container: argument.slice(0, colon), path: argument.slice(colon + 1) }
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { invalid, kindOf, messageOf } from '#base/errors.js'
+import { errnoOf, invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseHost } from '#client/host.js'
 import { checkHostCommand, type DoctorReport, type Finding, type HostReport } from '#model/doctor-report.js'
@@ -35,7 +35,10 @@ async function examine(context: Context): Promise<DoctorReport> {
       Message: messageOf(thrown),
       Remedy: 'mend what is named below, then "systemctl start skepd"; "journalctl -u skepd" says why it ended',
     }
-    const host = await examineHere(context.environment)
+    const host = await examineHere(context.environment).catch((failure: unknown) => {
+      if (errnoOf((failure as Error).cause) !== 'ENOENT') throw failure
+      throw unavailable('skepd is not installed here: name a host with "-H ssh://USER@HOST", or run "skep context use"')
+    })
     return { Hosts: [{ ...host, Findings: [silent, ...host.Findings] }], Between: [] }
   }
 }

@@ -1,4 +1,5 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { join, sep } from 'node:path'
 import { invalid, StatusError } from '#base/errors.js'
 import { composeFileNames } from '#compose/project.js'
@@ -22,9 +23,11 @@ export async function fetchRepository(context: Context, address: string, cache: 
   try {
     const commit = await resolveCommit(found, variables, signal)
     const checkout = join(cache, commit)
-    await fillOnce(checkout, (draft) =>
-      checkOut({ ...found, submodules: false }, commit, draft, false, variables, signal),
-    )
+    await fillOnce(checkout, async (draft) => {
+      await checkOut({ ...found, submodules: false }, commit, draft, true, variables, signal)
+      // `checkOut` would remove it through /proc, which only Linux has.
+      await rm(join(draft, '.git'), { recursive: true, force: true })
+    })
     return fileIn(checkout, found.folder, address)
   } catch (thrown) {
     if (!(thrown instanceof StatusError) || thrown.kind !== 'unsupported') throw thrown

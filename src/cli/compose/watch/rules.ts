@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs'
-import { basename, join, relative } from 'node:path'
+import { basename, join, relative, sep } from 'node:path'
 import { errnoOf, invalid } from '#base/errors.js'
 import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
+import { withSlashes } from '#sys/portable-files.js'
 
 type Trigger = NonNullable<NonNullable<Service['develop']>['watch']>[number]
 
@@ -86,7 +87,7 @@ function ruleOf(
   ]
   const included = include.length === 0 ? () => true : patterns(path, include)
   const isIgnored = (file: string): boolean =>
-    file.split('/').includes('.git') || ignored.some((matches) => matches(file))
+    withSlashes(file).split('/').includes('.git') || ignored.some((matches) => matches(file))
   const dockerfile = basename(build?.dockerfile ?? 'Dockerfile')
   return {
     service,
@@ -106,7 +107,7 @@ function ruleOf(
 
 /** Whether a file is at a path, or below it. */
 export function isInside(folder: string, file: string): boolean {
-  return file === folder || file.startsWith(folder.endsWith('/') ? folder : `${folder}/`)
+  return file === folder || file.startsWith(folder.endsWith(sep) ? folder : folder + sep)
 }
 
 function isMounted(path: string, { volumes = [] }: Pick<Service, 'volumes'>): boolean {
@@ -120,7 +121,7 @@ function patterns(folder: string, all: readonly string[]): (file: string) => boo
   if (lines.length === 0) return () => false
   const rules = new IgnoreRules(lines)
   return (file) => {
-    const inside = relative(folder, file)
+    const inside = withSlashes(relative(folder, file))
     return inside !== '' && !inside.startsWith('..') && rules.ignores(inside)
   }
 }

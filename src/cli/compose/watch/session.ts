@@ -3,6 +3,7 @@ import { join, posix, relative } from 'node:path'
 import { invalid, messageOf } from '#base/errors.js'
 import { onAbort } from '#base/abort.js'
 import { onlyServices, type Project } from '#compose/project.js'
+import { withSlashes } from '#sys/portable-files.js'
 import type { Context } from '../../context.js'
 import { Converger } from '../converge.js'
 import { withScales } from '../create.js'
@@ -153,7 +154,7 @@ export class WatchSession {
 }
 
 function pathOf({ path, target = path }: WatchRule, file: string): SyncedPath {
-  return { from: file, to: posix.join(target, relative(path, file)) }
+  return { from: file, to: posix.join(target, withSlashes(relative(path, file))) }
 }
 
 /** All files at a path that are wanted. */

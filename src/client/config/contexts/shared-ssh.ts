@@ -4,6 +4,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { hostText, type SshHost } from '#client/host.js'
 import { execOk, programConnection, runBeforeExit } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
+import { isWindows } from '#sys/portable-files.js'
 
 /** OpenSSH's words for a login that the server has refused (sshconnect2.c, and sshd's auth.c). */
 const refusedLogin = /Permission denied \(|Too many authentication failures/
@@ -73,11 +74,13 @@ class HostLogins {
 
   /** A user who shares logins between commands keeps doing so: `settings` win. */
   private addLogin(settings = ''): void {
-    const options = ['ControlMaster=auto']
-    if (!/^controlpersist (?!no$)/m.test(settings)) options.push('ControlPersist=60')
+    // OpenSSH for Windows cannot share a login, so each connection there has its own.
+    const isShared = !isWindows()
+    const options = isShared ? ['ControlMaster=auto'] : []
+    if (isShared && !/^controlpersist (?!no$)/m.test(settings)) options.push('ControlPersist=60')
     // Otherwise a login whose network is gone would hold up all later connections.
     if (!/^serveraliveinterval [1-9]/m.test(settings)) options.push('ServerAliveInterval=5')
-    if (!/^controlpath /m.test(settings))
+    if (isShared && !/^controlpath /m.test(settings))
       options.push(`ControlPath=${reserveSocket(this.host, this.options.environment)}`)
     this.logins.push({ words: options.flatMap((option) => ['-o', option]), sessions: 0, isOpen: false })
   }

@@ -1,0 +1,1 @@
+export function packClient(root: string, work: string, out: string): Promise<string>
