@@ -294,6 +294,12 @@ export const problemCodes = {
     meaning: 'A node cannot create or repair a device, route, routing rule, firewall table or sysctl.',
     remedy: 'remove the cause: the node tries again by itself',
   },
+  'port-of-docker': {
+    section: 'host',
+    check: 'ports',
+    meaning: "A host is also in Docker's swarm, and skep has Docker's port for overlay networks.",
+    remedy: 'take the host out of one of the swarms, or create that of skep again with --data-path-port 4790',
+  },
   'port-blocked': {
     section: 'host',
     check: 'ports',

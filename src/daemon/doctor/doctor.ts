@@ -12,6 +12,7 @@ import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
 import { examineNode, type NodeAnswer, type NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
 import { runSteps } from '#manager/store/steps.js'
+import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { resolveHostName } from '#sys/host-lookup.js'
 import type { AuditLog } from '../audit/audit-log.js'
@@ -22,6 +23,7 @@ import type { HostParts } from '../host-parts.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import { backupFindings } from './backup-findings.js'
+import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
@@ -36,7 +38,7 @@ interface DoctorDeps {
   config: DaemonConfig
   parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes'>
   tools: HostTools
-  swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
+  swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
@@ -126,6 +128,7 @@ export class Doctor {
         parts.networkTables,
         await parts.networks.encryption.listNodesWithoutHandshake().catch(() => []),
       ),
+      ...(await dockerFindings(swarm.portsBesideDocker, hostPorts())),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
       ...(await lossFindings(parts.volumes)),

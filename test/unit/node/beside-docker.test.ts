@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { dockerFindings } from '#daemon/doctor/docker-findings.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import { keepPorts, PortChoice } from '#node/beside-docker/port-choice.js'
 import type { SwarmState } from '#node/state-file.js'
@@ -47,6 +48,17 @@ describe("finding Docker's swarm on a host", () => {
     assert.equal(await find(), undefined)
     addProcess('30', 2, 'dockerd', '--data-root=/other')
     assert.deepEqual(await find(), { statePath: '/other/swarm/docker-state.json', listenPort: 2377, isRunning: true })
+  })
+
+  it('reports a VXLAN port that both swarms need, while dockerd runs', async () => {
+    const codesWith = async (DataPath: number): Promise<unknown[]> =>
+      (await dockerFindings({ Cluster: 2378, DataPath, Probe: 7947 }, hostPorts(root))).map(({ Code }) => Code)
+    addProcess('1', 1, 'init')
+    addProcess('self', 1, 'skepd')
+    write('var/lib/docker/swarm/docker-state.json', '{}')
+    assert.deepEqual(await codesWith(4789), [])
+    addProcess('20', 1, 'dockerd')
+    assert.deepEqual([await codesWith(4789), await codesWith(4790)], [['port-of-docker'], []])
   })
 
   it('lists a port that is bound', async () => {
