@@ -16,6 +16,7 @@
 #   npm run bench -- at-rest --peer 0.2.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
+#   npm run bench -- migrate                            the pause of a stack that moves from Docker, beside its three parts
 #   npm run bench -- standby --peer 0.2.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
@@ -32,6 +33,6 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # The peer's engine is installed only if it is measured.
 setup=(--bench)
-case " $* " in *" --peer docker "*|*" --peer=docker "*) setup+=(--peer) ;; esac
+case " $* " in *" --peer docker "*|*" --peer=docker "*|*" migrate "*) setup+=(--peer) ;; esac
 bash scripts/setup.sh "${setup[@]}" >&2
 exec node --expose-gc --import tsx test/bench/main.ts "$@"

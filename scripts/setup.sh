@@ -4,7 +4,7 @@
 #   scripts/setup.sh            what skepd itself needs, the npm packages, the build
 #   scripts/setup.sh --demo     also what the demo needs
 #   scripts/setup.sh --test     also what the tests need
-#   scripts/setup.sh --long     also what the long tests need: Chromium and Docker's engine
+#   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine and, where micromamba exists, Traefik
 #   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium and, where micromamba exists, Traefik
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
@@ -215,8 +215,8 @@ if [ $with_test = 1 ] && [ ! -x .cache/buildx/bin/docker-buildx ] && command -v 
     say "it could not be installed"
 fi
 
-# The proxy that skep's is measured beside.
-if [ $with_bench = 1 ] && [ ! -x .cache/traefik/bin/traefik ] && command -v micromamba >/dev/null 2>&1; then
+# The proxy that skep's is measured beside, and that moves from Docker in a test.
+if { [ $with_bench = 1 ] || [ $with_long = 1 ]; } && [ ! -x .cache/traefik/bin/traefik ] && command -v micromamba >/dev/null 2>&1; then
   say "installing Traefik from conda-forge into .cache/traefik"
   micromamba create -y -q -p "$PWD/.cache/traefik" -c conda-forge traefik=3.7.1 >/dev/null ||
     say "it could not be installed"

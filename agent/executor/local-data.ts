@@ -12,6 +12,8 @@ export interface LocalDataDeps {
   volumeProblem?: (task: Task) => string | undefined
   /** Why the task has to wait for a local volume. Undefined if it may start. */
   volumeObstacle?: (task: Task) => Promise<string | undefined>
+  /** The path that this node gives the task for the source of a bind mount. */
+  bindSource?: (task: Task, source: string) => string
   /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
   data?: ContainerDataKeeper
 }

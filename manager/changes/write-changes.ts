@@ -30,7 +30,9 @@ import { recordChanges } from '../stacks/record.js'
 import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
+import { rightsOf } from '../users/rules/rights.js'
 import type { Deployment } from './deployment.js'
+import { createFirstTasks, keepImportedRuns } from './first-tasks.js'
 import { pruneUnused, servicesToPrune } from './prune.js'
 import { planRollback } from './rollback.js'
 
@@ -107,11 +109,14 @@ class ChangeWriter {
       this.putNetwork(spec)
       yield
     }
+    const jobs: Service[] = []
     for (const spec of request.services) {
       const old = tx.byName('service', spec.name)
+      if (old?.jobStatus) jobs.push(old)
       if (!this.isForeign('service', old)) this.attemptOnce(`service ${spec.name}`, () => this.putService(spec, old))
       yield
     }
+    if (request.stack !== undefined) keepImportedRuns(tx, jobs, this.outcome.changes, this.outcome.bases)
     if (this.refusals.length > 0) throw new Refusal(this.refusals.flatMap(({ lacks }) => lacks))
     if (this.outcome.errors.length === 0) this.outcome.changes.push(...(yield* pruneUnused(tx, request)))
     return this.outcome
@@ -196,6 +201,12 @@ class ChangeWriter {
     if (this.request.rollbackTo !== undefined)
       return this.recordService(old ? 'update' : 'create', restoreService(tx, id, old, next, origin), old)
     const { service, warnings } = old ? updateService(tx, old, next, origin) : createService(tx, id, next, origin)
+    const firstTasks = this.request.firstTasks?.filter((task) => task.service === spec.name) ?? []
+    if (firstTasks.length > 0) {
+      if (old) throw invalid('it exists already, so it cannot get first tasks')
+      if (rightsOf(tx, origin.actor).role !== 'admin') throw invalid('only an admin may choose its first tasks')
+      createFirstTasks(tx, { ids: this.ids, nowMs: () => origin.nowMs }, service, firstTasks)
+    }
     // A file without `replicas` asks for one.
     const ofReplicas = slotCountOf(spec) === 1 ? [] : autoscaleWarningsOf(spec, service.spec, old?.spec)
     this.recordService(old ? 'update' : 'create', { service, warnings: [...warnings, ...ofReplicas] }, old)

@@ -7,6 +7,7 @@ import type { EventsBackend } from './events/backend.js'
 import type { ExecBackend } from './exec/backend.js'
 import type { HttpBackend } from './http/backend.js'
 import type { ImagesBackend } from './images/backend.js'
+import type { MigrationBackend } from './migration/backend.js'
 import type { NetworksBackend } from './networks/backend.js'
 import type { PluginsBackend } from './plugins/backend.js'
 import type { RemoteBackend } from './remote/backend.js'
@@ -36,6 +37,7 @@ export interface Backends {
   backups: BackupsBackend
   standbys: StandbysBackend
   copies: CopiesBackend
+  migration: MigrationBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
   swarmBackups: SwarmBackupsBackend

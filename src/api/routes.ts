@@ -12,6 +12,7 @@ import { eventRoutes } from './events/handlers.js'
 import { execRoutes } from './exec/handlers.js'
 import { httpRoutes } from './http/handlers.js'
 import { imageRoutes } from './images/handlers.js'
+import { migrationRoutes } from './migration/handlers.js'
 import { networkRoutes } from './networks/handlers.js'
 import { nodeRoutes } from './nodes/handlers.js'
 import { pluginRoutes } from './plugins/handlers.js'
@@ -65,6 +66,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...configRoutes(deps),
     ...changeRoutes(deps),
     ...stackRoutes(deps),
+    ...migrationRoutes(deps),
     ...traceRoutes(deps),
     ...httpRoutes(deps),
     ...statsRoutes(deps),

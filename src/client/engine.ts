@@ -6,6 +6,7 @@ import { ExecClient } from './exec.js'
 import { ConfigsClient, SecretsClient } from './file-objects.js'
 import { HttpRoutesClient } from './http-routes.js'
 import { ImagesClient } from './images.js'
+import { MigrationClient } from './migration.js'
 import { NetworksClient } from './networks.js'
 import { PlansClient } from './plans.js'
 import { PluginsClient } from './plugins.js'
@@ -25,6 +26,7 @@ export class EngineApi {
   readonly containers: ContainersClient
   readonly exec: ExecClient
   readonly images: ImagesClient
+  readonly migration: MigrationClient
   readonly networks: NetworksClient
   readonly http: HttpRoutesClient
   readonly volumes: VolumesClient
@@ -48,6 +50,7 @@ export class EngineApi {
     this.containers = new ContainersClient(client)
     this.exec = new ExecClient(client)
     this.images = new ImagesClient(client)
+    this.migration = new MigrationClient(client)
     this.networks = new NetworksClient(client)
     this.http = new HttpRoutesClient(client)
     this.volumes = new VolumesClient(client)

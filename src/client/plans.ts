@@ -26,6 +26,8 @@ export interface Changes {
   Commit?: string
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number
+  /** The nodes on which new services begin, and their tasks that have completed in another swarm. Only for admins. */
+  FirstTasks?: { Service: string; Slot: number; NodeID: string; IsComplete: boolean }[]
 }
 
 /** Not in Docker's API: what changes would do to the cluster, and doing them. */

@@ -16,6 +16,7 @@ import { errnoOf, StatusError, unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import { BuildKitServer } from '#buildkit/server.js'
+import { defaultHost } from '#client/host.js'
 import { generateName } from '#engine/containers/names.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { returnFreeMemory } from '#engine/kernel/malloc.js'
@@ -57,6 +58,7 @@ import { checkHost, hostCheckOptions } from './host-check.js'
 import { openHostParts } from './host-parts.js'
 import { DaemonMetrics } from './metrics/daemon-metrics.js'
 import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
+import { NodeMigration } from './migration/node-migration.js'
 import { reload } from './reload.js'
 import { linkDockerSocket } from './rootless/docker-socket.js'
 import type { RootlessSession } from './rootless/session.js'
@@ -281,7 +283,18 @@ export async function startDaemon(
       mintId: () => ids.hexId().slice(0, 16),
       clock,
     }
+    const migration = new NodeMigration({
+      parts,
+      ownSocket: (config.host.find((host) => host.startsWith('unix:///')) ?? defaultHost).slice('unix://'.length),
+      hasService: (name) => swarm.membership?.manager?.store.view().byName('service', name) !== undefined,
+      environment: process.env,
+      ids,
+      clock,
+      log: log.child({ part: 'migration' }),
+    })
+    migration.recover()
     const doctor = new Doctor({
+      migration,
       audit,
       config,
       parts,
@@ -332,6 +345,7 @@ export async function startDaemon(
       volumes: parts.volumes,
       standbys,
       copies,
+      migration,
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),

@@ -32,6 +32,16 @@ export interface ChangeRequest {
    * worked.
    */
   rollbackTo?: number
+  firstTasks?: FirstTask[]
+}
+
+/** A task that a new service had in another swarm. It starts on the same node, unless it has completed. */
+export interface FirstTask {
+  service: string
+  /** 0 in a global service. */
+  slot: number
+  nodeId: string
+  isComplete: boolean
 }
 
 /** What plans and results say about a stack as a whole. */

@@ -15,6 +15,14 @@ export interface Constraint {
   readonly range?: [ipaddr.IPv4 | ipaddr.IPv6, number]
 }
 
+/** The parts of a node that constraints can name. */
+export interface ConstrainedNode {
+  id: string
+  spec: Pick<Node['spec'], 'role' | 'labels'>
+  status: Pick<Node['status'], 'address'>
+  description?: Pick<NonNullable<Node['description']>, 'hostname' | 'platform' | 'engineLabels'>
+}
+
 const keys = ['node.id', 'node.hostname', 'node.ip', 'node.role', 'node.platform.os', 'node.platform.arch'] as const
 const labelKeys = ['node.labels', 'engine.labels'] as const
 type ConstraintKey = (typeof keys)[number] | (typeof labelKeys)[number]
@@ -57,19 +65,19 @@ function keyOf(name: string): { key: ConstraintKey; label: string } | undefined 
 }
 
 /** Whether the node meets every constraint. */
-export function matches(constraints: readonly Constraint[], node: Node): boolean {
+export function matches(constraints: readonly Constraint[], node: ConstrainedNode): boolean {
   return constraints.every((constraint) => matchesOne(constraint, node))
 }
 
 /** Whether the node meets one constraint. Values are case-insensitive, and an absent one is empty. */
-function matchesOne(constraint: Constraint, node: Node): boolean {
+function matchesOne(constraint: Constraint, node: ConstrainedNode): boolean {
   const same = constraint.range
     ? containsAddress(constraint.range, node.status.address)
     : valueOf(constraint, node).toLowerCase() === constraint.value.toLowerCase()
   return constraint.operator === '==' ? same : !same
 }
 
-function valueOf({ key, label }: Constraint, node: Node): string {
+function valueOf({ key, label }: Constraint, node: ConstrainedNode): string {
   switch (key) {
     case 'node.id':
       return node.id

@@ -336,6 +336,18 @@ export const problemCodes = {
     meaning: 'A volume has lost most of its content.',
     remedy: 'restore a copy from before, or run "skep volume confirm VOLUME"',
   },
+  'migration-unfinished': {
+    section: 'host',
+    check: 'migration',
+    meaning: 'The move of a stack between Docker and skep was interrupted.',
+    remedy: 'repeat the command, or run "skep migrate back STACK"',
+  },
+  'runs-in-both-swarms': {
+    section: 'host',
+    check: 'migration',
+    meaning: 'A migrated service was started again in the swarm that it has left.',
+    remedy: 'stop it there, and point whatever has deployed it at the other swarm',
+  },
   'volume-not-in-snapshots': {
     section: 'host',
     check: 'btrfs snapshots',

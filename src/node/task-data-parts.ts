@@ -5,6 +5,7 @@ import type { Worker } from '#agent/worker.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { SwarmAccess } from './agent-side.js'
+import { resolveBindSource } from './migration-record.js'
 import { VolumeTransfers, type VolumeTransfersDeps } from './volume-transfers.js'
 
 interface TaskDataDeps extends Omit<VolumeTransfersDeps, 'isTask'> {
@@ -43,6 +44,7 @@ export class TaskDataParts implements Disposable {
     this.forExecutor = {
       volumeObstacle: (task) => this.guard.findObstacle(task),
       volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
+      bindSource: (task, source) => resolveBindSource(deps.parts.db, task, source),
       data: keeper,
     }
   }

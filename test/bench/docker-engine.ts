@@ -56,6 +56,12 @@ export class DockerEngine implements MeasuredEngine {
   }
 
   async stop(): Promise<void> {
+    await this.end()
+    for (const path of filesOutside()) if (!this.before.has(path)) rmSync(path, { recursive: true, force: true })
+  }
+
+  /** Ends the daemon, and leaves the files that it shares with other engines on this machine. */
+  async end(): Promise<void> {
     const { child } = this
     if (child?.pid !== undefined && child.exitCode === null && child.signalCode === null) {
       const ended = new Promise((resolve) => child.once('exit', resolve))
@@ -63,7 +69,6 @@ export class DockerEngine implements MeasuredEngine {
       signal(child.pid, 'SIGTERM')
       await ended
     }
-    for (const path of filesOutside()) if (!this.before.has(path)) rmSync(path, { recursive: true, force: true })
   }
 
   daemonPids(): number[] {

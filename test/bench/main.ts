@@ -38,6 +38,7 @@ import { timedDocker, type MeasuredEngine } from './measured-engine.js'
 import { benchIdleServices } from './idle-services.js'
 import { benchLogs } from './logs.js'
 import { benchMemory } from './memory.js'
+import { benchMigrate } from './migrate.js'
 import { benchMove } from './move.js'
 import { benchNetwork } from './network.js'
 import { PodmanEngine } from './podman-engine.js'
@@ -99,6 +100,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'http-routes': (context) => benchHttpRoutes(context, resolve(values.daemon)),
   'http-changes': (context) => benchHttpChanges(context, resolve(values.daemon)),
   move: (context) => benchMove(context, resolve(values.daemon)),
+  migrate: (context) => benchMigrate(context, resolve(values.daemon)),
   backup: (context) => benchBackup(context, resolve(values.daemon)),
   standby: (context) =>
     benchStandby(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),

@@ -68,7 +68,7 @@ export async function benchMove(context: BenchContext, daemon: string): Promise<
 }
 
 /** One large file and many small ones. `change` writes every hundredth page of the large one, as a database would. */
-function writeData(folder: string, scale: number): { megabytes: number; change: () => void } {
+export function writeData(folder: string, scale: number): { megabytes: number; change: () => void } {
   const largeMegabytes = Math.ceil(usualLargeMegabytes * scale)
   const smallFiles = Math.ceil(usualSmallFiles * scale)
   const large = join(folder, 'large')
@@ -150,7 +150,7 @@ function setAvailability(manager: LabHost, node: LabHost, availability: string):
   return manager.docker('node', 'update', '--availability', availability, node.name)
 }
 
-async function timed(work: () => Promise<unknown>): Promise<number> {
+export async function timed(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now()
   await work()
   return performance.now() - startMs

@@ -1,254 +1,277 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { existsSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
-import { DockerEngine } from '../bench/docker-engine.js'
-import { nodes, printLogs } from '../e2e/support.js'
+import type { Side } from '#model/migration.js'
+import { printLogs } from '../e2e/support.js'
 import { Lab } from '../lab/lab.js'
-import type { LabHost, Outcome } from '../lab/lab-host.js'
-import { repositoryRoot } from '../lab/lab-paths.js'
-import { busyboxArchive } from '../support/busybox-image.js'
-import { readBlocks } from '../support/console-page.js'
+import type { Outcome } from '../lab/lab-host.js'
+import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
+import { matchesPage, readBlocks } from '../support/console-page.js'
+import { TwoSwarms } from '../support/docker-swarm.js'
 import { eventually } from '../support/eventually.js'
-import { runInPageShell } from '../support/page-shell.js'
 import { skipWithout } from '../support/skip.js'
 import { describeTree, writeVariedTree } from '../support/tree-facts.js'
+import { Shop, traefikProgram, waiting } from './from-docker/shop.js'
 
 const page = readFileSync(join(repositoryRoot, 'docs/guides/from-docker.md'), 'utf8')
-const blocks = readBlocks(page).filter(({ language }) => language === 'sh')
-const waiting = { timeoutMs: 120_000, everyMs: 500 }
+const blocks = readBlocks(page).filter(({ language }) => language === 'console')
+const both = ['proxy', 'shop']
 
-/** Without virtual addresses and the routing mesh, Docker needs no IPVS in the kernel. */
-const composeFile = `version: "3.8"
-x-server: &server
-  image: shop-web:1
-  stop_grace_period: 0s
-  deploy: { endpoint_mode: dnsrr }
-services:
-  web:
-    <<: *server
-    configs: [{ source: greeting, target: /www/index.html }]
-    ports: [{ target: 80, published: 8080, mode: host }]
-  db:
-    <<: *server
-    secrets: [db_password]
-    volumes: ["data:/data", /anonymous]
-volumes:
-  data:
-    labels: { purpose: "orders of the shop's $$customers *" }
-configs:
-  greeting: { external: true }
-secrets:
-  db_password: { external: true }
-`
-
-/** The same network namespace with a directory of its own, and so with other paths for a second daemon. */
-function dockerSideOf(host: LabHost): LabHost {
-  const folder = join(host.folder, '..', `d${host.n}`)
-  mkdirSync(folder, { recursive: true })
-  return Object.create(host, { folder: { value: folder }, name: { value: `d${host.n}` } }) as LabHost
-}
-
-describe('the guide for moving from Docker, followed beside a Docker swarm of two hosts', function () {
-  this.timeout(600_000)
+describe('moving from a Docker swarm of three hosts', function () {
+  this.timeout(900_000)
+  this.bail(true)
   let lab: Lab
-  let engines: DockerEngine[] = []
-  let anonymousVolume: string
-  const blocksRun = new Set<string>()
+  let swarms: TwoSwarms
+  let shop: Shop
+  let specsInDocker: string
+  let variedTree: string
 
-  function tryShell(script: string, host: LabHost = lab.host(1)): Promise<Outcome> {
-    const typed = script.replaceAll('192.0.2.1', lab.host(1).ipv4).replaceAll('/var/run/skep.sock', host.socketPath)
-    return runInPageShell(host, host.folder, typed, { DOCKER_HOST: `unix://${dockerSideOf(host).socketPath}` })
+  const skep = (...args: string[]): Promise<string> => lab.host(1).skep(...args)
+  const folderOf = (side: Side, n: number, volume: string): string =>
+    join(shop.hostOf(side, n).dataRoot, 'volumes', volume, '_data')
+  const readSpecs = (): Promise<string> =>
+    swarms.docker('service', 'inspect', '-f', '{{json .Spec}}', 'proxy_traefik', 'shop_db', 'shop_web', 'shop_agent')
+  const createInDocker = (name: string, ...args: string[]): Promise<string> =>
+    swarms.docker('service', 'create', '-d', '--no-resolve-image', '--stop-signal', 'KILL', '--name', name, ...args)
+
+  /** Runs the command, and sends it a signal when it prints the step. Both streams are in `stdout`. */
+  function start(args: string[], step?: string, signal: NodeJS.Signals = 'SIGKILL') {
+    const command = [join(programsFolder, 'skep'), '-H', `unix://${lab.host(1).socketPath}`, 'migrate']
+    const child = lab
+      .host(1)
+      .spawn('sh', ['-c', 'exec "$@" 2>&1', 'sh', process.execPath, ...command, ...args, ...swarms.from])
+    let stdout = ''
+    child.stdout?.on('data', (chunk: Buffer) => {
+      stdout += chunk.toString()
+      if (step !== undefined && !child.killed && stdout.includes(step)) child.kill(signal)
+    })
+    const ended = once(child, 'close').then((): Pick<Outcome, 'code' | 'stdout'> => ({ code: child.exitCode, stdout }))
+    return { child, ended }
   }
 
-  async function shell(script: string, host?: LabHost): Promise<string> {
-    const { code, stdout } = await tryShell(script, host)
-    assert.equal(code, 0, `${script}\n${stdout}`)
-    return stdout.trim()
+  async function migrate(wantedCode: number | null, args: string[], step?: string): Promise<string> {
+    const { code, stdout } = await start(args, step).ended
+    assert.equal(code, wantedCode, stdout)
+    return stdout
   }
 
-  /** The page's block that has these words. */
-  function block(words: string): string {
-    const { text } = blocks.find((one) => one.text.includes(words)) ?? assert.fail(`no block has "${words}"`)
-    blocksRun.add(text)
-    return text
+  async function followGuide(verb: string): Promise<void> {
+    const [command = '', ...shown] =
+      blocks.find(({ text }) => text.startsWith(`$ skep migrate ${verb}`))?.text.split('\n') ?? []
+    const printed = (await migrate(0, command.split(' ').slice(3))).replace(/\bh(\d)\b/g, 'host$1')
+    assert.ok(matchesPage(printed, shown.join('\n')), printed)
   }
 
-  /** The code in the page's prose that begins with these words. */
-  const inline = (words: string): string =>
-    new RegExp(`\`(${words}[^\`]*)\``).exec(page)?.[1] ?? assert.fail(`the page lacks "${words}"`)
-  const copyVolumes = (stack: string): Promise<string> => shell(`stack=${stack}\n${block('copy_volume')}`)
-  const dataPath = (program: string): Promise<string> =>
-    shell(`${program} volume inspect -f '{{.Mountpoint}}' shop_data`)
-  const inDatabase = (program: string, script: string): Promise<string> =>
-    shell(`${program} exec "$(${program} ps -q -f name=shop_db)" sh -c '${script}'`)
-
-  async function waitForShop(program: string): Promise<void> {
-    const answers = async (): Promise<boolean> =>
-      (await inDatabase(program, 'timeout 10 wget -qO- web')) === 'I am shop_web'
-    await eventually(`the shop runs in ${program}`, answers, waiting)
+  async function findProblems(): Promise<string> {
+    const { body } = await lab.host(1).api('GET', '/skep/v1/doctor')
+    return [...new Set(body.match(/migration-unfinished|runs-in-both-swarms/g))].join()
   }
 
-  async function stopShopInDocker(): Promise<void> {
-    await shell(block('docker service scale'))
-    await eventually("Docker's containers have ended", async () => (await shell('docker ps -q')) === '', waiting)
+  /** Both daemons and Docker's containers start anew. */
+  async function restartHost(n: number): Promise<void> {
+    await lab.host(n).kill9()
+    await swarms.engine(n).end()
+    await swarms.engine(n).start()
+    await lab.host(n).startDaemon()
+    await swarms.waitForNodes()
+    await eventually('the plan reaches all hosts', () => migrate(0, ['plan', 'shop']), waiting)
   }
 
   before(async function () {
     if (!(await findProgram('dockerd', process.env))) skipWithout(this, 'dockerd', 'run scripts/setup.sh --long')
-    lab = await Lab.create({ hosts: 2 })
-    engines = lab.hosts.map((host) => new DockerEngine(dockerSideOf(host)))
-    for (const engine of engines) await engine.start()
-    const { folder } = lab.host(1)
-    writeFileSync(join(folder, 'compose.yml'), composeFile)
-    writeFileSync(
-      join(folder, 'image.tar'),
-      await busyboxArchive([{ name: 'shop-web:1', command: ['httpd', '-f', '-h', '/www'] }]),
-    )
-    await shell(`set -e
-      docker load -i image.tar
-      docker swarm init --advertise-addr 192.0.2.1
-      head -c 3000 /dev/urandom | tee password | docker secret create db_password -
-      echo 'I am {{.Service.Name}}' | docker config create --label 'owner=the web team' --template-driver golang greeting -
-      docker stack deploy --resolve-image never -c compose.yml shop`)
-    const token = await shell('docker swarm join-token -q worker')
-    await shell(`docker swarm join --availability drain --token ${token} 192.0.2.1`, lab.host(2))
-    await waitForShop('docker')
-    writeVariedTree(await dataPath('docker'))
-    await Promise.all(lab.hosts.map((host) => host.startDaemon()))
+    if (!existsSync(traefikProgram)) skipWithout(this, 'traefik', 'run scripts/setup.sh --long')
+    lab = await Lab.create({ hosts: 3, disks: [undefined, { fileSystem: 'ext4' }] })
+    swarms = new TwoSwarms(lab)
+    await swarms.start()
+    shop = new Shop(swarms)
+    await shop.open()
+    await shop.hostOf('docker', 3).docker('volume', 'create', 'shop_data')
+    await lab.host(1).runOk('mkdir', [join(folderOf('docker', 1, 'shop_state'), 'tree')])
+    writeVariedTree(join(folderOf('docker', 1, 'shop_state'), 'tree'))
+    variedTree = describeTree(join(folderOf('docker', 1, 'shop_state'), 'tree'))
+    specsInDocker = await readSpecs()
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 10)
   })
   after(async () => {
-    try {
-      for (const { host } of engines) await host.tryDocker('swarm', 'leave', '--force')
-      for (const engine of engines) await engine.stop()
-    } finally {
-      await lab?.close()
-    }
+    await shop?.close()
+    await swarms?.close()
   })
 
-  it("starts a second swarm on both hosts, while Docker's goes on", async () => {
-    const printed = await shell(block('swarm init'))
-    await shell(`${/skep swarm join --token .*/.exec(printed)?.[0]} ${inline('--listen-addr')}`, lab.host(2))
-    const areReady = async (host: LabHost): Promise<boolean> =>
-      (await nodes(host)).filter(({ status }) => status === 'Ready').length === 2
-    for (const host of [lab.host(1), dockerSideOf(lab.host(1))])
-      await eventually('both nodes are ready', () => areReady(host), waiting)
-    await waitForShop('docker')
-  })
+  it('prints the plan of the guide', () => followGuide('plan'))
 
-  it('copies a config with its labels and template', async () => {
-    await shell(block('docker config ls'))
-    const specIn = async (program: string): Promise<unknown> =>
-      JSON.parse(await shell(`${program} config inspect -f '{{json .Spec}}' greeting`))
-    assert.deepEqual(await specIn('skep'), await specIn('docker'))
-  })
-
-  it('copies a secret, and creates no empty one where no task has it', async () => {
-    assert.notEqual((await tryShell(block('secret create').replace('shop_db', 'shop_web'))).code, 0)
-    assert.equal(await shell('skep secret ls -q'), '')
-    await shell(block('secret create'))
-  })
-
-  it('copies an image', async () => {
-    assert.match(await shell(block('docker save')), /Loaded image: shop-web:1/)
-  })
-
-  it('copies no volume that a container still uses', async () => {
-    assert.equal(await copyVolumes('shop'), 'a container still uses it\nNOT COPIED: shop_data')
-    assert.equal(await shell('skep volume ls -q'), '')
-  })
-
-  it('copies no volume with options', async () => {
-    await shell('docker volume create -o type=tmpfs -o device=tmpfs blog_cache')
-    assert.equal(await copyVolumes('blog'), 'create it with its driver and options\nNOT COPIED: blog_cache')
-    assert.equal(await shell('skep volume ls -q'), '')
-  })
-
-  it('leaves no volume behind whose files cannot be read', async () => {
-    await shell(`docker volume create wiki_pages && rmdir "$(docker volume inspect -f '{{.Mountpoint}}' wiki_pages)"`)
-    assert.match(await copyVolumes('wiki'), /^tar: .*NOT COPIED: wiki_pages$/s)
-    assert.equal(await shell('skep volume ls -q'), '')
-  })
-
-  it('keeps an anonymous volume when the stack stops in Docker', async () => {
-    await inDatabase('docker', 'echo kept >/anonymous/file')
-    anonymousVolume = /[a-f0-9]{64}/.exec(await shell(inline('docker ps --no-trunc')))?.[0] ?? assert.fail('not listed')
-    await shell(inline('docker create').replace('NAME', anonymousVolume).replace('IMAGE', 'shop-web:1'))
-    await stopShopInDocker()
-    await eventually('the task is removed', async () => (await shell('docker ps -aq -f name=shop_db')) === '', waiting)
-    await shell(`docker volume inspect ${anonymousVolume}`)
-  })
-
-  it('copies no volume while skepd is stopped', async () => {
-    await lab.host(1).stop()
-    const printed = await copyVolumes('shop').finally(() => lab.host(1).startDaemon())
-    assert.match(printed, /^Cannot connect .*NOT COPIED: shop_data$/s)
-    assert.equal(await shell('skep volume ls -q'), '')
-  })
-
-  it('copies a volume with its labels, owners, modes, holes and extended attributes', async () => {
-    const original = describeTree(await dataPath('docker'))
-    assert.equal(await copyVolumes('shop'), 'copied: shop_data')
-    for (const program of ['docker', 'skep']) {
-      assert.equal(describeTree(await dataPath(program)), original)
-      assert.deepEqual(JSON.parse(await shell(`${program} volume inspect -f '{{json .Labels}}' shop_data`)), {
-        'com.docker.stack.namespace': 'shop',
-        purpose: "orders of the shop's $customers *",
-      })
-    }
-  })
-
-  it('copies a single volume by its name', async () => {
-    await shell(`stack=none\n${block('copy_volume')}${inline('copy_volume').replace('NAME', anonymousVolume)}`)
-    assert.equal(await shell(`skep volume export ${anonymousVolume} | tar -xO`), 'kept')
-  })
-
-  it('stops a global service in Docker', async () => {
-    await shell('docker service create -d --no-resolve-image --name agent --mode global --stop-signal KILL shop-web:1')
-    const runs = async (): Promise<boolean> => (await shell('docker ps -q -f name=agent')) !== ''
-    await eventually('its task runs', runs, waiting)
-    await shell(inline('docker service update').replace('SERVICE', 'agent'))
-    await eventually('its task has ended', async () => !(await runs()), waiting)
-  })
-
-  it('starts the stack in skep with its data, secret and config', async () => {
-    await eventually('the restarted manager leads', () => shell('skep node ls'), waiting)
-    await shell(block('skep stack deploy'))
-    await waitForShop('skep')
-    assert.equal(await inDatabase('skep', 'cat /data/sub/file'), 'one')
-    assert.equal(await inDatabase('skep', 'sha256sum </run/secrets/db_password'), await shell('sha256sum <password'))
-  })
-
-  it('keeps newer data when the loop for volumes runs again', async () => {
-    await inDatabase('skep', 'echo two >/data/sub/file')
-    assert.equal(await copyVolumes('shop'), 'skep has a volume of this name\nNOT COPIED: shop_data')
-    assert.equal(await inDatabase('skep', 'cat /data/sub/file'), 'two')
-  })
-
-  it('goes back to Docker, and forward again with what was written there', async () => {
-    await shell(`${inline('skep stack rm')} && docker service scale -d shop_web=1 shop_db=1`)
-    await waitForShop('docker')
-    assert.equal((await lab.outside.http(`http://${lab.host(1).ipv4}:8080/`, waiting)).body, 'I am shop_web\n')
-    assert.equal(await inDatabase('docker', 'cat /data/sub/file; echo three >/data/sub/file'), 'one')
-    await stopShopInDocker()
-    await eventually('the outdated copy is removed', () => shell(`${inline('skep volume rm')} shop_data`), waiting)
-    assert.equal(await copyVolumes('shop'), 'copied: shop_data')
-    await shell(block('skep stack deploy'))
-    assert.equal(await inDatabase('skep', 'cat /data/sub/file'), 'three')
-  })
-
-  it("goes on after the hosts have left Docker's swarm", async () => {
-    for (const host of lab.hosts) await shell(inline('docker swarm leave'), host)
-    await waitForShop('skep')
-  })
-
-  it('has no block of commands that these tests leave out', () => {
-    assert.deepEqual(
-      blocks.filter(({ text }) => !blocksRun.has(text)),
-      [],
+  it('names all obstacles at once, and changes nothing', async () => {
+    const filler = join(lab.host(2).dataRoot, 'filler')
+    const { bavail, bsize } = statfsSync(lab.host(2).dataRoot)
+    await createInDocker('cache', '--mount', 'dst=/cache', 'tools:1', 'sh', '-c', 'echo x >/cache/x; sleep 10000')
+    await lab.host(3).docker('volume', 'create', 'shop_state')
+    await shop.hostOf('docker', 1).docker('run', '-d', '--name', 'guest', '-v', 'shop_state:/state', 'tools:1')
+    await eventually(
+      'the cache has files',
+      async () => (await migrate(1, ['plan', 'cache'])).includes('anonymous'),
+      waiting,
     )
+    await lab.host(2).runOk('fallocate', ['-l', String(bavail * bsize - 20e6), filler])
+    const printed = await migrate(1, ['stack', 'shop', 'cache', 'no "such"']).finally(() => rmSync(filler))
+    for (const obstacle of [
+      /no stack or hand-made service "no \\"such\\""/,
+      /proxy, shop share the network front: run "skep migrate stack proxy shop"/,
+      /cache has files at \/cache on h\d in an anonymous volume/,
+      /h1: the container guest uses the volume shop_state too/,
+      /h2: .*shop_data.*no room for the copy/,
+      /h3: skep has a volume shop_state already/,
+    ])
+      assert.match(printed, obstacle)
+    for (const kind of ['service', 'secret', 'config']) assert.equal(await skep(kind, 'ls', '-q'), '')
+    assert.equal(await readSpecs(), specsInDocker)
+    await lab.host(3).docker('volume', 'rm', 'shop_state')
+    await swarms.docker('rm', '-f', 'guest')
+    await swarms.docker('service', 'rm', 'cache')
+  })
+
+  it('refuses a second command while one runs', async () => {
+    const { child, ended } = start(['stack', ...both], 'Copying networks', 'SIGSTOP')
+    try {
+      await eventually('the first command has begun', () => child.killed, waiting)
+      assert.match(await migrate(1, ['back', ...both]), /another "skep migrate" is running/)
+    } finally {
+      child.kill('SIGKILL')
+      await ended
+    }
+  })
+
+  it('undoes a move that was killed after Docker had stopped', async () => {
+    for (const step of ['Copying images', 'Copying volumes', 'Stopping', 'Copying the last'])
+      await migrate(null, ['stack', ...both], step)
+    await eventually('it is a problem', async () => (await findProblems()) === 'migration-unfinished', waiting)
+    await migrate(0, ['back', ...both])
+    await shop.checkServedBy('docker')
+    assert.equal(await readSpecs(), specsInDocker)
+  })
+
+  it('returns an unhealthy stack to Docker with the orders that skep has taken', async () => {
+    const broken = join(shop.marks, `broken-${await skep('info', '-f', '{{.Swarm.NodeID}}')}`)
+    writeFileSync(broken, '')
+    await migrate(null, ['stack', ...both], 'Copying the last')
+    await migrate(null, ['stack', ...both], 'Starting')
+    await restartHost(2)
+    await migrate(null, ['stack', ...both], 'Waiting')
+    await shop.checkServedBy('skep')
+    const printed = await migrate(1, ['stack', '--timeout', '1s', ...both])
+    assert.match(printed, /shop_agent has \d of 3 healthy tasks: .*exit.*Returned proxy, shop to Docker/s)
+    await shop.checkServedBy('docker')
+    assert.doesNotMatch(printed, /in Docker again/)
+    rmSync(broken)
+  })
+
+  it('moves the stacks as the guide shows, with all orders', async () => {
+    await followGuide('stack')
+    await shop.checkServedBy('skep')
+    assert.equal(await findProblems(), '')
+  })
+
+  it('has brought the secret, and left it in no file', async () => {
+    const shown = await shop.inDatabase('skep', 'base64', '/run/secrets/db_password')
+    assert.deepEqual(Buffer.from(shown, 'base64'), shop.password)
+    const start30 = shop.password.subarray(0, 30)
+    const places = lab.hosts.flatMap(({ n, logPath, dataRoot }) => {
+      const docker = shop.hostOf('docker', n)
+      return [logPath, join(dataRoot, 'audit'), docker.logPath, join(docker.dataRoot, 'containers')]
+    })
+    const found = await lab
+      .host(1)
+      .run('grep', ['-rlF', '-e', start30.toString(), '-e', start30.toString('base64'), ...places])
+    assert.deepEqual([found.code, found.stdout], [1, ''])
+    assert.doesNotMatch((await swarms.docker('service', 'ls')) + (await swarms.docker('images')), /reader/)
+  })
+
+  it("has brought each host's own volume with its labels and attributes, and has not run the job", async () => {
+    for (const { n } of lab.hosts) {
+      const ids = (['docker', 'skep'] as const).map((side) =>
+        shop.hostOf(side, n).docker('info', '-f', '{{.Swarm.NodeID}}'),
+      )
+      const written = readFileSync(join(folderOf('skep', n, 'shop_state'), 'nodes'), 'utf8')
+      assert.deepEqual([...new Set(written.trim().split('\n'))], await Promise.all(ids))
+    }
+    assert.equal(describeTree(join(folderOf('skep', 1, 'shop_state'), 'tree')), variedTree)
+    assert.equal(
+      await lab.host(2).docker('volume', 'inspect', '-f', '{{.Labels.purpose}}', 'shop_data'),
+      'orders of the shop\'s "$customers" *',
+    )
+    assert.equal(readFileSync(join(shop.marks, 'job'), 'utf8'), 'run\n')
+  })
+
+  it("changes nothing when the team's files are deployed", async () => {
+    for (const stack of both) {
+      const { stdout } = await lab.host(1).trySkep('stack', 'deploy', '--plan', '-c', shop.fileOf(stack), stack)
+      assert.equal(stdout, 'Nothing to do.\n')
+      assert.match(await skep('stack', 'deploy', '-c', shop.fileOf(stack), stack), /^(Service \w+ is unchanged\n?)+$/)
+    }
+  })
+
+  it('returns the database on the host to which it has moved, though the command is killed at each step', async () => {
+    await skep('volume', 'move', 'shop_data', 'h3')
+    await shop.checkServedBy('skep')
+    for (const step of ['Copying volumes', 'Stopping', 'Copying the last']) await migrate(null, ['back', ...both], step)
+    assert.match(await migrate(1, ['stack', ...both]), /return of proxy, shop to Docker was interrupted/)
+    for (const step of ['Starting', 'Waiting']) await migrate(null, ['back', ...both], step)
+    await followGuide('back')
+    await shop.checkServedBy('docker')
+    assert.equal(await readSpecs(), specsInDocker)
+  })
+
+  it('moves everything with --all: also a hand-made service with a volume for each slot, and an unused secret', async () => {
+    await swarms.docker('secret', 'create', 'spare', shop.fileOf('proxy'))
+    const script = 'echo start >>/data/starts; sleep 10000'
+    await createInDocker(
+      'queue',
+      '--replicas',
+      '4',
+      '--mount',
+      'src=queue-{{.Task.Slot}},dst=/data',
+      'tools:1',
+      'sh',
+      '-c',
+      script,
+    )
+    await eventually('the queue runs', async () => /queue.*4\/4/.test(await swarms.docker('service', 'ls')), waiting)
+    await migrate(0, ['stack', '--all'])
+    await shop.checkServedBy('skep')
+    assert.match(await skep('secret', 'ls'), /spare/)
+    await migrate(0, ['back', 'queue'])
+    const files = lab.hosts.flatMap(({ n }) =>
+      [1, 2, 3, 4].map((slot) => join(folderOf('docker', n, `queue-${slot}`), 'starts')),
+    )
+    assert.deepEqual(
+      files.filter(existsSync).map((file) => readFileSync(file, 'utf8')),
+      Array(4).fill('start\n'.repeat(3)),
+    )
+    assert.doesNotMatch(await swarms.docker('node', 'ls'), /Pause/)
+    await swarms.docker('service', 'rm', 'queue')
+  })
+
+  it("reports an old job's deployment to Docker, stops it again, and lets no data replace newer data unasked", async () => {
+    await shop.close()
+    await shop.deployToDocker('shop')
+    await eventually('it is a problem', async () => (await findProblems()) === 'runs-in-both-swarms', waiting)
+    await eventually('the agents run', async () => /agent.*3\/3/.test(await swarms.docker('service', 'ls')), waiting)
+    assert.match(await migrate(0, ['stack', ...both]), /Stopping shop_db in Docker again/)
+    assert.equal(await findProblems(), '')
+    await skep('service', 'update', '-d', '--env-add', 'VERSION=2', 'shop_web')
+    const printed = await migrate(1, ['back', ...both])
+    assert.match(printed, /Docker's volume shop_state was written after the move too/)
+    assert.match(printed, /shop_web has changed in skep/)
+  })
+
+  it('names a node of Docker that is down, and a locked swarm', async () => {
+    await swarms.engine(2).end()
+    assert.match(await migrate(1, ['back', '--force', '--data', 'skep', ...both]), /h2: Docker does not answer at/)
+    await swarms.docker('swarm', 'update', '--autolock')
+    await swarms.engine(1).end()
+    await swarms.engine(1).start()
+    assert.match(await migrate(1, ['plan']), /h1: Docker's swarm is locked: run "docker swarm unlock"/)
   })
 })

@@ -565,6 +565,11 @@ export function fakeDeps(): FakeDeps {
       },
       cluster: () => undefined,
     },
+    migration: {
+      open: () => ({ [Symbol.asyncDispose]: async () => undefined }),
+      connectDocker: noContent,
+      runStep: noContent,
+    },
     copies: { list: noContent, restore: noContent, listProtection: noContent },
     standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     http: {

@@ -24,6 +24,7 @@ export const unrecordedWrites: ReadonlySet<string> = new Set([
   'POST /skep/v1/swarm/backup/verify',
   'POST /skep/v1/one-offs/:id/renew',
   'POST /skep/v1/nodes/:id/connect',
+  'POST /skep/v1/migrations/:id/connect',
   'POST /skep/v1/connection/user',
 ])
 

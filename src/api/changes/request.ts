@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events'
 import { messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { Semaphore } from '#base/semaphore.js'
-import type { AppliedChange, ChangeRequest, PlannedChange } from '#model/change-plan.js'
-import { count, fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
+import type { AppliedChange, ChangeRequest, FirstTask, PlannedChange } from '#model/change-plan.js'
+import { complete, count, fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { stackLabel } from '#model/stack.js'
 import { coversStack } from '#model/user.js'
@@ -25,6 +25,18 @@ const completedAtOnce = 16
 
 type SentChanges = Omit<ChangeRequest, 'networks'> & { networks: NetworkCreateBody[] }
 
+const firstTaskJson = complete<{ Service: string; Slot: number; NodeID: string; IsComplete: boolean }>({
+  Service: text,
+  Slot: count,
+  NodeID: text,
+  IsComplete: flag,
+})
+
+const firstTask: Check<FirstTask> = (value, path) => {
+  const { Service: service, Slot: slot, NodeID: nodeId, IsComplete: isComplete } = firstTaskJson(value, path)
+  return { service, slot, nodeId, isComplete }
+}
+
 /** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
 export const sentChanges: Check<SentChanges> = (value, path) => {
   const given = fieldReader([
@@ -40,6 +52,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'External',
     'Commit',
     'RollbackTo',
+    'FirstTasks',
   ])(value, path)
   const read = <T, N>(name: string, check: Check<T>, absent: N): T | N =>
     orNull(check, absent)(given[name] ?? null, name)
@@ -48,6 +61,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const stack = read('Stack', text, undefined)
   const commit = read('Commit', text, '')
   const rollbackTo = read('RollbackTo', count, undefined)
+  const firstTasks = list('FirstTasks', firstTask)
   return {
     secrets: list('Secrets', secretSpec.fromJson),
     configs: list('Configs', configSpec.fromJson),
@@ -62,6 +76,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     external: list('External', text),
     ...(commit !== '' && { commit }),
     ...(rollbackTo !== undefined && { rollbackTo }),
+    ...(firstTasks.length > 0 && { firstTasks }),
   }
 }
 

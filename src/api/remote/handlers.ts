@@ -28,7 +28,7 @@ export function connectionRoutes({ remote }: Pick<ApiDeps, 'remote'>): Route[] {
   ]
 }
 
-async function serveConnection(exchange: Exchange, remote: Duplex, framing: Framing): Promise<void> {
+export async function serveConnection(exchange: Exchange, remote: Duplex, framing: Framing): Promise<void> {
   const type = framing === 'raw' ? 'application/octet-stream' : multiplexedStream
   try {
     await joinStreams(exchange, await exchange.hijack(type), remote, framing)

@@ -43,6 +43,7 @@ interface DoctorDeps {
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
   proxy: Pick<NodeProxy, 'problem'>
+  migration: { listFindings(): Promise<Finding[]> }
   users: { readonly portFailure: string | undefined }
   clock: Clock
 }
@@ -132,6 +133,7 @@ export class Doctor {
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
       ...(await lossFindings(parts.volumes)),
+      ...(await this.deps.migration.listFindings()),
       // A host without volumes or without btrfs-progs has nothing to report.
       ...(await snapshotFindings(parts.volumes).catch(() => [])),
       ...supersededFindings(parts.volumes.listLabels()),

@@ -20215,6 +20215,9 @@ export namespace skep {
             /** ChangeRequest rollbackTo. */
             rollbackTo?: (number|null);
 
+            /** ChangeRequest firstTasks. */
+            firstTasks: skep.v1.FirstTask.$Properties[];
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -20280,12 +20283,98 @@ export namespace skep {
                 /** ChangeRequest rollbackTo */
                 rollbackTo?: (number|null);
 
+                /** ChangeRequest firstTasks */
+                firstTasks?: (skep.v1.FirstTask.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ChangeRequest. */
             type $Shape = skep.v1.ChangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a FirstTask.
+         * @deprecated Use skep.v1.FirstTask.$Properties instead.
+         */
+        interface IFirstTask extends skep.v1.FirstTask.$Properties {
+        }
+
+        /** Represents a FirstTask. */
+        class FirstTask {
+
+            /**
+             * Constructs a new FirstTask.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FirstTask.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FirstTask service. */
+            service: string;
+
+            /** FirstTask slot. */
+            slot: number;
+
+            /** FirstTask nodeId. */
+            nodeId: string;
+
+            /** FirstTask isComplete. */
+            isComplete: boolean;
+
+            /**
+             * Creates a new FirstTask instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FirstTask instance
+             */
+            static create(properties: skep.v1.FirstTask.$Shape): skep.v1.FirstTask & skep.v1.FirstTask.$Shape;
+            static create(properties?: skep.v1.FirstTask.$Properties): skep.v1.FirstTask;
+
+            /**
+             * Encodes the specified FirstTask message. Does not implicitly {@link skep.v1.FirstTask.verify|verify} messages.
+             * @param message FirstTask message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FirstTask.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FirstTask message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FirstTask & skep.v1.FirstTask.$Shape} FirstTask
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FirstTask & skep.v1.FirstTask.$Shape;
+        }
+
+        namespace FirstTask {
+
+            /** Properties of a FirstTask. */
+            interface $Properties {
+
+                /** FirstTask service */
+                service?: (string|null);
+
+                /** FirstTask slot */
+                slot?: (number|null);
+
+                /** FirstTask nodeId */
+                nodeId?: (string|null);
+
+                /** FirstTask isComplete */
+                isComplete?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FirstTask. */
+            type $Shape = skep.v1.FirstTask.$Properties;
         }
 
         /**

@@ -30780,6 +30780,7 @@ export const skep = $root.skep = (() => {
                 this.removedServices = [];
                 this.rolledBackServices = [];
                 this.external = [];
+                this.firstTasks = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -30797,6 +30798,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.external = $util.emptyArray;
             ChangeRequest.prototype.commit = null;
             ChangeRequest.prototype.rollbackTo = null;
+            ChangeRequest.prototype.firstTasks = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -30864,6 +30866,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.commit);
                 if (message.rollbackTo != null)
                     writer.uint32(88).uint64(message.rollbackTo);
+                if (message.firstTasks != null && message.firstTasks.length)
+                    for (let i = 0; i < message.firstTasks.length; ++i)
+                        $root.skep.v1.FirstTask.encode(message.firstTasks[i], writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30981,6 +30986,14 @@ export const skep = $root.skep = (() => {
                             message._rollbackTo = "rollbackTo";
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.firstTasks && message.firstTasks.length))
+                                message.firstTasks = [];
+                            message.firstTasks.push($root.skep.v1.FirstTask.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -30999,6 +31012,128 @@ export const skep = $root.skep = (() => {
             };
 
             return ChangeRequest;
+        })();
+
+        v1.FirstTask = (function() {
+
+            const FirstTask = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FirstTask.prototype.service = "";
+            FirstTask.prototype.slot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            FirstTask.prototype.nodeId = "";
+            FirstTask.prototype.isComplete = false;
+
+            FirstTask.create = function(properties) {
+                return new FirstTask(properties);
+            };
+
+            FirstTask.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.service != null && message.service !== "")
+                    writer.uint32(10).string(message.service);
+                if (message.slot != null && (typeof message.slot === "object" ? message.slot.low || message.slot.high : message.slot !== 0))
+                    writer.uint32(16).uint64(message.slot);
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(26).string(message.nodeId);
+                if (message.isComplete != null && message.isComplete !== false)
+                    writer.uint32(32).bool(message.isComplete);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FirstTask.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FirstTask();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isComplete = value;
+                            else
+                                delete message.isComplete;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FirstTask;
         })();
 
         v1.ApplyRequest = (function() {

@@ -1,0 +1,78 @@
+import { invalid } from '#base/errors.js'
+import type { AppliedChange, FirstTask } from '#model/change-plan.js'
+import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { deepEqual } from '#model/equality.js'
+import { nodeName, type Node } from '#model/node.js'
+import { isJobMode, type Service } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
+import { directoryRecordsOf } from '../data/rules/directory-homes.js'
+import { boundVolumes } from '../data/rules/volume-homes.js'
+import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
+import { useRelease } from '../store/releases.js'
+import type { WriteTx } from '../store/store.js'
+
+const firstTasksSince = '0.3.0'
+const completedElsewhere = 'completed in another swarm'
+
+/** Gives a new service the tasks that it had in another swarm. Its orchestrator goes on from them. */
+export function createFirstTasks(tx: WriteTx, factory: TaskFactory, service: Service, tasks: FirstTask[]): void {
+  useRelease(tx, firstTasksSince, 'choosing the first tasks of a service')
+  const slots = slotCountOf(service.spec)
+  const places = new Set(tasks.map(({ slot, nodeId }) => (slots === undefined ? nodeId : slot)))
+  if (places.size < tasks.length || tasks.some(({ slot }) => (slot === 0) !== (slots === undefined)))
+    throw invalid('each of its first tasks needs its own slot from 1, or in a global service its own node and slot 0')
+  for (const [at, { slot, nodeId, isComplete }] of tasks.entries()) {
+    const node = tx.get('node', nodeId)
+    if (!node) throw invalid(`the node ${nodeId} of one of its first tasks is not in the swarm`)
+    recordData(tx, service, slot, node)
+    // A service without replicas or with a schedule only has to find its data later.
+    if (service.runs || at >= (slots ?? Infinity)) continue
+    const task = { ...newTask(factory, tx.list('cluster')[0], service, { slot }), nodeId: node.id }
+    if (isComplete) {
+      task.status = { ...task.status, state: TaskState.complete, message: completedElsewhere }
+      if (!isJobMode(service.spec.mode)) task.desiredState = TaskState.shutdown
+    }
+    tx.create('task', task)
+  }
+}
+
+/**
+ * Every deployment runs its jobs again. One that only repeats what has come from another swarm leaves them complete.
+ * `jobs` are as they were before the `changes`, and `bases` has the earlier specs.
+ */
+export function keepImportedRuns(
+  tx: WriteTx,
+  jobs: readonly Service[],
+  changes: readonly AppliedChange[],
+  bases: Record<string, unknown>,
+): void {
+  const imported = jobs.filter(({ id }) => {
+    const tasks = tx.tasksByService(id)
+    return tasks.length > 0 && tasks.every(({ status }) => status.message === completedElsewhere)
+  })
+  const isSame = ({ kind, name, id, action }: AppliedChange): boolean =>
+    action === 'unchanged' || (kind === 'service' && deepEqual(bases[`service ${name}`], tx.get('service', id)?.spec))
+  if (imported.length === 0 || !changes.every(isSame)) return
+  for (const { id, jobStatus } of imported) {
+    const job = tx.get('service', id)
+    if (job && jobStatus) tx.update('service', { ...job, jobStatus })
+  }
+}
+
+/** Replaces the records of an earlier service of this name, whose data may have been on another node. */
+function recordData(tx: WriteTx, service: Service, slot: number, node: Node): void {
+  const serviceName = service.spec.name
+  const user = volumeUserOf(service, slot)
+  for (const { source } of dataOf(user))
+    for (const { id } of directoryRecordsOf(tx, source, serviceName)) tx.remove('directoryLocation', id)
+  for (const { name: volume } of boundVolumes(tx, service, user)) {
+    const id = volumeLocationId(volume, serviceName)
+    const place = { slot, nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const }
+    const location = { id, volume, serviceId: service.id, serviceName, ...place }
+    const old = tx.get('volumeLocation', id)
+    if (old) tx.update('volumeLocation', { ...location, meta: old.meta })
+    else tx.create('volumeLocation', location)
+  }
+}

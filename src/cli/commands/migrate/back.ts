@@ -1,0 +1,62 @@
+import { invalid } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { refusedChanges } from '#model/change-plan.js'
+import { verb } from '../../command.js'
+import { Sessions } from '../../migrate/hosts.js'
+import { Journal } from '../../migrate/journal.js'
+import { planReturn, type ReturnPlan } from '../../migrate/return-plan.js'
+import { findUnknownNames, findUnnamed, findUnrecorded } from '../../migrate/selection.js'
+import { findGroups, unitOf } from '../../migrate/services.js'
+import { listServices } from '../../migrate/survey.js'
+import { moveToDocker } from '../../migrate/to-docker.js'
+import { from, timeout } from './flags.js'
+
+export const back = verb({
+  name: 'back',
+  summary: "Return stacks to Docker's swarm, with the data written since",
+  details: 'It also undoes an interrupted move. Volumes that it replaces are kept as old copies.',
+  usage: 'NAME [NAME...]',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: {
+    data: flag.string('Whose volumes go on if both were written ("skep", "docker")'),
+    force: flag.bool('Return although services have changed in skep: Docker runs the versions that it has'),
+    from,
+    timeout,
+  },
+  async run({ context, args, flags }) {
+    const { data, force: discardsChanges } = flags
+    if (data !== undefined && data !== 'skep' && data !== 'docker')
+      throw invalid(`invalid --data ${JSON.stringify(data)}: use skep or docker`)
+    using sessions = new Sessions(context, true)
+    const swarms = await sessions.connect(flags.from)
+    const journal = await Journal.read(swarms)
+    const entries = [...new Set(args.flatMap((name) => journal.find(name) ?? []))]
+    const atHome = args.filter((name) => !journal.find(name))
+    const services = await listServices(swarms, 'docker')
+    const plans: ReturnPlan[] = []
+    for (const entry of entries) plans.push(await planReturn(swarms, entry, { data, discardsChanges }))
+    const faults = [
+      ...findUnknownNames(
+        findGroups(services, () => []),
+        atHome,
+      ),
+      ...findUnrecorded(services.filter((service) => atHome.includes(unitOf(service)))),
+      ...findUnnamed(
+        entries.map(({ Names }) => ({ names: Names, shared: [] })),
+        args,
+        'back',
+      ),
+      ...plans.flatMap((plan) => plan.faults),
+    ]
+    if (faults.length > 0) throw refusedChanges([...new Set(faults)])
+
+    await journal.tellNodes()
+    for (const name of atHome) context.stdout.write(`${name} is in Docker already\n`)
+    for (const plan of plans) {
+      for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)
+      await journal.withWayOn(plan.entry.Names, moveToDocker(swarms, journal, plan, flags.timeout / 1e6))
+    }
+    return 0
+  },
+})

@@ -1,0 +1,6 @@
+import { noun } from '../../command.js'
+import { back } from './back.js'
+import { plan } from './plan.js'
+import { stack } from './stack.js'
+
+export const migrate = noun('migrate', 'Move stacks from a Docker swarm on the same hosts', [back, plan, stack])

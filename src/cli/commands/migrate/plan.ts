@@ -1,0 +1,72 @@
+import { describeWayOn, serviceNameLabel } from '#model/migration.js'
+import { verb } from '../../command.js'
+import { Sessions, type Swarms } from '../../migrate/hosts.js'
+import { Journal } from '../../migrate/journal.js'
+import { planMove } from '../../migrate/plan.js'
+import { describePlan, describeRows } from '../../migrate/plan-text.js'
+import { findUnknownNames, findUnused, listGroups, selectGroups } from '../../migrate/selection.js'
+import { surveyBoth, type Surveys } from '../../migrate/survey.js'
+import { findVolumes } from '../../migrate/volumes.js'
+import { from, skipAnonymousVolumes } from './flags.js'
+
+export const plan = verb({
+  name: 'plan',
+  summary: "Show what would move from Docker's swarm, and change nothing",
+  details: 'It exits with 1 if something keeps a stack from moving.',
+  usage: '[NAME...]',
+  maxArgs: Infinity,
+  flags: { from, 'skip-anonymous-volumes': skipAnonymousVolumes },
+  async run({ context, args, flags }) {
+    const { stdout } = context
+    using sessions = new Sessions(context, false)
+    const swarms = await sessions.connect(flags.from)
+    const [journal, surveys] = await Promise.all([Journal.read(swarms), surveyBoth(swarms)])
+    const groups = selectGroups(listGroups(surveys.docker, journal), args)
+    const faults = [...swarms.faults, ...findUnknownNames(groups, args)]
+    const options = { skipsAnonymousVolumes: flags['skip-anonymous-volumes'] }
+    let hasFaults = faults.length > 0
+    for (const group of groups) {
+      const entry = journal.find(group.names[0] ?? '')
+      if (entry) {
+        const state =
+          entry.Phase === 'in-skep' ? 'moved to skep' : `unfinished (${entry.Phase}): ${describeWayOn(entry)}`
+        stdout.write(describeRows(group.names.join(', '), { state: [state] }))
+        continue
+      }
+      const made = await planMove(swarms, surveys, group, undefined, options)
+      hasFaults ||= made.faults.length > 0
+      stdout.write(await describePlan(swarms, made))
+    }
+    const labels = swarms.hosts.flatMap(({ name, dockerNode }) =>
+      Object.entries(dockerNode.Spec?.Labels ?? {}).map(([key, value]) => `${key}=${value} on ${name}`),
+    )
+    stdout.write(
+      describeRows('Hosts', { nodes: [swarms.hosts.map(({ name }) => name).join(', ')], labels, cannot: faults }),
+    )
+    if (args.length === 0) stdout.write(describeRest(swarms, surveys))
+    return hasFaults ? 1 : 0
+  },
+})
+
+function describeRest({ hosts }: Swarms, { docker, skep }: Surveys): string {
+  const { networks, secrets, configs } = findUnused(docker, skep)
+  const used = new Set(findVolumes(hosts, docker, docker.services, []).map(({ volume }) => volume))
+  const unused = describeRows('Used by no service (moves with --all)', {
+    networks: networks.map(({ Name }) => Name),
+    secrets: secrets.map(({ Spec }) => Spec?.Name),
+    configs: configs.map(({ Spec }) => Spec?.Name),
+  })
+  const left = describeRows('Part of no service (stays in Docker)', {
+    running: hosts.flatMap(({ id, name }) =>
+      (docker.containers.get(id) ?? [])
+        .filter(({ Labels }) => !Labels?.[serviceNameLabel])
+        .map(({ Names }) => `${Names?.[0]?.slice(1)} on ${name}`),
+    ),
+    volumes: hosts.flatMap(({ id, name }) =>
+      (docker.volumes.get(id) ?? [])
+        .filter((volume) => !used.has(volume) && !/^[0-9a-f]{64}$/.test(volume.Name ?? ''))
+        .map(({ Name }) => `${Name} on ${name}`),
+    ),
+  })
+  return unused + left
+}

@@ -1,0 +1,96 @@
+import { conflict, invalid } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { refusedChanges } from '#model/change-plan.js'
+import { verb } from '../../command.js'
+import { pauseOnly } from '../../migrate/docker-services.js'
+import { Sessions, type Swarms } from '../../migrate/hosts.js'
+import { Journal, type Entry } from '../../migrate/journal.js'
+import { checkObjects, copyObjects } from '../../migrate/objects.js'
+import { planMove, type Plan } from '../../migrate/plan.js'
+import {
+  findReturning,
+  findUnknownNames,
+  findUnnamed,
+  findUnused,
+  listGroups,
+  selectGroups,
+} from '../../migrate/selection.js'
+import type { Group } from '../../migrate/services.js'
+import { surveyBoth } from '../../migrate/survey.js'
+import { ensureStoppedInDocker, listOwn } from '../../migrate/to-docker.js'
+import { moveToSkep } from '../../migrate/to-skep.js'
+import { from, skipAnonymousVolumes, timeout } from './flags.js'
+
+export const stack = verb({
+  name: 'stack',
+  summary: "Move stacks from Docker's swarm, with their secrets, images and volumes",
+  details:
+    'A name is that of a stack, or of a service that is in none. A stack that does not become healthy returns to Docker. Repeat the command to finish an interrupted move.',
+  usage: '[NAME...]',
+  maxArgs: Infinity,
+  flags: {
+    all: flag.bool('Move all stacks and services, and the networks, configs and secrets that none uses'),
+    from,
+    'skip-anonymous-volumes': skipAnonymousVolumes,
+    timeout,
+    'with-registry-auth': flag.bool('Send registry authentication details to swarm agents'),
+  },
+  async run({ context, args, flags }) {
+    if (flags.all === args.length > 0)
+      throw invalid('give either the names of stacks or --all: "skep migrate plan" lists them')
+    if (flags.timeout <= 0) throw invalid('--timeout must be positive, such as 5m')
+    const options = {
+      skipsAnonymousVolumes: flags['skip-anonymous-volumes'],
+      timeoutMs: flags.timeout / 1e6,
+      withRegistryAuth: flags['with-registry-auth'],
+    }
+    using sessions = new Sessions(context, true)
+    const swarms = await sessions.connect(flags.from)
+    const journal = await Journal.read(swarms)
+    let surveys = await surveyBoth(swarms)
+    const groups = selectGroups(listGroups(surveys.docker, journal), args)
+    const entryOf = ({ names: [name = ''] }: Group): Entry | undefined => journal.find(name)
+    const moved = groups.flatMap((group) => entryOf(group) ?? []).filter(({ Phase }) => Phase === 'in-skep')
+    const faults = [...swarms.faults, ...findUnknownNames(groups, args), ...findUnnamed(groups, args, 'stack')]
+    const plans: Plan[] = []
+    for (const group of groups.filter((one) => entryOf(one)?.Phase !== 'in-skep')) {
+      const returning = findReturning(journal, group)
+      if (returning.length === 0) plans.push(await planMove(swarms, surveys, group, entryOf(group), options))
+      faults.push(...returning)
+    }
+    if (flags.all) checkObjects(swarms, findUnused(surveys.docker, surveys.skep), surveys.skep, { faults, notes: [] })
+    faults.push(...plans.flatMap((plan) => plan.faults))
+    if (faults.length > 0) throw refusedChanges([...new Set(faults)])
+
+    await journal.tellNodes()
+    await pauseOnly(swarms, [])
+    for (const entry of moved) await keepInSkep(swarms, entry)
+    for (const [at, first] of plans.entries()) {
+      // The groups before this one have taken time and room.
+      const plan = at === 0 ? first : await planMove(swarms, surveys, first, entryOf(first), options)
+      if (plan.faults.length > 0) throw conflict(plan.faults.join('\n'))
+      for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)
+      if (!(await journal.withWayOn(plan.names, moveToSkep(swarms, journal, plan, surveys.skep, options)))) return 1
+      surveys = await surveyBoth(swarms)
+    }
+    const unused = findUnused(surveys.docker, surveys.skep)
+    if (flags.all && Object.values(unused).flat().length > 0) {
+      context.stdout.write('Copying the networks, configs and secrets that no service uses\n')
+      await copyObjects(swarms, unused, surveys.skep)
+    }
+    return 0
+  },
+})
+
+/** Stops what somebody has started in Docker again. Its data is never copied over skep's. */
+async function keepInSkep(swarms: Swarms, entry: Entry): Promise<void> {
+  const { stdout } = swarms.context
+  const names = entry.Names.join(', ')
+  const [inDocker, inSkep] = await Promise.all([listOwn(swarms, 'docker', entry), listOwn(swarms, 'skep', entry)])
+  if (inSkep.length === 0 && inDocker.length > 0)
+    throw conflict(
+      `${names} has moved to skep and was removed there: deploy it again, or run "skep migrate back ${entry.Names.join(' ')}"`,
+    )
+  await ensureStoppedInDocker(swarms, entry, inDocker)
+  stdout.write(`Moved ${names} to skep before\n`)
+}

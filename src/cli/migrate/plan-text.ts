@@ -1,0 +1,68 @@
+import { humanSize } from '#base/byte-size.js'
+import type { Swarms } from './hosts.js'
+import type { Plan } from './plan.js'
+import { hasEnded, placesOf, type Service } from './services.js'
+import { isPlain } from './volumes.js'
+
+/** Docker keeps a task on an overlay network for 2 s after taking it out of service, and skep needs about as long to start one. */
+const switchSeconds = 4
+const comparedBytesPerSecond = 200e6
+const usualGraceNs = 10e9
+const usualHealthIntervalNs = 30e9
+
+export async function describePlan(swarms: Swarms, plan: Plan): Promise<string> {
+  const { names, shared, objects, services, entry } = plan
+  const describeService = (service: Service): string => {
+    const places = placesOf(entry.Places, service)
+    if (places.length > 0 && places.every(({ State }) => State === 'complete'))
+      return `${service.Spec.Name} (completed, does not run again)`
+    const hosts = swarms.hosts.filter(({ id }) => places.some(({ Host }) => Host === id)).map(({ name }) => name)
+    return `${service.Spec.Name}${hosts.length > 0 ? ` on ${hosts.join(', ')}` : ''}`
+  }
+  const ports = plan.translated.flatMap(({ Spec }) => Spec.EndpointSpec?.Ports ?? [])
+  const rows: Record<string, (string | undefined)[]> = {
+    services: services.map(describeService),
+    ports: ports.flatMap(({ PublishedPort, Protocol }) => (PublishedPort ? `${PublishedPort}/${Protocol}` : [])),
+    volumes: plan.volumes
+      .toSorted((a, b) => a.name.localeCompare(b.name))
+      .filter(({ isCurrent }) => isCurrent)
+      .map(
+        ({ name, host, volume, bytes = 0 }) =>
+          `${name} on ${host.name} (${isPlain(volume) ? humanSize(bytes) : 'mounted, needs no copy'})`,
+      ),
+    networks: objects.networks.map(({ Name = '' }) => Name).sort(),
+    secrets: objects.secrets.map(({ Spec }) => Spec?.Name ?? '').sort(),
+    configs: objects.configs.map(({ Spec }) => Spec?.Name ?? '').sort(),
+    images: [...new Set(plan.images.map(({ name }) => name.replace(/@.*/, '')))].sort(),
+    pause: [await describePause(swarms, plan)],
+    note: plan.notes,
+    cannot: plan.faults,
+  }
+  return describeRows(
+    `${names.join(', ')}${shared.length > 0 ? ` (move together: they share ${shared.join(', ')})` : ''}`,
+    rows,
+  )
+}
+
+/** Empty if there are no values. */
+export function describeRows(title: string, rows: Record<string, (string | undefined)[]>): string {
+  const lines = Object.entries(rows).flatMap(([label, values]) =>
+    values.map((value, at) => `  ${(at === 0 ? label : '').padEnd(10)}${value}\n`),
+  )
+  return lines.length === 0 ? '' : `${title}\n${lines.join('')}\n`
+}
+
+async function describePause({ hosts }: Swarms, { services, entry, images, volumes }: Plan): Promise<string> {
+  let [healthNs, graceNs] = [0, 0]
+  for (const { Spec } of services.filter((service) => !hasEnded(service, entry.Places))) {
+    const { Image: name, Healthcheck: own, StopGracePeriod: grace } = Spec.TaskTemplate?.ContainerSpec ?? {}
+    const image = images.find((one) => one.name === name)
+    const check = { ...(await image?.host.docker.images.inspect(image.id))?.Config?.Healthcheck, ...own }
+    if ((check.Test?.[0] ?? 'NONE') !== 'NONE') healthNs = Math.max(healthNs, check.Interval || usualHealthIntervalNs)
+    graceNs = Math.max(graceNs, grace ?? usualGraceNs)
+  }
+  const sums = hosts.map((host) => volumes.reduce((sum, one) => sum + (one.host === host ? (one.bytes ?? 0) : 0), 0))
+  const likely = switchSeconds + healthNs / 1e9
+  const longest = likely + graceNs / 1e9 + Math.max(...sums) / comparedBytesPerSecond
+  return `about ${Math.ceil(likely)} s and the programs' own start; ${Math.ceil(longest)} s if they stop slowly and all files change`
+}

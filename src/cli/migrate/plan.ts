@@ -1,0 +1,173 @@
+import { messageOf } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
+import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { SystemInfo } from '#model/engine-api/system.js'
+import { serviceNameLabel } from '#model/migration.js'
+import { isStopped, originalSpec } from './docker-services.js'
+import { onEach, type Host, type Swarms } from './hosts.js'
+import { findImages, type ImageCopy } from './images.js'
+import type { Entry } from './journal.js'
+import { checkObjects, findRefusals, objectRequest } from './objects.js'
+import { findObjects, translateSpec, type Objects } from './requests.js'
+import { findUnrecorded } from './selection.js'
+import { checkOnHost, checkPlacement, checkService, hasPlugin } from './service-checks.js'
+import { findPlaces, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
+import type { Surveys } from './survey.js'
+import {
+  checkSources,
+  findAnonymous,
+  findVolumes,
+  isPlain,
+  listCopied,
+  type HostVolume,
+  type Remarks,
+} from './volumes.js'
+
+/** How a group moves to skep. */
+export interface Plan extends Group, Remarks {
+  entry: Entry
+  /** As their owners have written them for Docker, and as skep gets them. */
+  services: Service[]
+  translated: Service[]
+  /** The places on which skep can start the tasks. It chooses nodes for the others. */
+  firstPlaces: Place[]
+  /** False if an interrupted command has stopped the services. */
+  isServing: boolean
+  objects: Objects
+  images: ImageCopy[]
+  volumes: (HostVolume & { bytes?: number })[]
+}
+
+export interface PlanOptions {
+  skipsAnonymousVolumes: boolean
+}
+
+export function findDockerPlaces({ hosts }: Swarms, service: Service, tasks: readonly SwarmTask[]): Place[] {
+  return findPlaces(service, tasks, (nodeId) => hosts.find(({ dockerNode }) => dockerNode.ID === nodeId)?.id)
+}
+
+/** Changes nothing. `begun` is the journal's entry if an earlier command was interrupted. */
+export async function planMove(
+  swarms: Swarms,
+  surveys: Surveys,
+  group: Group,
+  begun: Entry | undefined,
+  options: PlanOptions,
+): Promise<Plan> {
+  const { docker, skep } = surveys
+  const hasSwitched = begun?.Phase === 'starting-in-skep'
+  const present = docker.services.filter((service) => group.names.includes(unitOf(service)))
+  const services = present.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
+  const places = present.flatMap((service) =>
+    begun && (hasSwitched || isStopped(service))
+      ? placesOf(begun.Places, service)
+      : findDockerPlaces(swarms, service, docker.tasks),
+  )
+  const volumes = findVolumes(swarms.hosts, docker, services, places)
+  const names = services.map(({ Spec }) => Spec.Name)
+  const fresh = { Names: group.names, Services: names, Places: places, Volumes: listCopied(volumes) }
+  const plan: Plan = {
+    ...group,
+    entry: hasSwitched
+      ? begun
+      : { ...fresh, Phase: begun?.Phase ?? 'in-docker', TakenAtMs: {}, Digests: {}, Removed: [] },
+    services,
+    translated: services.map((one) => ({ ...one, Spec: translateSpec(one, docker.networks, swarms.hosts) })),
+    firstPlaces: [],
+    isServing: !present.some(isStopped),
+    objects: findObjects(docker, services, group.names),
+    images: await findImages(swarms, services, places, docker.containers),
+    volumes,
+    faults: [],
+    notes: [],
+  }
+  await onEach(swarms.hosts, async (host) => {
+    const info = await host.skep.system.info()
+    for (const service of plan.translated)
+      for (const place of placesOf(places, service).filter(({ Host }) => Host === host.id))
+        if (place.State === 'complete' || checkOnHost(service, host, info, plan)) plan.firstPlaces.push(place)
+    if (hasSwitched) return
+    await checkVolumes(host, info, surveys, plan, begun)
+    await checkContainers(host, surveys, plan, options)
+  })
+  if (!hasSwitched) {
+    for (const service of services) checkService(service, placesOf(places, service), docker.tasks, plan)
+    if (!begun) plan.faults.push(...findUnrecorded(present))
+    for (const service of plan.translated) checkPlacement(service, placesOf(places, service), swarms.hosts, plan)
+    checkImages(plan)
+    checkObjects(swarms, plan.objects, skep, plan)
+    await checkWithManagers(swarms, surveys, plan)
+  }
+  return { ...plan, faults: [...new Set(plan.faults)].sort(), notes: [...new Set(plan.notes)].sort() }
+}
+
+async function checkWithManagers(swarms: Swarms, { skep }: Surveys, plan: Plan): Promise<void> {
+  for (const { Spec } of skep.services.filter(
+    (one) => plan.names.includes(unitOf(one)) || plan.entry.Services.includes(one.Spec.Name),
+  ))
+    plan.faults.push(`skep has a service ${Spec.Name} already: remove it with "skep service rm"`)
+  const request = { ...objectRequest(plan.objects, skep), Services: plan.translated.map(({ Spec }) => Spec) }
+  const refusals = await findRefusals(swarms, request).catch((thrown: unknown) => [
+    `${plan.names.join(', ')}: ${messageOf(thrown)}`,
+  ])
+  plan.faults.push(...refusals)
+}
+
+function checkImages({ images, faults }: Plan): void {
+  for (const [name, copies] of groupBy(images, (image) => image.name))
+    if (!name.includes('@') && new Set(copies.map(({ id }) => id)).size > 1)
+      faults.push(
+        `Docker has several images named ${name} in use on ${copies.map(({ host }) => host.name).join(', ')}, and skep runs one for a name: give the services a digest, or a tag for each`,
+      )
+}
+
+async function checkVolumes(
+  host: Host,
+  info: SystemInfo,
+  { docker, skep }: Surveys,
+  plan: Plan,
+  begun?: Entry,
+): Promise<void> {
+  const { faults, notes } = plan
+  const measured = await checkSources(host, 'docker', docker, plan.entry, plan)
+  const isRemapped = ({ SecurityOptions }: SystemInfo): boolean => /userns|rootless/.test(SecurityOptions?.join() ?? '')
+  for (const one of plan.volumes.filter((volume) => volume.host === host)) {
+    const { name, volume } = one
+    const taken = skep.volumes.get(host.id)?.find(({ Name }) => Name === name)
+    one.bytes = measured.find(({ Name }) => Name === name)?.Bytes ?? 0
+    if (!one.isCurrent) {
+      notes.push(`the volume ${name} on ${host.name} stays in Docker: its task uses the one on another host`)
+      continue
+    }
+    if (!hasPlugin(info.Plugins?.Volume, volume.Driver ?? ''))
+      faults.push(
+        `${host.name}: skep lacks the driver ${volume.Driver} of ${name}: install it with "skep plugin install"`,
+      )
+    if (isRemapped(info) !== isRemapped(host.dockerInfo))
+      faults.push(
+        `${host.name}: only one engine remaps users, so files would change owners: give both the same userns-remap`,
+      )
+    const isSameShare =
+      taken && !isPlain(taken) && !isPlain(volume) && taken.Options?.['device'] === volume.Options?.['device']
+    if (taken && !isSameShare && !begun?.Volumes[host.id]?.includes(name))
+      faults.push(
+        `${host.name}: skep has a volume ${name} already. If Docker's has the current data, run "skep --node ${host.name} volume rm ${name}"`,
+      )
+  }
+}
+
+/** Finds what only the running containers show: volumes without a name, and guests on the networks. */
+async function checkContainers(host: Host, { docker }: Surveys, plan: Plan, options: PlanOptions): Promise<void> {
+  for (const { Names, Labels, NetworkSettings } of docker.containers.get(host.id) ?? [])
+    for (const { Name = '' } of Labels?.[serviceNameLabel] ? [] : plan.objects.networks)
+      if (NetworkSettings?.Networks?.[Name])
+        plan.notes.push(
+          `the container ${Names?.[0]?.slice(1)} on ${host.name} stays in Docker, and loses the services on ${Name}`,
+        )
+  for (const { name, text } of await findAnonymous(host, 'docker', docker, plan.services))
+    if (options.skipsAnonymousVolumes) plan.notes.push(text)
+    else
+      plan.faults.push(
+        `${text}. To keep them, mount the volume ${name} there by that name, and constrain the service to ${host.name}. If they may go, use --skip-anonymous-volumes`,
+      )
+}

@@ -1,0 +1,157 @@
+import type { Side } from '#model/migration.js'
+import { onEach, type Host, type Swarms } from './hosts.js'
+import type { Entry } from './journal.js'
+import { digestOf } from './requests.js'
+import {
+  findPlaces,
+  isGlobal,
+  mayRun,
+  needsItsHosts,
+  placesOf,
+  unitOf,
+  volumeNamesAt,
+  type Place,
+  type Service,
+} from './services.js'
+import { listShareable, surveyBoth, type Survey, type Surveys } from './survey.js'
+import { checkSources, findAnonymous, findVolumes, isPlain, listCopied, type Remarks } from './volumes.js'
+
+/** How a group returns to Docker. */
+export interface ReturnPlan extends Remarks {
+  entry: Entry
+}
+
+export interface ReturnOptions {
+  /** Whether Docker may run its own specs although skep's have changed since. */
+  discardsChanges: boolean
+  /** Whose volumes go on if both have been written. */
+  data?: Side | undefined
+}
+
+/** Changes nothing. */
+export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnOptions): Promise<ReturnPlan> {
+  const entry = { ...stored, ...(options.data && { KeepsDockersData: options.data === 'docker' }) }
+  // Docker has the data, and skep runs nothing, so a host that is away is no danger.
+  if (entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker') return { entry, faults: [], notes: [] }
+  const plan: ReturnPlan = { entry, faults: [...swarms.faults], notes: [] }
+  if (entry.Phase === 'leaving-skep') return plan
+  const surveys = await surveyBoth(swarms)
+  const { docker, skep } = surveys
+  const services = skep.services.filter((service) => entry.Names.includes(unitOf(service)))
+  const inDocker = docker.services.filter((service) => entry.Names.includes(unitOf(service)))
+  checkServices(swarms, surveys, services, plan, options)
+  const all = [...services, ...inDocker.filter(({ Spec }) => !services.some((one) => one.Spec.Name === Spec.Name))]
+  const places = all.flatMap((service) => findPresentPlaces(swarms, skep, service, stored))
+  entry.Services = all.map(({ Spec }) => Spec.Name)
+  const volumes = findVolumes(swarms.members, skep, [...services, ...inDocker], places)
+  entry.Volumes = listCopied(volumes)
+  if (entry.KeepsDockersData) return plan
+  entry.Places = places
+  for (const { name, host } of volumes.filter(({ isCurrent }) => !isCurrent))
+    plan.notes.push(`the volume ${name} on ${host.name} stays in skep: its task uses the one on another host`)
+  for (const [id, names] of Object.entries(stored.Volumes))
+    for (const name of names.filter((one) => !entry.Volumes[id]?.includes(one)))
+      plan.notes.push(
+        `Docker's volume ${name} on ${swarms.hosts.find((host) => host.id === id)?.name} stays as it was before the move: constrain its service to the host with the current data`,
+      )
+  const copied = Object.values(entry.Volumes).flat()
+  for (const name of new Set(Object.values(stored.Volumes).flat()))
+    if (!copied.includes(name) && options.data === undefined)
+      plan.faults.push(
+        `no node of skep in reach has the volume ${name}. To go on with Docker's older one, use --data skep`,
+      )
+  if (swarms.faults.length === 0) checkHosts(swarms, inDocker, plan)
+  await onEach(swarms.hosts, async (host) => {
+    await checkSources(host, 'skep', skep, entry, plan)
+    await checkAnonymous(host, skep, services, plan, options)
+    if (options.data === undefined) await checkTargets(host, docker, plan)
+  })
+  return plan
+}
+
+/** Where the service's data is now. A task that was healthy in Docker has to become so again. */
+function findPresentPlaces({ members }: Swarms, skep: Survey, service: Service, stored: Entry): Place[] {
+  const before = placesOf(stored.Places, service)
+  if (isGlobal(service)) return before
+  const now = findPlaces(service, skep.tasks, (nodeId) => nodeId)
+  const isReplaced = ({ Slot }: Place): boolean => now.length >= before.length || now.some((one) => one.Slot === Slot)
+  return [...now, ...before.filter((place) => !isReplaced(place))]
+    .sort((a, b) => a.Slot - b.Slot)
+    .map((place, at) => {
+      // A volume can move while no task runs.
+      const holders = members.filter(({ id, name }) => {
+        const names = volumeNamesAt(service, place.Slot, name)
+        return skep.volumes.get(id)?.some((volume) => isPlain(volume) && names.includes(volume.Name ?? ''))
+      })
+      const [only, second] = place.State === 'running' && now.includes(place) ? [] : holders
+      return { ...place, Host: only && !second ? only.id : place.Host, State: before[at]?.State ?? place.State }
+    })
+}
+
+function checkServices(
+  { members }: Swarms,
+  { docker, skep }: Surveys,
+  services: Service[],
+  plan: ReturnPlan,
+  options: ReturnOptions,
+): void {
+  const { entry, faults, notes } = plan
+  const losses: string[] = []
+  const dockers = docker.services.filter((one) => entry.Names.includes(unitOf(one)))
+  for (const name of entry.Names.filter((unit) => !dockers.some((one) => unitOf(one) === unit)))
+    faults.push(`Docker no longer has ${name}: deploy it there with no replicas first`)
+  for (const service of services) {
+    const { Name: name } = service.Spec
+    if (!dockers.some(({ Spec }) => Spec.Name === name)) losses.push(`Docker has no service ${name}`)
+    else if (entry.Phase === 'in-skep' && entry.Digests[name] !== digestOf(service))
+      losses.push(`${name} has changed in skep, and Docker would run its older version on the new data`)
+    for (const task of skep.tasks.filter((one) => one.ServiceID === service.ID && mayRun(one)))
+      if (!members.some(({ id }) => id === task.NodeID))
+        faults.push(
+          `${name} may still run on the node ${task.NodeID}, which is out of reach: bring it back, or remove it`,
+        )
+  }
+  const own = new Set(services.flatMap((service) => listShareable(skep, service)))
+  for (const other of skep.services.filter((service) => !services.includes(service)))
+    for (const thing of listShareable(skep, other).filter((one) => own.has(one)))
+      losses.push(`${other.Spec.Name} stays in skep, and no longer shares ${thing}`)
+  if (options.discardsChanges) notes.push(...losses)
+  else faults.push(...losses.map((loss) => `${loss}: to accept that, use --force`))
+}
+
+function checkHosts({ members, hosts }: Swarms, inDocker: readonly Service[], { entry, faults }: ReturnPlan): void {
+  const tied = inDocker.filter((service) => needsItsHosts(service) && !isGlobal(service))
+  const needed = tied.flatMap((service) => placesOf(entry.Places, service)).filter(({ State }) => State !== 'complete')
+  for (const id of new Set([...Object.keys(entry.Volumes), ...needed.map(({ Host }) => Host)])) {
+    const name = members.find((member) => member.id === id)?.name ?? id
+    const availability = hosts.find((host) => host.id === id)?.dockerNode.Spec?.Availability
+    if (availability === undefined)
+      faults.push(`${name} has data or ports of the stack, and is not in Docker's swarm: join it, or drain it in skep`)
+    else if (availability !== 'active' && needed.some(({ Host }) => Host === id))
+      faults.push(`${name} has data or ports of the stack: run "docker node update --availability active" for it`)
+  }
+}
+
+async function checkAnonymous(
+  host: Host,
+  skep: Survey,
+  services: Service[],
+  plan: ReturnPlan,
+  options: ReturnOptions,
+): Promise<void> {
+  for (const { text } of await findAnonymous(host, 'skep', skep, services))
+    if (options.discardsChanges) plan.notes.push(text)
+    else plan.faults.push(`${text}: to accept that, use --force`)
+}
+
+/** skep's data replaces Docker's only if that is the older one. */
+async function checkTargets(host: Host, docker: Survey, { entry, faults }: ReturnPlan): Promise<void> {
+  const names = (entry.Volumes[host.id] ?? []).filter((name) =>
+    docker.volumes.get(host.id)?.some(({ Name }) => Name === name),
+  )
+  for (const { Name, ChangedAtMs } of (await host.run({ Kind: 'examine', Side: 'docker', Volumes: names })).Volumes)
+    if (ChangedAtMs > (entry.TakenAtMs[host.id] ?? 0))
+      faults.push(
+        `${host.name}: Docker's volume ${Name} was written after the move too. Choose with --data skep or --data docker: the other is kept as an old copy`,
+      )
+}

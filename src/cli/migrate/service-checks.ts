@@ -1,0 +1,132 @@
+import { matches, parseConstraints, type ConstrainedNode } from '#model/constraint.js'
+import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { SystemInfo } from '#model/engine-api/system.js'
+import { isSameSocket } from '#model/migration.js'
+import type { Host } from './hosts.js'
+import {
+  hasSpreadSlots,
+  isGlobal,
+  isJob,
+  mayRun,
+  mountsOf,
+  needsItsHosts,
+  type Place,
+  type Service,
+} from './services.js'
+import type { Remarks } from './volumes.js'
+
+/** What skep has in place of add-ons, by their images. */
+const builtIn: [RegExp, string][] = [
+  [/traefik|caddy|nginx-proxy/, 'HTTPS routes'],
+  [/swarm-cronjob/, 'scheduled jobs'],
+  [/sablier/, 'scale to zero'],
+  [/autoscal/, 'autoscaling'],
+  [/portainer|swarmpit|visualizer/, 'dashboard'],
+]
+
+/** Checks a service as Docker has it. `places` are its own. */
+export function checkService(
+  service: Service,
+  places: readonly Place[],
+  tasks: readonly SwarmTask[],
+  { faults, notes }: Remarks,
+): void {
+  const { Name: name, EndpointSpec: endpoint, Mode: mode } = service.Spec
+  if (isJob(service)) {
+    const isOpen = (task: SwarmTask): boolean =>
+      mayRun(task) || (task.DesiredState === 'complete' && ['new', 'pending'].includes(task.Status?.State ?? ''))
+    if (tasks.some((task) => task.ServiceID === service.ID && isOpen(task)))
+      faults.push(`the job ${name} has not ended: wait for it, or remove it`)
+    else if (places.some(({ State }) => State === 'down'))
+      notes.push(`the job ${name} has failed, and runs again in skep`)
+  } else if (mode?.Replicated?.Replicas !== 0 && places.every(({ State }) => State === 'down'))
+    notes.push(`${name} is not healthy in Docker, so the move does not wait for it in skep`)
+  if (!isJob(service) && hasSpreadSlots(service, places) && places.some(({ Slot }, at) => Slot !== at + 1))
+    faults.push(
+      `${name} has data for each slot and a gap in its slots, so it could not return: scale it up to fill the gap`,
+    )
+  for (const { Type: type, Source: source = '' } of mountsOf(service)) {
+    if (type === 'cluster') faults.push(`${name} has the cluster volume ${source}, which cannot move: copy it by hand`)
+    const hasId =
+      /\{\{.*(\.ID|\.Task\.Name|\.Platform)/.test(source) || (isGlobal(service) && /\.Task\.Slot/.test(source))
+    if (hasId)
+      faults.push(`${name} mounts ${source}, which has another name in skep: use {{.Node.Hostname}}, or a fixed name`)
+  }
+  for (const { PublishedPort, TargetPort, PublishMode } of endpoint?.Ports ?? [])
+    if (!PublishedPort && PublishMode !== 'host')
+      notes.push(`${name} keeps the port that Docker has chosen for ${TargetPort}: write it into the Compose file`)
+  if (service.Spec.TaskTemplate?.Placement?.Constraints?.some((one) => /^\s*node\.id\b/i.test(one)))
+    notes.push(`${name} gets skep's id in its constraint on node.id: change the Compose file too`)
+}
+
+/** Checks a translated service on a host where it has a task. Returns whether skep can start it there. */
+export function checkOnHost(service: Service, host: Host, skep: SystemInfo, { faults, notes }: Remarks): boolean {
+  const { Name: name, TaskTemplate: task } = service.Spec
+  const unmet = task?.Placement?.Constraints?.find((one) => !isMet(one, host))
+  const availability = host.node.Spec?.Availability
+  const obstacle = unmet ? `does not meet ${unmet}` : availability !== 'active' && `is set to ${availability}`
+  if (obstacle && (needsItsHosts(service) || isGlobal(service)))
+    faults.push(`${name} has to stay on ${host.name}, which in skep ${obstacle}: see "skep node update --help"`)
+  const driver = task?.LogDriver?.Name
+  if (driver && driver !== 'none' && !hasPlugin(skep.Plugins?.Log, driver))
+    faults.push(`${host.name}: skep lacks the log driver ${driver} of ${name}: install it with "skep plugin install"`)
+  for (const { Type: type, Source: source = '' } of mountsOf(service)) {
+    if (type !== 'bind') continue
+    if (`${source}/`.startsWith(`${host.dockerInfo.DockerRootDir}/`))
+      notes.push(`${name} binds ${source}, and so goes on seeing Docker's files instead of skep's`)
+    if (!isSameSocket(source, host.socket)) continue
+    const [, feature] = builtIn.find(([image]) => image.test(task?.ContainerSpec?.Image ?? '')) ?? []
+    const later = feature === undefined ? '' : ` Later, skep's ${feature} can replace it`
+    notes.push(
+      `${name} holds Docker's socket. It gets skep's there, and sees only skep's services${later && `.${later}`}`,
+    )
+    if (host.dockerNode.ManagerStatus && host.node.Spec?.Role !== 'manager')
+      faults.push(`${name} has the socket of a manager on ${host.name}: run "skep node promote ${host.name}"`)
+  }
+  return !obstacle
+}
+
+/** Compares the hosts that a translated service may use in skep with its `places` in Docker. */
+export function checkPlacement(
+  service: Service,
+  places: readonly Place[],
+  hosts: readonly Host[],
+  { faults, notes }: Remarks,
+): void {
+  const { Name: name, TaskTemplate: task } = service.Spec
+  const constraints = task?.Placement?.Constraints ?? []
+  const open = hosts.filter(
+    (host) => host.node.Spec?.Availability === 'active' && constraints.every((one) => isMet(one, host)),
+  )
+  if (open.length === 0 && places.some(({ State }) => State === 'running'))
+    faults.push(
+      `no active node of skep meets the constraints of ${name}: give the hosts the roles and engine labels that they have in Docker`,
+    )
+  for (const host of isGlobal(service) ? open : [])
+    if (!places.some(({ Host }) => Host === host.id)) notes.push(`in skep, ${name} runs on ${host.name} too`)
+}
+
+export function hasPlugin(plugins: readonly string[] | undefined, name: string): boolean {
+  return plugins?.some((one) => one.replace(/:latest$/, '') === name.replace(/:latest$/, '')) ?? false
+}
+
+/** Whether the host's node in skep meets the constraint, once it has Docker's labels. */
+function isMet(constraint: string, { id, name, node, dockerNode }: Host): boolean {
+  const { Platform: platform, Engine: engine } = node.Description ?? {}
+  const future: ConstrainedNode = {
+    id,
+    spec: { role: node.Spec?.Role ?? 'worker', labels: { ...dockerNode.Spec?.Labels, ...node.Spec?.Labels } },
+    status: { address: node.Status?.Addr ?? '' },
+    description: {
+      hostname: name,
+      platform: { os: platform?.OS ?? '', architecture: platform?.Architecture ?? '' },
+      engineLabels: engine?.Labels ?? {},
+    },
+  }
+  try {
+    return matches(parseConstraints([constraint]), future)
+  } catch {
+    // The managers' plan names a malformed constraint.
+    return true
+  }
+}

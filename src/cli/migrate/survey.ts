@@ -1,0 +1,65 @@
+import type { ContainerSummary } from '#model/engine-api/container.js'
+import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { Network } from '#model/engine-api/network.js'
+import type { Config, Secret } from '#model/engine-api/secret.js'
+import type { Volume } from '#model/engine-api/volume.js'
+import type { Side } from '#model/migration.js'
+import { onEach, type Swarms } from './hosts.js'
+import { readerName } from './secrets.js'
+import { networkIdsOf, volumeSourcesOf, type Service } from './services.js'
+
+/** What one swarm has. The maps are by the ids of hosts. */
+export interface Survey {
+  services: Service[]
+  tasks: SwarmTask[]
+  networks: Network[]
+  secrets: Secret[]
+  configs: Config[]
+  volumes: Map<string, Volume[]>
+  /** Those that run. */
+  containers: Map<string, ContainerSummary[]>
+}
+
+export type Surveys = Record<Side, Survey>
+
+export async function surveyBoth(swarms: Swarms): Promise<Surveys> {
+  const [docker, skep] = await Promise.all([survey(swarms, 'docker'), survey(swarms, 'skep')])
+  return { docker, skep }
+}
+
+/** The list has no defaults filled in, so its specs are those that a Compose file gives. */
+export async function listServices(swarms: Swarms, side: Side, names?: readonly string[]): Promise<Service[]> {
+  const services = (await swarms[side].services.list()) as Service[]
+  return services
+    .filter(({ Spec }) => names?.includes(Spec.Name) ?? Spec.Name !== readerName)
+    .sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name))
+}
+
+async function survey(swarms: Swarms, side: Side): Promise<Survey> {
+  const api = swarms[side]
+  const hosts = side === 'docker' ? swarms.hosts : swarms.members
+  const [services, tasks, networks, secrets, configs, volumes, containers] = await Promise.all([
+    listServices(swarms, side),
+    api.tasks.list(),
+    api.networks.list({ scope: ['swarm'] }),
+    api.secrets.list(),
+    api.configs.list(),
+    onEach(hosts, async (host) => [host.id, await host[side].volumes.list()] as const),
+    onEach(hosts, async (host) => [host.id, await host[side].containers.list()] as const),
+  ])
+  // Docker's swarm has ids of its own for `host` and `bridge`, and does not list them.
+  if (side === 'docker')
+    for (const id of new Set(services.flatMap(networkIdsOf)))
+      if (!networks.some(({ Id }) => Id === id)) networks.push({ ...(await api.networks.inspect(id)), Id: id })
+  return { services, tasks, networks, secrets, configs, volumes: new Map(volumes), containers: new Map(containers) }
+}
+
+export const isUsersNetwork = ({ Name = '', Ingress }: Network): boolean =>
+  !Ingress && !['host', 'bridge', 'none'].includes(Name)
+
+/** What the service can share only with services of the same swarm. */
+export function listShareable({ networks }: Survey, service: Service): string[] {
+  const own = networks.filter((network) => isUsersNetwork(network) && networkIdsOf(service).includes(network.Id ?? ''))
+  const volumes = volumeSourcesOf(service).filter((source) => !source.includes('.Service.'))
+  return [...own.map(({ Name }) => `the network ${Name}`), ...volumes.map((name) => `the volume ${name}`)]
+}

@@ -1,0 +1,95 @@
+import { conflict, messageOf } from '#base/errors.js'
+import { isStopped, originalSpec, releaseInDocker, startInDocker, stopInDocker } from './docker-services.js'
+import { onEach, type Swarms } from './hosts.js'
+import type { Entry, Journal } from './journal.js'
+import type { ReturnPlan } from './return-plan.js'
+import { hasEnded, unitOf, type Service } from './services.js'
+import { listServices } from './survey.js'
+import { copyVolumes, printKept } from './volumes.js'
+import { findRunning, stopTimeoutMs, waitUntil, waitUntilHealthy } from './wait.js'
+
+/** `--timeout` may be short to give up on skep early, but Docker is the last resort. */
+const healthTimeoutMinMs = 60_000
+
+/** Takes a group from its present phase to `in-docker`. */
+export async function moveToDocker(
+  swarms: Swarms,
+  journal: Journal,
+  plan: ReturnPlan,
+  timeoutMs: number,
+): Promise<void> {
+  const { stdout } = swarms.context
+  const { entry } = plan
+  const title = entry.Names.join(', ')
+  const hasData = entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker'
+  const pausedAtMs = hasData ? undefined : await leaveSkep(swarms, journal, plan)
+  await journal.write(entry, 'starting-in-docker')
+  stdout.write(`Starting ${title} in Docker\n`)
+  const services = await listOwn(swarms, 'docker', entry)
+  await startInDocker(swarms, services, entry.Places)
+  stdout.write('Waiting until the services are healthy\n')
+  const originals = services.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
+  const waitMs = Math.max(timeoutMs, healthTimeoutMinMs)
+  const healthyAtMs = await waitUntilHealthy(swarms, 'docker', originals, entry.Places, waitMs)
+  await releaseInDocker(swarms, services)
+  // Under their own names, the outdated volumes would serve the next deployment to skep.
+  await onEach(swarms.members, async (host) => {
+    const { Kept } = await host.run({ Kind: 'set-aside', Volumes: entry.Volumes[host.id] ?? [] })
+    printKept(swarms, 'skep', host, Kept)
+  }).catch((thrown: unknown) => {
+    throw conflict(`Docker serves ${title}, but skep's volumes are not set aside yet: ${messageOf(thrown)}`)
+  })
+  await journal.write(entry, 'in-docker')
+  stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, healthyAtMs)}\n`)
+}
+
+export function describePause(fromMs: number | undefined, toMs: number): string {
+  return fromMs === undefined ? '' : ` after a pause of ${((toMs - fromMs) / 1000).toFixed(1)} s`
+}
+
+export async function listOwn(swarms: Swarms, side: 'docker' | 'skep', { Names }: Entry): Promise<Service[]> {
+  return (await listServices(swarms, side)).filter((service) => Names.includes(unitOf(service)))
+}
+
+/** `services` are those of the entry in Docker. */
+export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, services: readonly Service[]): Promise<void> {
+  const started = services.filter((service) => !isStopped(service) && !hasEnded(service, entry.Places))
+  for (const { Spec } of entry.Phase === 'leaving-docker' ? [] : started)
+    swarms.context.stderr.write(
+      `Stopping ${Spec.Name} in Docker again. What it has written to volumes there is not copied\n`,
+    )
+  await stopInDocker(swarms, started)
+  const ids = services.map(({ ID }) => ID)
+  await waitUntil(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'docker', ids, entry.Services))
+}
+
+/** Returns when the pause began, if that was in this command. */
+async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan): Promise<number | undefined> {
+  const { stdout, clock } = swarms.context
+  const wasServing = entry.Phase === 'in-skep'
+  if (!entry.KeepsDockersData) {
+    await ensureStoppedInDocker(swarms, entry, await listOwn(swarms, 'docker', entry))
+    stdout.write('Copying volumes\n')
+    await copyVolumes(swarms, entry, 'docker', false)
+  }
+  const services = await listOwn(swarms, 'skep', entry)
+  const ids = services.map(({ ID }) => ID)
+  entry.Removed = [...new Set([...entry.Removed, ...ids])]
+  // A volume that has moved to another node meanwhile fails here, while skep still serves.
+  if (!entry.KeepsDockersData)
+    await onEach(swarms.hosts, (host) =>
+      host.run({ Kind: 'examine', Side: 'skep', Volumes: entry.Volumes[host.id] ?? [] }),
+    )
+  await journal.write(entry, 'leaving-skep')
+  const pausedAtMs = clock.monotonicMs()
+  stdout.write(`Stopping ${entry.Names.join(', ')} in skep\n`)
+  if (ids.length > 0) await swarms.skep.plans.apply({ RemovedServices: ids })
+  await waitUntil(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'skep', entry.Removed, entry.Services))
+  if (!entry.KeepsDockersData) {
+    stdout.write('Copying the last changes\n')
+    await copyVolumes(swarms, entry, 'docker', true)
+  }
+  const [again] = await listOwn(swarms, 'skep', entry)
+  if (again) throw conflict(`${again.Spec.Name} was deployed to skep again meanwhile`)
+  return wasServing ? pausedAtMs : undefined
+}

@@ -1,0 +1,149 @@
+import { conflict, messageOf } from '#base/errors.js'
+import { sentAuth } from '#client/service-images.js'
+import type { Changes } from '#client/plans.js'
+import { deepEqual } from '#model/equality.js'
+import { defined } from '../compose/defined.js'
+import { isStopped, originalSpec } from './docker-services.js'
+import type { Swarms } from './hosts.js'
+import { copyImages } from './images.js'
+import type { Journal } from './journal.js'
+import { copyObjects } from './objects.js'
+import { findDockerPlaces, type Plan } from './plan.js'
+import { digestOf, serviceRequests } from './requests.js'
+import { planReturn } from './return-plan.js'
+import {
+  hasEnded,
+  isGlobal,
+  mayRun,
+  needsItsHosts,
+  placesOf,
+  unitOf,
+  withChosenPorts,
+  type Service,
+} from './services.js'
+import { listServices, type Survey } from './survey.js'
+import { describePause, ensureStoppedInDocker, listOwn, moveToDocker } from './to-docker.js'
+import { copyVolumes, isPlain } from './volumes.js'
+import { waitUntil, waitUntilHealthy } from './wait.js'
+
+export interface MoveOptions {
+  timeoutMs: number
+  withRegistryAuth: boolean
+}
+
+/** Takes a group from its present phase to `in-skep`. Returns false if that has failed, and it is back in Docker. */
+export async function moveToSkep(
+  swarms: Swarms,
+  journal: Journal,
+  plan: Plan,
+  skep: Survey,
+  options: MoveOptions,
+): Promise<boolean> {
+  const { stdout, stderr, clock, signal } = swarms.context
+  const { entry } = plan
+  const title = plan.names.join(', ')
+  let pausedAtMs: number | undefined
+  let healthyAtMs: number
+  try {
+    const requests = await buildRequests(swarms, plan, skep, options)
+    if (entry.Phase !== 'starting-in-skep') {
+      await copyAhead(swarms, plan, skep)
+      await checkUnchanged(swarms, plan)
+      await journal.write(entry, 'leaving-docker')
+      if (plan.isServing) pausedAtMs = clock.monotonicMs()
+      stdout.write(`Stopping ${title} in Docker\n`)
+      await ensureStoppedInDocker(swarms, entry, plan.services)
+      stdout.write('Copying the last changes\n')
+      entry.TakenAtMs = await copyVolumes(swarms, entry, 'skep', true)
+      await checkUnchanged(swarms, plan, { mustBeStopped: true })
+      await journal.write(entry, 'starting-in-skep')
+    } else await ensureStoppedInDocker(swarms, entry, await listOwn(swarms, 'docker', entry))
+    stdout.write(`Starting ${title} in skep\n`)
+    for (const request of requests) await swarms.skep.plans.apply(request)
+    const started = await listServices(swarms, 'skep', entry.Services)
+    entry.Digests = Object.fromEntries(started.map((service) => [service.Spec.Name, digestOf(service)]))
+    stdout.write('Waiting until the services are healthy\n')
+    healthyAtMs = await waitUntilHealthy(swarms, 'skep', started, entry.Places, options.timeoutMs)
+    await checkPorts(swarms, started)
+  } catch (thrown) {
+    if (signal.aborted || entry.Phase === 'in-docker') throw thrown
+    stderr.write(`${messageOf(thrown)}\nThe move has failed, so ${title} returns to Docker\n`)
+    const way = await planReturn(swarms, entry, { discardsChanges: true })
+    if (way.faults.length > 0) throw conflict(way.faults.join('\n'))
+    await moveToDocker(swarms, journal, way, options.timeoutMs)
+    return false
+  }
+  await journal.write(entry, 'in-skep')
+  stdout.write(`Moved ${title} to skep${describePause(pausedAtMs, healthyAtMs)}\n`)
+  return true
+}
+
+async function copyAhead(swarms: Swarms, plan: Plan, skep: Survey): Promise<void> {
+  const { stdout } = swarms.context
+  // An interrupted command has done this part before it stopped anything.
+  if (plan.isServing) {
+    stdout.write('Copying networks, configs, secrets and node labels\n')
+    await copyObjects(swarms, plan.objects, skep)
+    stdout.write('Copying images\n')
+    await copyImages(swarms, plan.images)
+  }
+  stdout.write('Copying volumes\n')
+  for (const { host, volume } of plan.volumes.filter((one) => !isPlain(one.volume))) {
+    const { Name, Driver, Options: DriverOpts, Labels } = volume
+    await host.skep.volumes.create(defined({ Name, Driver, DriverOpts, Labels }))
+  }
+  await copyVolumes(swarms, plan.entry, 'skep', false)
+}
+
+/** Leaves out the services that an interrupted command has created. */
+async function buildRequests(swarms: Swarms, plan: Plan, skep: Survey, options: MoveOptions): Promise<Changes[]> {
+  const missing = plan.translated.filter(({ Spec }) => !skep.services.some((one) => one.Spec.Name === Spec.Name))
+  const logins: Record<string, string> = {}
+  for (const { Spec } of missing) {
+    const { auth } = await sentAuth(swarms.context, Spec, options.withRegistryAuth)
+    if (auth !== undefined) logins[Spec.Name] = auth
+  }
+  return serviceRequests(missing, plan.firstPlaces).map((request) => ({ ...request, RegistryAuth: logins }))
+}
+
+/** Copying may take hours, in which somebody can deploy to Docker, or a task can go on with the volume of another host. */
+async function checkUnchanged(swarms: Swarms, plan: Plan, { mustBeStopped = false } = {}): Promise<void> {
+  const [services, tasks] = await Promise.all([listServices(swarms, 'docker'), swarms.docker.tasks.list()])
+  const present = services.filter((service) => plan.names.includes(unitOf(service)))
+  const essenceOf = (spec: Service['Spec']): unknown[] => [
+    spec.TaskTemplate?.ContainerSpec,
+    spec.Mode,
+    spec.EndpointSpec,
+    spec.Labels,
+  ]
+  const isSame = (service: Service): boolean => {
+    const planned = plan.services.find(({ ID }) => ID === service.ID)
+    const places = placesOf(plan.entry.Places, service)
+    if (!planned || !deepEqual(essenceOf(withChosenPorts(planned)), essenceOf(originalSpec(withChosenPorts(service)))))
+      return false
+    if (hasEnded(service, places)) return !tasks.some((task) => task.ServiceID === service.ID && mayRun(task))
+    if (mustBeStopped && !isStopped(service)) return false
+    if (isGlobal(service) || !needsItsHosts(service)) return true
+    return findDockerPlaces(swarms, service, tasks).every(({ Slot, Host }) =>
+      places.every((place) => place.Slot !== Slot || place.Host === Host),
+    )
+  }
+  const changed =
+    present.find((service) => !isSame(service)) ?? plan.services.find(({ ID }) => !present.some((one) => one.ID === ID))
+  if (changed) throw conflict(`${changed.Spec.Name} has changed in Docker during the copy: repeat the command`)
+}
+
+/** A task is healthy even if another program holds its port of the routing mesh. */
+async function checkPorts(swarms: Swarms, services: readonly Service[]): Promise<void> {
+  const ports = services
+    .flatMap(({ Spec }) => Spec.EndpointSpec?.Ports ?? [])
+    .filter((one) => one.PublishMode !== 'host')
+  if (ports.length === 0) return
+  await waitUntil(swarms, 10_000, async () => {
+    const findings = (await swarms.skep.system.doctor()).Hosts.flatMap(({ Findings }) => Findings)
+    return findings
+      .filter(({ Code }) => Code === 'port-taken')
+      .map(({ Message }) => Message)
+      .filter((message) => services.some(({ Spec }) => message.includes(`service ${Spec.Name}:`)))
+  })
+}

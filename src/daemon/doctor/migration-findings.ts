@@ -1,0 +1,33 @@
+import { listSome } from '#base/list-some.js'
+import type { Finding } from '#model/doctor-report.js'
+import { describeWayOn, type MigrationState } from '#model/migration.js'
+import { problem, withCode } from './finding.js'
+
+/** What is wrong with migrations while no command works on them. `inDocker` are the services that Docker runs here. */
+export function migrationFindings(
+  states: readonly MigrationState[],
+  inDocker: readonly string[],
+  isInSkep: (service: string) => boolean,
+): Finding[] {
+  return states.flatMap((state) => {
+    const { Phase: phase, Services: services } = state
+    const names = state.Names.join(' ')
+    if (phase !== 'in-skep' && phase !== 'in-docker') {
+      const message = `the migration of ${names} was interrupted (${phase}), so its services may be down`
+      return withCode('migration-unfinished', problem('migration', message, describeWayOn(state)), names)
+    }
+    const twice = services.filter((name) => inDocker.includes(name) && (phase === 'in-skep' || isInSkep(name)))
+    if (twice.length === 0) return []
+    const [message, remedy] =
+      phase === 'in-skep'
+        ? [
+            `Docker runs ${listSome(twice)} again after the move to skep, and what it writes to volumes does not reach skep`,
+            `stop it there with "skep migrate stack ${names}", and point whatever has deployed it at skep`,
+          ]
+        : [
+            `skep has ${listSome(twice)} again after the return to Docker, without Docker's data`,
+            `remove it from skep, and move it with "skep migrate stack ${names}"`,
+          ]
+    return withCode('runs-in-both-swarms', problem('migration', message, remedy), names)
+  })
+}

@@ -1,0 +1,144 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Duplex } from 'node:stream'
+import type { MigrationBackend, MigrationRequest } from '#api/migration/backend.js'
+import { conflict, internal, unavailable } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { Finding } from '#model/doctor-report.js'
+import { parseReference } from '#model/image-reference.js'
+import { serviceNameLabel, type MigrationAnswers, type MigrationStep } from '#model/migration.js'
+import { readMigrationRecord, writeMigrationRecord } from '#node/migration-record.js'
+import { removeTree } from '#sys/remove-tree.js'
+import { migrationFindings } from '../doctor/migration-findings.js'
+import type { HostParts } from '../host-parts.js'
+import { LocalDocker } from './local-docker.js'
+import { stagingFolder, VolumeHandover, type HandoverDeps } from './volume-handover.js'
+
+interface NodeMigrationDeps extends HandoverDeps {
+  parts: Pick<HostParts, 'volumes' | 'engine' | 'images' | 'db'>
+  /** The path of skepd's socket. */
+  ownSocket: string
+  /** Always false on a worker. */
+  hasService(name: string): boolean
+}
+
+interface Session {
+  isExclusive: boolean
+  docker: LocalDocker
+  volumes: VolumeHandover
+  signal: AbortSignal
+}
+
+const programFolders = ['/bin', '/lib', '/lib64', '/usr']
+
+/** This host's part in `skep migrate`. The command decides, and this does the steps that need the host's files. */
+export class NodeMigration implements MigrationBackend {
+  private readonly sessions = new Map<string, Session>()
+  /** A new session's steps wait until those of the last one have ended. */
+  private readonly turns = new KeyedSequencer()
+  private readonly paused: Bucket<string>
+
+  constructor(private readonly deps: NodeMigrationDeps) {
+    this.paused = deps.parts.db.bucket('migration-pauses')
+  }
+
+  /** Cleans up in the background after a daemon that has died during a copy. */
+  recover(): void {
+    this.turns
+      .run('volumes', async () => {
+        for (const { key, value } of this.paused.list()) await new LocalDocker(value, this.paused).resume(key)
+        await removeTree(join(this.deps.parts.volumes.root, stagingFolder))
+      })
+      .catch((err: unknown) => this.deps.log.warn('cannot clean up after an interrupted migration', { err }))
+  }
+
+  open({ id, socket, isExclusive }: MigrationRequest): AsyncDisposable {
+    if (this.sessions.has(id) || (isExclusive && this.isBusy))
+      throw conflict('another "skep migrate" is running: wait for its end. If its machine was cut off, wait a minute')
+    const ending = new AbortController()
+    const docker = new LocalDocker(socket, this.paused)
+    const volumes = new VolumeHandover(this.deps, docker, ending.signal)
+    this.sessions.set(id, { isExclusive, docker, volumes, signal: ending.signal })
+    return {
+      [Symbol.asyncDispose]: () => {
+        this.sessions.delete(id)
+        ending.abort(lostSession())
+        return this.turns.run('volumes', () => volumes[Symbol.asyncDispose]())
+      },
+    }
+  }
+
+  async connectDocker(id: string): Promise<Duplex> {
+    const { docker } = this.findSession(id)
+    return docker.client.http.connection().catch((thrown: unknown) => {
+      throw unavailable(`Docker does not answer at ${docker.socket}: start it, or name its socket with --from`, thrown)
+    })
+  }
+
+  async runStep(id: string, step: MigrationStep): Promise<MigrationAnswers[MigrationStep['Kind']]> {
+    const { parts, clock, ownSocket } = this.deps
+    const session = this.findSession(id)
+    const { volumes, docker, signal } = session
+    if (step.Kind === 'examine')
+      return { ...(await volumes.examine(step.Side, step.Volumes)), ProgramFolders: programFolders.filter(existsSync) }
+    if (!session.isExclusive) throw conflict(`the step ${step.Kind} needs an exclusive session`)
+    if (step.Kind === 'copy-image') return this.copyImage(session, step.Id, step.Name).then(() => ({}))
+    if (step.Kind === 'record') {
+      const { DockerNodeId: dockerNodeId, States: states } = step
+      // A Docker that is down at the moment has to be watched again when it is back.
+      const earlier = dockerNodeId === '' ? readMigrationRecord(parts.db) : undefined
+      await writeMigrationRecord(parts.db, { dockerSocket: docker.socket, dockerNodeId, ...earlier, ownSocket, states })
+      return {}
+    }
+    return this.turns.run('volumes', async () => {
+      const kept: string[] = []
+      for (const name of step.Volumes) {
+        signal.throwIfAborted()
+        const work = step.Kind === 'set-aside' ? volumes.setAside(name) : volumes.copy(step.To, name, step.IsLast)
+        kept.push(...(await work))
+      }
+      return { Kept: kept, TimeMs: clock.nowMs() }
+    })
+  }
+
+  async listFindings(): Promise<Finding[]> {
+    const { db, engine } = this.deps.parts
+    const record = readMigrationRecord(db)
+    if (!record?.dockerNodeId || this.isBusy) return []
+    const docker = new LocalDocker(record.dockerSocket, this.paused)
+    // Docker is removed from the host in the end.
+    const inDocker = await docker.listRunningServices(record.dockerNodeId).catch(() => [])
+    const isInSkep = (name: string): boolean =>
+      this.deps.hasService(name) ||
+      engine.all().some((one) => one.status === 'running' && one.record.config.Labels?.[serviceNameLabel] === name)
+    return migrationFindings(record.states, inDocker, isInSkep)
+  }
+
+  private get isBusy(): boolean {
+    return [...this.sessions.values()].some(({ isExclusive }) => isExclusive)
+  }
+
+  private findSession(id: string): Session {
+    const session = this.sessions.get(id)
+    if (!session) throw lostSession()
+    return session
+  }
+
+  /** Docker saves an image that it has pulled by digest only under its id, so the name is set here. */
+  private async copyImage({ docker, signal }: Session, id: string, name: string): Promise<void> {
+    const { images } = this.deps.parts
+    // With containerd's image store, Docker's id is not skep's.
+    let ownId = images.has(id) ? id : undefined
+    if (ownId === undefined) {
+      const noteId = ({ stream = '' }: { stream?: string }): void => void (ownId ??= /sha256:\w{64}/.exec(stream)?.[0])
+      await images.load(await docker.images.save([id]), { quiet: true }, noteId, signal)
+    }
+    if (ownId === undefined) throw internal(`Docker's archive of ${name} has no image`)
+    if (!images.store.isIdReference(name) && images.store.lookUp(name)?.id !== ownId)
+      await images.store.setName(parseReference(name.replace(/:[^:/@]+@/, '@')), images.store.target(ownId))
+  }
+}
+
+const lostSession = (): Error =>
+  conflict('the command has lost its session with this node, as after a restart of skepd')

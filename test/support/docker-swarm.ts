@@ -1,0 +1,76 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { DockerEngine } from '../bench/docker-engine.js'
+import { nodes } from '../e2e/support.js'
+import type { Lab } from '../lab/lab.js'
+import type { LabHost } from '../lab/lab-host.js'
+import { busyboxArchive, type ImageRecipe } from './busybox-image.js'
+import { eventually } from './eventually.js'
+
+/** A swarm of real Docker engines and one of skep on all hosts of a lab. The first host manages both. */
+export class TwoSwarms {
+  private readonly engines: DockerEngine[]
+
+  constructor(readonly lab: Lab) {
+    this.engines = lab.hosts.map((host) => new DockerEngine(dockerSideOf(host)))
+  }
+
+  /** The flags that lead `skep migrate` to the lab's engines, and to no other. */
+  get from(): string[] {
+    return this.lab.hosts.flatMap(({ n, name }) => ['--from', `${name}=${this.engine(n).host.socketPath}`])
+  }
+
+  engine(n: number): DockerEngine {
+    return this.engines[n - 1] as DockerEngine
+  }
+
+  /** Runs the docker client with the manager of Docker's swarm. */
+  docker(...args: string[]): Promise<string> {
+    return this.engine(1).host.docker(...args)
+  }
+
+  async start(): Promise<void> {
+    const first = this.lab.host(1)
+    for (const engine of this.engines) await engine.start()
+    await this.docker('swarm', 'init', '--advertise-addr', first.ipv4)
+    const token = await this.docker('swarm', 'join-token', '-q', 'worker')
+    for (const { host } of this.engines.slice(1)) await host.docker('swarm', 'join', '--token', token, first.ipv4)
+    await Promise.all(this.lab.hosts.map((host) => host.startDaemon()))
+    const printed = await first.skep('swarm', 'init', '--advertise-addr', first.ipv4)
+    const joining = /swarm join --token .*/.exec(printed)?.[0].split(' ') ?? []
+    for (const host of this.lab.hosts.slice(1)) await host.skep(...joining)
+    await this.waitForNodes()
+  }
+
+  async waitForNodes(): Promise<void> {
+    for (const manager of [this.lab.host(1), this.engine(1).host]) {
+      const areReady = async (): Promise<boolean> =>
+        (await nodes(manager)).filter(({ status }) => status === 'Ready').length === this.engines.length
+      await eventually('all nodes are ready', areReady, { timeoutMs: 120_000, everyMs: 500 })
+    }
+  }
+
+  async loadIntoDocker(recipes: ImageRecipe[], hosts: readonly number[]): Promise<void> {
+    const path = join(this.lab.folder, 'images.tar')
+    writeFileSync(path, await busyboxArchive(recipes))
+    for (const n of hosts) await this.engine(n).host.docker('load', '-i', path)
+  }
+
+  /** Closes the lab too. */
+  async close(): Promise<void> {
+    try {
+      await Promise.all(this.engines.map(({ host }) => host.tryDocker('swarm', 'leave', '--force')))
+      await Promise.all(this.engines.map((engine) => engine.end()))
+      for (const engine of this.engines) await engine.stop()
+    } finally {
+      await this.lab.close()
+    }
+  }
+}
+
+/** The same network namespace with a directory of its own, and so with other paths for a second daemon. */
+function dockerSideOf(host: LabHost): LabHost {
+  const folder = join(host.folder, '..', `d${host.n}`)
+  mkdirSync(folder, { recursive: true })
+  return Object.create(host, { folder: { value: folder }, name: { value: `d${host.n}` } }) as LabHost
+}
