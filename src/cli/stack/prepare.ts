@@ -7,6 +7,7 @@ import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
 import { checkServiceCount } from '#model/stack.js'
 import type { Context } from '../context.js'
 import { buildImages, checkBuilt, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
+import { keepEquivalents } from './equivalents.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
@@ -176,4 +177,5 @@ function keepUnwritten(spec: ServiceSpec, present: SwarmService): void {
   const task = (spec.TaskTemplate ??= {})
   task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
   keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
+  keepEquivalents(spec, present.Spec ?? {})
 }

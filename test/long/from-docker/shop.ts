@@ -35,6 +35,8 @@ services:
     image: postgres:15
     stop_signal: SIGINT
     secrets: [db_password]
+    cap_add: [SYS_NICE, IPC_LOCK]
+    restart: always
     volumes: ["data:/data"]
     deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.labels.disk==fast one] } }
   web:

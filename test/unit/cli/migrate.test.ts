@@ -4,6 +4,7 @@ import { networkRequest, translateSpec } from '#cli/migrate/requests.js'
 import { checkOnHost, checkService } from '#cli/migrate/service-checks.js'
 import { findGroups, findPlaces, networkIdsOf, type Service } from '#cli/migrate/services.js'
 import type { Remarks } from '#cli/migrate/volumes.js'
+import { keepEquivalents } from '#cli/stack/equivalents.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 
@@ -98,5 +99,23 @@ describe("reading Docker's swarm for a migration", () => {
       remarks.faults.join('\n'),
       /has not ended.*\n.*another name in skep.*\n.*does not meet node.role==manager.*\n.*skep node promote h1/,
     )
+  })
+})
+
+describe("deploying a file over a service that Docker's client has made", () => {
+  const specOf = (secrets: string[], RestartPolicy?: { Condition: 'any'; MaxAttempts: number }): ServiceSpec => ({
+    TaskTemplate: { ContainerSpec: { Secrets: secrets.map((Name) => ({ File: { Name } })) }, ...(RestartPolicy && { RestartPolicy }) },
+  })
+
+  it('keeps the order of its lists and its default restart policy', () => {
+    const [spec, present] = [specOf(['z', 'a']), specOf(['a', 'z'], { Condition: 'any', MaxAttempts: 0 })]
+    keepEquivalents(spec, present)
+    assert.deepEqual(spec, present)
+  })
+
+  it('keeps nothing that the file has dropped', () => {
+    const spec = specOf(['z'])
+    keepEquivalents(spec, specOf(['a', 'z'], { Condition: 'any', MaxAttempts: 3 }))
+    assert.deepEqual(spec, specOf(['z']))
   })
 })
