@@ -250,6 +250,16 @@ describe('moving from a Docker swarm of three hosts', function () {
       Array(4).fill('start\n'.repeat(3)),
     )
     assert.doesNotMatch(await swarms.docker('node', 'ls'), /Pause/)
+  })
+
+  it('asks whose data counts if somebody has started the service in Docker after an interruption', async () => {
+    await migrate(null, ['stack', 'queue'], 'Waiting')
+    await swarms.docker('service', 'update', '-d', '--constraint-rm', 'node.id==moved-to-skep', 'queue')
+    for (const verb of ['stack', 'back'])
+      assert.match(await migrate(1, [verb, 'queue']), /either swarm may have the current data/)
+    const printed = await migrate(0, ['back', '--data', 'docker', 'queue'])
+    assert.match(printed, /skep keeps the old copy queue-1/)
+    assert.doesNotMatch(printed, /Copying/)
     await swarms.docker('service', 'rm', 'queue')
   })
 

@@ -7,6 +7,7 @@ import { deepEqual } from '#model/equality.js'
 import { defined } from '../compose/defined.js'
 import type { Swarms } from './hosts.js'
 import {
+  hasEnded,
   hasSpreadSlots,
   isGlobal,
   mayRun,
@@ -36,6 +37,11 @@ interface Undo {
 
 export const isStopped = ({ Spec }: Service): boolean =>
   Spec.TaskTemplate?.Placement?.Constraints?.includes(nowhere) ?? false
+
+/** The services that a migration has to stop, and that are not stopped. */
+export function listStarted(services: readonly Service[], places: readonly Place[]): Service[] {
+  return services.filter((service) => !isStopped(service) && !hasEnded(service, places))
+}
 
 const isRestricted = ({ Spec }: Service): boolean => Spec.Labels?.[undoLabel] !== undefined
 

@@ -9,7 +9,7 @@ import { findImages, type ImageCopy } from './images.js'
 import type { Entry } from './journal.js'
 import { checkObjects, findRefusals, objectRequest } from './objects.js'
 import { findObjects, translateSpec, type Objects } from './requests.js'
-import { findUnrecorded } from './selection.js'
+import { findRestarted, findUnrecorded } from './selection.js'
 import { checkOnHost, checkPlacement, checkService, hasPlugin } from './service-checks.js'
 import { findPlaces, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
 import type { Surveys } from './survey.js'
@@ -90,7 +90,8 @@ export async function planMove(
     await checkVolumes(host, info, surveys, plan, begun)
     await checkContainers(host, surveys, plan, options)
   })
-  if (!hasSwitched) {
+  if (hasSwitched) plan.faults.push(...findRestarted(present, begun))
+  else {
     for (const service of services) checkService(service, placesOf(places, service), docker.tasks, plan)
     if (!begun) plan.faults.push(...findUnrecorded(present))
     for (const service of plan.translated) checkPlacement(service, placesOf(places, service), swarms.hosts, plan)

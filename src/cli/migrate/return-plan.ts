@@ -2,6 +2,7 @@ import type { Side } from '#model/migration.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
 import { digestOf } from './requests.js'
+import { findRestarted } from './selection.js'
 import {
   findPlaces,
   isGlobal,
@@ -13,7 +14,7 @@ import {
   type Place,
   type Service,
 } from './services.js'
-import { listShareable, surveyBoth, type Survey, type Surveys } from './survey.js'
+import { listOwn, listShareable, surveyBoth, type Survey, type Surveys } from './survey.js'
 import { checkSources, findAnonymous, findVolumes, isPlain, listCopied, type Remarks } from './volumes.js'
 
 /** How a group returns to Docker. */
@@ -31,9 +32,17 @@ export interface ReturnOptions {
 /** Changes nothing. */
 export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnOptions): Promise<ReturnPlan> {
   const entry = { ...stored, ...(options.data && { KeepsDockersData: options.data === 'docker' }) }
-  // Docker has the data, and skep runs nothing, so a host that is away is no danger.
-  if (entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker') return { entry, faults: [], notes: [] }
+  // Docker has the data, so a host that is away is no danger.
+  if (entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker') {
+    const faults = (await listOwn(swarms, 'skep', entry)).map(
+      ({ Spec }) =>
+        `${Spec.Name} was deployed to skep after the interruption: remove it with "skep service rm". Its volumes are kept`,
+    )
+    return { entry, faults, notes: [] }
+  }
   const plan: ReturnPlan = { entry, faults: [...swarms.faults], notes: [] }
+  if (entry.Phase !== 'in-skep' && options.data === undefined && !entry.KeepsDockersData)
+    plan.faults.push(...findRestarted(await listOwn(swarms, 'docker', entry), entry))
   if (entry.Phase === 'leaving-skep') return plan
   const surveys = await surveyBoth(swarms)
   const { docker, skep } = surveys

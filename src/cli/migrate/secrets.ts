@@ -23,7 +23,7 @@ export async function readSecrets(swarms: Swarms, secrets: readonly Secret[]): P
   // A manager has all secrets anyway.
   const host = active.find(({ dockerNode }) => dockerNode.ManagerStatus) ?? active[0]
   if (!host) throw conflict("no node of Docker's swarm is active, so no task can read its secrets: activate one")
-  await removeReader(swarms, host)
+  await removeReader(swarms)
   try {
     const archive = Readable.from([tarOf({ name: readerName, content: '' })])
     await finishProgress(await host.docker.images.import(archive, { repo: readerName }))
@@ -40,7 +40,7 @@ export async function readSecrets(swarms: Swarms, secrets: readonly Secret[]): P
     for (const secret of secrets) contents.set(secret.Spec?.Name ?? '', await readSecret(host, container, secret))
     return contents
   } finally {
-    await removeReader(swarms, host)
+    await removeReader(swarms)
   }
 }
 
@@ -82,14 +82,15 @@ async function readSecret({ docker }: Host, container: string, { ID: id, Spec: s
   return all.subarray(0, -id.length).toString('base64')
 }
 
-async function removeReader(swarms: Swarms, { docker }: Host): Promise<void> {
+/** Also removes what a killed command has left. */
+export async function removeReader(swarms: Swarms): Promise<void> {
   const ignoreMissing = (thrown: unknown): void => {
     if (kindOf(thrown) !== 'notFound') throw thrown
   }
   await swarms.docker.services.remove(readerName).catch(ignoreMissing)
   // The image is in use until Docker has removed the container.
   await waitUntil(swarms, startTimeoutMs, async () => {
-    await docker.images.remove(readerName).catch(ignoreMissing)
+    for (const { docker } of swarms.hosts) await docker.images.remove(readerName).catch(ignoreMissing)
     return []
   })
 }

@@ -1,6 +1,6 @@
 import { describeWayOn } from '#model/migration.js'
-import { isStopped } from './docker-services.js'
-import { journalName, type Journal } from './journal.js'
+import { isStopped, listStarted } from './docker-services.js'
+import { journalName, type Entry, type Journal } from './journal.js'
 import { findObjects, type Objects } from './requests.js'
 import { findGroups, unitOf, type Group, type Service } from './services.js'
 import { isUsersNetwork, listShareable, type Survey } from './survey.js'
@@ -51,6 +51,14 @@ export function findUnrecorded(services: readonly Service[]): string[] {
       ({ Spec }) =>
         `${Spec.Name} was moved before, but the config ${journalName} has no record of it. If Docker has its current data, deploy it there again`,
     )
+}
+
+/** Whoever finds a stack down after an interruption may deploy it to Docker, which then has newer data than the phase says. */
+export function findRestarted(inDocker: readonly Service[], { Names, Places }: Entry): string[] {
+  return listStarted(inDocker, Places).map(
+    ({ Spec }) =>
+      `${Spec.Name} was started in Docker after the interruption, so either swarm may have the current data: run "skep migrate back ${Names.join(' ')}" with --data docker or --data skep`,
+  )
 }
 
 /** The objects that move with no stack, and that skep lacks. They would go with Docker's swarm. */

@@ -3,10 +3,10 @@ import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { Config, Secret } from '#model/engine-api/secret.js'
 import type { Volume } from '#model/engine-api/volume.js'
-import type { Side } from '#model/migration.js'
+import type { MigrationState, Side } from '#model/migration.js'
 import { onEach, type Swarms } from './hosts.js'
 import { readerName } from './secrets.js'
-import { networkIdsOf, volumeSourcesOf, type Service } from './services.js'
+import { networkIdsOf, unitOf, volumeSourcesOf, type Service } from './services.js'
 
 /** What one swarm has. The maps are by the ids of hosts. */
 export interface Survey {
@@ -33,6 +33,11 @@ export async function listServices(swarms: Swarms, side: Side, names?: readonly 
   return services
     .filter(({ Spec }) => names?.includes(Spec.Name) ?? Spec.Name !== readerName)
     .sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name))
+}
+
+/** The services that one swarm has of a migration's stacks. */
+export async function listOwn(swarms: Swarms, side: Side, { Names }: MigrationState): Promise<Service[]> {
+  return (await listServices(swarms, side)).filter((service) => Names.includes(unitOf(service)))
 }
 
 async function survey(swarms: Swarms, side: Side): Promise<Survey> {

@@ -1,10 +1,10 @@
 import { conflict, messageOf } from '#base/errors.js'
-import { isStopped, originalSpec, releaseInDocker, startInDocker, stopInDocker } from './docker-services.js'
+import { listStarted, originalSpec, releaseInDocker, startInDocker, stopInDocker } from './docker-services.js'
 import { onEach, type Swarms } from './hosts.js'
 import type { Entry, Journal } from './journal.js'
 import type { ReturnPlan } from './return-plan.js'
-import { hasEnded, unitOf, type Service } from './services.js'
-import { listServices } from './survey.js'
+import type { Service } from './services.js'
+import { listOwn } from './survey.js'
 import { copyVolumes, printKept } from './volumes.js'
 import { findRunning, stopTimeoutMs, waitUntil, waitUntilHealthy } from './wait.js'
 
@@ -47,13 +47,9 @@ export function describePause(fromMs: number | undefined, toMs: number): string 
   return fromMs === undefined ? '' : ` after a pause of ${((toMs - fromMs) / 1000).toFixed(1)} s`
 }
 
-export async function listOwn(swarms: Swarms, side: 'docker' | 'skep', { Names }: Entry): Promise<Service[]> {
-  return (await listServices(swarms, side)).filter((service) => Names.includes(unitOf(service)))
-}
-
 /** `services` are those of the entry in Docker. */
 export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, services: readonly Service[]): Promise<void> {
-  const started = services.filter((service) => !isStopped(service) && !hasEnded(service, entry.Places))
+  const started = listStarted(services, entry.Places)
   for (const { Spec } of entry.Phase === 'leaving-docker' ? [] : started)
     swarms.context.stderr.write(
       `Stopping ${Spec.Name} in Docker again. What it has written to volumes there is not copied\n`,

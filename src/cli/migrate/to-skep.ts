@@ -21,8 +21,8 @@ import {
   withChosenPorts,
   type Service,
 } from './services.js'
-import { listServices, type Survey } from './survey.js'
-import { describePause, ensureStoppedInDocker, listOwn, moveToDocker } from './to-docker.js'
+import { listOwn, listServices, type Survey } from './survey.js'
+import { describePause, ensureStoppedInDocker, moveToDocker } from './to-docker.js'
 import { copyVolumes, isPlain } from './volumes.js'
 import { waitUntil, waitUntilHealthy } from './wait.js'
 

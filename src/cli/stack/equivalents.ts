@@ -14,7 +14,11 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
   keepOrder(next.Mounts, before.Mounts, ({ Target }) => Target)
   keepOrder(next.Secrets, before.Secrets, ({ File }) => File?.Name)
   keepOrder(next.Configs, before.Configs, ({ File }) => File?.Name)
-  keepOrder(spec.EndpointSpec?.Ports, present.EndpointSpec?.Ports, (port) => `${port.PublishedPort}:${port.TargetPort}/${port.Protocol}`)
+  keepOrder(
+    spec.EndpointSpec?.Ports,
+    present.EndpointSpec?.Ports,
+    (port) => `${port.PublishedPort}:${port.TargetPort}/${port.Protocol}`,
+  )
   const isDefault = policy?.Condition === 'any' && policy.Delay === undefined && !policy.MaxAttempts && !policy.Window
   if (!task.RestartPolicy && isDefault) task.RestartPolicy = policy
 }

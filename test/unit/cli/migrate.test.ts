@@ -104,7 +104,10 @@ describe("reading Docker's swarm for a migration", () => {
 
 describe("deploying a file over a service that Docker's client has made", () => {
   const specOf = (secrets: string[], RestartPolicy?: { Condition: 'any'; MaxAttempts: number }): ServiceSpec => ({
-    TaskTemplate: { ContainerSpec: { Secrets: secrets.map((Name) => ({ File: { Name } })) }, ...(RestartPolicy && { RestartPolicy }) },
+    TaskTemplate: {
+      ContainerSpec: { Secrets: secrets.map((Name) => ({ File: { Name } })) },
+      ...(RestartPolicy && { RestartPolicy }),
+    },
   })
 
   it('keeps the order of its lists and its default restart policy', () => {

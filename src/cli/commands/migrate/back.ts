@@ -5,6 +5,7 @@ import { verb } from '../../command.js'
 import { Sessions } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'
 import { planReturn, type ReturnPlan } from '../../migrate/return-plan.js'
+import { removeReader } from '../../migrate/secrets.js'
 import { findUnknownNames, findUnnamed, findUnrecorded } from '../../migrate/selection.js'
 import { findGroups, unitOf } from '../../migrate/services.js'
 import { listServices } from '../../migrate/survey.js'
@@ -52,6 +53,7 @@ export const back = verb({
     if (faults.length > 0) throw refusedChanges([...new Set(faults)])
 
     await journal.tellNodes()
+    await removeReader(swarms)
     for (const name of atHome) context.stdout.write(`${name} is in Docker already\n`)
     for (const plan of plans) {
       for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)

@@ -16,8 +16,8 @@ import {
   selectGroups,
 } from '../../migrate/selection.js'
 import type { Group } from '../../migrate/services.js'
-import { surveyBoth } from '../../migrate/survey.js'
-import { ensureStoppedInDocker, listOwn } from '../../migrate/to-docker.js'
+import { listOwn, surveyBoth } from '../../migrate/survey.js'
+import { ensureStoppedInDocker } from '../../migrate/to-docker.js'
 import { moveToSkep } from '../../migrate/to-skep.js'
 import { from, skipAnonymousVolumes, timeout } from './flags.js'
 
