@@ -57,6 +57,8 @@ export class DockerEngine implements MeasuredEngine {
 
   async stop(): Promise<void> {
     await this.end()
+    // The sockets of another lab's engine are among these files.
+    if (isDockerRunning()) return
     for (const path of filesOutside()) if (!this.before.has(path)) rmSync(path, { recursive: true, force: true })
   }
 
@@ -80,6 +82,17 @@ export class DockerEngine implements MeasuredEngine {
   isSupervisor(command: string): boolean {
     return /^\S*containerd-shim/.test(command)
   }
+}
+
+function isDockerRunning(): boolean {
+  return readdirSync('/proc').some((pid) => {
+    try {
+      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[0]?.endsWith('dockerd')
+    } catch {
+      // It is no process, or has ended.
+      return false
+    }
+  })
 }
 
 /** The entries of these folders, beginning with the folders themselves. */

@@ -1,11 +1,12 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
 import { DockerEngine } from '../bench/docker-engine.js'
 import { converged, printLogs, startLab } from '../e2e/support.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerSideOf } from '../support/docker-swarm.js'
 import { earlierDaemon, isInHistory } from '../support/earlier-release.js'
 import { eventually } from '../support/eventually.js'
 import { skipBecause, skipWithout } from '../support/skip.js'
@@ -13,12 +14,6 @@ import { skipBecause, skipWithout } from '../support/skip.js'
 const waiting = { timeoutMs: 90_000, everyMs: 500 }
 const notice = /Open these between the hosts: 2378\/tcp, 4790\/udp, 7947\/udp/
 const words = (line: string): string[] => line.split(' ')
-
-function dockerSideOf(host: LabHost): LabHost {
-  const folder = join(host.folder, '..', `d${host.n}`)
-  mkdirSync(folder, { recursive: true })
-  return Object.create(host, { folder: { value: folder }, name: { value: `d${host.n}` } }) as LabHost
-}
 
 describe("a swarm beside Docker's, which has two of three hosts", function () {
   this.timeout(300_000)

@@ -69,7 +69,7 @@ export class TwoSwarms {
 }
 
 /** The same network namespace with a directory of its own, and so with other paths for a second daemon. */
-function dockerSideOf(host: LabHost): LabHost {
+export function dockerSideOf(host: LabHost): LabHost {
   const folder = join(host.folder, '..', `d${host.n}`)
   mkdirSync(folder, { recursive: true })
   return Object.create(host, { folder: { value: folder }, name: { value: `d${host.n}` } }) as LabHost
