@@ -153,9 +153,14 @@ async function fillSlots(swarms: Swarms, service: Service, places: readonly Plac
     await update(swarms, service, (spec) => restrict(spec, constraints, count))
     await waitUntil(swarms, 60_000, async () => {
       const tasks = await swarms.docker.tasks.list({ service: [service.ID], 'desired-state': ['running', 'ready'] })
+      if (tasks.length > count) {
+        // Docker skips a surplus task that its scheduler writes at the same time, and tries again only after an update.
+        const { Spec = {}, Version } = await swarms.docker.services.inspect(service.ID)
+        await swarms.docker.services.update(service.ID, Version?.Index ?? 0, Spec)
+      }
       return tasks.length === count && tasks.every(mayRun)
         ? []
-        : [`Docker does not place ${service.Spec.Name}.${count}`]
+        : [`Docker does not scale ${service.Spec.Name} to ${count}: see "docker service ps ${service.Spec.Name}"`]
     })
   }
 }
