@@ -1,8 +1,9 @@
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execOk } from '#sys/exec.js'
 import { readIfPresent } from '#sys/files.js'
 import { busyboxArchive } from '../support/busybox-image.js'
+import { earlierSource, type EarlierRelease } from '../support/earlier-release.js'
 import { diskFolder, writeFilesDisk, type Guest } from './guest.js'
 
 const root = join(import.meta.dirname, '../..')
@@ -21,12 +22,21 @@ export async function ensureSystemDisk(guest: Guest): Promise<void> {
   writeFileSync(recipeFile, recipe)
 }
 
+/** The path of an earlier release's package, as its own script makes it. */
+export async function earlierPackage(release: EarlierRelease): Promise<string> {
+  const source = await earlierSource(release)
+  const path = join(source, `dist/packages/skep_${release}_amd64.deb`)
+  const env = { ...process.env, SKEP_DEB_COMPRESSION: 'none' }
+  if (!existsSync(path)) await execOk(process.execPath, [join(source, 'scripts/package.mjs'), 'amd64'], { env })
+  return path
+}
+
 /**
  * The project's package, the same with a lower version, and an image, on a disk for the guests, which reach no network.
  */
 export async function makeFilesDisk(): Promise<void> {
   const env = { ...process.env, SKEP_DEB_COMPRESSION: 'none' }
-  await execOk(process.execPath, [join(root, 'scripts/package.mjs'), 'amd64'], { env })
+  await execOk(process.execPath, [join(root, 'scripts/package.mjs'), '--deb', 'amd64'], { env })
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   const current = join(root, `dist/packages/skep_${version}_amd64.deb`)
   rmSync(files, { recursive: true, force: true })

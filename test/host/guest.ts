@@ -42,7 +42,7 @@ export class Guest {
   private readonly login: readonly string[]
 
   constructor(readonly number: 1 | 2) {
-    this.login = ['-i', join(diskFolder, 'key'), '-p', String(2200 + number), ...sshOptions, 'root@127.0.0.1']
+    this.login = ['-i', join(diskFolder, 'key'), '-p', String(this.sshPort), ...sshOptions, 'root@127.0.0.1']
   }
 
   get name(): string {
@@ -52,6 +52,15 @@ export class Guest {
   /** Its address on the wire to the other guest. */
   get address(): string {
     return `192.168.77.${this.number}`
+  }
+
+  get sshPort(): number {
+    return 2200 + this.number
+  }
+
+  /** Port 443 of the guest as a client outside of it reaches it. */
+  get httpsPort(): number {
+    return 2240 + this.number
   }
 
   /** Port 8080 of the guest as a client outside of it reaches it. */
@@ -204,7 +213,9 @@ export class Guest {
       // Turn off features that cost an emulated processor much time.
       ...['mitigations=off', 'nokaslr', 'no5lvl', 'nowatchdog', 'tsc=reliable', 'random.trust_cpu=on'],
     ]
-    const ports = [`${2200 + this.number}-:22`, `${this.webPort}-:8080`].map((pair) => `hostfwd=tcp:127.0.0.1:${pair}`)
+    const ports = [`${this.sshPort}-:22`, `${this.httpsPort}-:443`, `${this.webPort}-:8080`].map(
+      (pair) => `hostfwd=tcp:127.0.0.1:${pair}`,
+    )
     const network = ['user', 'id=net', 'restrict=on', ...ports, `guestfwd=tcp:${outside}:80-cmd:echo outside`]
     const wire = join(diskFolder, 'wire')
     return [

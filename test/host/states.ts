@@ -19,13 +19,15 @@ export async function onBoth<T>(work: (guest: Guest) => Promise<T>): Promise<T[]
   return Promise.all(results)
 }
 
+let disks: Promise<void> | undefined
+const ensureDisks = (): Promise<void> => (disks ??= ensureSystemDisk(first).then(makeFilesDisk))
+
 /** Each of these saves a state of the guests, under its own name. */
 const makers = {
   /** The first guest has skep's package with a lower version number, and the image busybox. */
   async installed(): Promise<void> {
     await onBoth((guest) => guest.kill())
-    await ensureSystemDisk(first)
-    await makeFilesDisk()
+    await ensureDisks()
     await first.startFresh()
     await first.output(`${apt} install /mnt/older.deb`)
     await first.skep('load', '-i', imagesArchive)
@@ -88,10 +90,25 @@ async function restore(state: State): Promise<void> {
   await (state === 'swarm' ? onBoth((guest) => guest.restore(state)) : first.restore(state))
 }
 
-/** Starts each test of a suite from a saved state, and turns the guests off after it. */
-export function startFrom(suite: Mocha.Suite, state: State): void {
+/** Starts both guests without skep. Their clocks are set, because a client outside of them checks certificates. */
+async function startBare(): Promise<void> {
+  await onBoth((guest) => guest.kill())
+  await ensureDisks()
+  await first.startFresh()
+  await first.kill()
+  // A copy would replace the second guest's half of that state.
+  if (!saved.has('swarm')) await second.copy(first)
+  await onBoth((guest) => guest.restore('booted'))
+  await onBoth(plugWire)
+  // apt would wait minutes for mirrors that the guests cannot reach.
+  await onBoth((guest) => guest.output(': > /etc/apt/sources.list'))
+  await onBoth((guest) => guest.output(`date -s @${Math.floor(Date.now() / 1000)}`))
+}
+
+/** Starts each test of a suite from a saved state or from bare guests, and turns the guests off after it. */
+export function startFrom(suite: Mocha.Suite, state: State | 'bare'): void {
   suite.timeout(120 * 60_000)
-  suite.beforeEach(() => restore(state))
+  suite.beforeEach(() => (state === 'bare' ? startBare() : restore(state)))
   suite.afterEach(async function () {
     if (this.currentTest?.state !== 'passed') await onBoth(printLog)
     await onBoth((guest) => guest.kill())
