@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { currentRelease } from '#model/release.js'
 import { converged, printLogs } from '../e2e/support.js'
 import { Lab } from '../lab/lab.js'
-import { builtDaemon, type LabHost } from '../lab/lab-host.js'
+import { builtDaemon, environment, type LabHost } from '../lab/lab-host.js'
 import { SshHosts } from '../lab/ssh-hosts.js'
 import { backupToolOrSkip } from '../support/backup-tools.js'
 import { busyboxArchive } from '../support/busybox-image.js'
@@ -61,9 +62,16 @@ describe('bare hosts, managed over ssh', function () {
     assert.ok(isUntouched(lab.host(1)))
   })
 
-  it('creates a swarm and its context, and keeps both when the command is repeated', async () => {
+  it('creates a swarm and its context after an interrupt, and keeps both when the command is repeated', async () => {
+    const env = { ...environment(lab.outside.folder), ...ssh.env }
+    const interrupted = lab.outside.spawn('skep', ['swarm', 'init', older, 'ssh://root@host1'], {
+      env,
+      stdio: 'ignore',
+    })
+    ssh.beforeRestart = () => interrupted.kill('SIGINT')
+    assert.deepEqual(await once(interrupted, 'exit'), [130, null])
     const init = (): Promise<string> => laptop(0, 'swarm', 'init', older, '--autolock', 'ssh://root@host1')
-    assert.match(await init(), /host1: installing skep 0.2.0\n[^]*SWMKEY-[^]*host1: ready as a manager/)
+    assert.match(await init(), /host1: creating the swarm\n[^]*SWMKEY-[^]*host1: ready as a manager/)
     const id = await laptop(0, 'node', 'ls', '-q')
     assert.doesNotMatch(await init(), /installing|creating/)
     assert.equal(await laptop(0, '--context=host1', 'node', 'ls', '-q'), id)
@@ -137,6 +145,7 @@ describe('bare hosts, managed over ssh', function () {
         '-d',
         '--name=web',
         '--mode=global',
+        '--publish=8080:80',
         '--stop-signal=KILL',
         '--no-resolve-image',
         'busybox',
@@ -175,6 +184,11 @@ describe('bare hosts, managed over ssh', function () {
       backups.map((name) => name.split('-')[1]),
       ['0.2.0', '0.2.0'],
     )
+  })
+
+  it('finds a port open while the kernel uses it for VXLAN', async () => {
+    assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:4789 /)
+    assert.match(await laptop(0, 'node', 'add', 'ssh://host4'), /Checking the ports between 4 hosts/)
   })
 
   it('leaves an upgraded swarm alone, and refuses an older package', async () => {
