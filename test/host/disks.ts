@@ -49,6 +49,8 @@ export async function makeFilesDisk(): Promise<void> {
   writeFileSync(join(older, 'DEBIAN/control'), control.replace(/^Version: /m, 'Version: 0.0.0~'))
   await execOk('dpkg-deb', ['--root-owner-group', '-Znone', '--build', older, join(files, 'older.deb')])
   rmSync(older, { recursive: true })
+  // `swarm init` has to show that it makes its own.
+  rmSync(current)
   writeFileSync(imagesArchive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
   await writeFilesDisk(files)
 }
