@@ -9,6 +9,8 @@ import { escapeInLines } from '../terminal-text.js'
 import { nameOf, type NodeHost } from './node-hosts.js'
 
 const pollMs = 1_000
+/** `ufw limit ssh` blocks an address for as long as it connects six times in 30 s. */
+const loginRetryMs = 7_000
 const answerTimeoutMs = 60_000
 /** A wait that ends sooner is not worth a line of output. */
 const silentWaitMs = 5_000
@@ -75,7 +77,8 @@ export async function waitUntilClear(
 ): Promise<void> {
   const { clock, signal } = context
   const startMs = clock.monotonicMs()
-  let [clear, shown] = [0, '']
+  const shown = new Set<string>()
+  let clear = 0
   for (;;) {
     const answer = withTimeout(clock, answerTimeoutMs, listObstacles(), () => unavailable('no answer'))
     const obstacles = (await answer.catch((thrown: unknown) => [errorText(thrown)])).join('; ')
@@ -83,11 +86,11 @@ export async function waitUntilClear(
     if (clear >= times) return
     const waitedMs = clock.monotonicMs() - startMs
     if (clear === 0 && waitedMs >= timeoutMs) throw unavailable(`after ${Math.round(timeoutMs / 1000)} s, ${obstacles}`)
-    if (clear === 0 && waitedMs >= silentWaitMs && obstacles !== shown) {
+    if (clear === 0 && waitedMs >= silentWaitMs && !shown.has(obstacles)) {
       report(context, name, `waiting: ${obstacles}`)
-      shown = obstacles
+      shown.add(obstacles)
     }
-    await delay(clock, pollMs, signal)
+    await delay(clock, obstacles.includes('ssh ended with exit code 255') ? loginRetryMs : pollMs, signal)
   }
 }
 

@@ -9,6 +9,13 @@ import type { Node } from '#model/engine-api/swarm.js'
 import { PortChoice } from '#node/beside-docker/port-choice.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
 
+async function passTime(clock: ManualClock): Promise<void> {
+  for (let second = 0; second < 30; second++) {
+    await settle()
+    await clock.advance(1_000)
+  }
+}
+
 describe('the checks of a host', () => {
   it('name another distribution, CPU and init system, and a full disk', () => {
     const faults = listInstallFaults(parseFacts('system Alpine Linux\narchitecture armv7l\nfree 9000\nfree 12'))
@@ -93,17 +100,21 @@ describe('a round through the hosts', () => {
     assert.equal(keepsQuorumWithout([manager('a'), manager('b'), manager('c', false)], 'a'), false)
   })
 
+  it('logs in less than six times in 30 s, and prints each reason once', async () => {
+    const [clock, stdout] = [new ManualClock(), new PassThrough()]
+    let logins = 0
+    const logIn = (): Promise<string[]> => Promise.reject(new Error(`ssh ended with exit code 255: ${++logins % 2}`))
+    const waited = waitUntilClear({ clock, signal: new AbortController().signal, stdout }, 'a', 28_000, logIn)
+    await Promise.all([assert.rejects(waited, /after 28 s/), passTime(clock)])
+    assert.equal(logins, 5)
+    assert.equal(String(stdout.read()).match(/waiting/g)?.length, 2)
+  })
+
   it('gives up on a task that keeps failing between good answers', async () => {
     const clock = new ManualClock()
     const context = { clock, signal: new AbortController().signal, stdout: new PassThrough() }
     let polls = 0
     const waited = waitUntilClear(context, 'a', 10_000, async () => (++polls % 3 === 0 ? ['web is down'] : []), 3)
-    const passTime = async (): Promise<void> => {
-      for (let second = 0; second < 20; second++) {
-        await settle()
-        await clock.advance(1_000)
-      }
-    }
-    await Promise.all([assert.rejects(waited, /after 10 s, web is down/), passTime()])
+    await Promise.all([assert.rejects(waited, /after 10 s, web is down/), passTime(clock)])
   })
 })
