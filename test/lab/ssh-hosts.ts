@@ -127,6 +127,9 @@ export class SshHosts implements Disposable {
       'usr/bin/systemctl':
         '#!/bin/sh\nexec curl -s --fail-with-body --unix-socket /run/systemctl "http://localhost/$1"',
     })
+    // Logins are root and see the machine's processes, so they must not find the real programs.
+    for (const name of ['reboot', 'shutdown', 'poweroff', 'halt'])
+      this.write(host, { [`usr/sbin/${name}`]: '#!/bin/sh\necho "use RebootingHosts instead" >&2\nexit 1' })
     const shared = [repositoryRoot, dirname(dirname(sshd)), host.folder]
     writeFiles(own, {
       login: `#!/bin/sh -e
