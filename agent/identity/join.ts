@@ -19,7 +19,7 @@ export interface JoinOptions {
   /** host:port of managers, tried in order. */
   managers: readonly string[]
   availability: Availability
-  /** Called before the swarm learns of this node. It may refuse by throwing. */
+  /** Called before the swarm learns of this node. */
   onSwarm?: (swarm: RootCaCertificateResponse) => void
   clock: Clock
   signal: AbortSignal

@@ -208,7 +208,7 @@ export class SwarmNode implements AsyncDisposable {
       this.assertInNone()
       const ports = await PortChoice.read(this.deps.hostPorts)
       const { isBesideDocker } = ports
-      const dataPathPort = ports.chooseDataPathPort(options.dataPathPort)
+      const dataPathPort = options.dataPathPort || ports.replaceDataPathPort(defaults.dataPathPort)
       const usual = this.founderAddresses(options)
       const state = isBesideDocker ? ports.avoidDocker(usual, options.advertiseAddr, dataPathPort) : usual
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
@@ -318,7 +318,6 @@ export class SwarmNode implements AsyncDisposable {
         managers,
         availability: options.availability,
         onSwarm: ({ dataPathPort, isBesideDocker }) => {
-          if (dataPathPort !== undefined) ports.assertCanJoin(dataPathPort)
           if (isBesideDocker || ports.isBesideDocker)
             state = ports.avoidDocker(usual, options.advertiseAddr, dataPathPort)
           this.firstDataPathPort = dataPathPort

@@ -80,10 +80,11 @@ describe("a swarm beside Docker's, which has two of three hosts", function () {
     }
   })
 
-  it("refuses to join a swarm that has Docker's VXLAN port, and restores it with another", async () => {
-    const refused = await h2.trySkep(...joinIn(await h3.skep('swarm', 'init')))
-    assert.match(refused.stderr, /port 4789\/udp is not free on this host.*--data-path-port 4790/)
-    assert.equal(await h3.skep('node', 'ls', '--format', '{{.Hostname}}'), 'h3')
+  it("warns when it joins a swarm that has Docker's VXLAN port, and restores it with another", async () => {
+    const joined = await h2.trySkep(...joinIn(await h3.skep('swarm', 'init')))
+    assert.match(joined.stderr, /WARNING: skep uses 4789\/udp.*--data-path-port 4790/)
+    assert.equal(joined.code, 0)
+    await h2.skep('swarm', 'leave')
     assert.equal(await portsOf(h3), '2377 7946')
 
     const [backup, passphrase] = [join(lab.folder, 'backup'), join(lab.folder, 'passphrase')]

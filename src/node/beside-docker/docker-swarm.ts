@@ -1,12 +1,10 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { defaults } from '#model/defaults.js'
 
 /** This host's membership in a swarm of Docker. */
 export interface DockerSwarm {
-  /** The file that shows it. dockerd writes it when it joins, and removes it when it leaves. */
-  statePath: string
   /** Where dockerd listens whenever it is a manager. */
   listenPort: number
   isRunning: boolean
@@ -20,6 +18,7 @@ export interface HostPorts {
 
 /** The state of a listening socket in /proc/net/tcp (proc_net_tcp). */
 const tcpListen = '0A'
+const programDirectories = ['usr/bin', 'usr/sbin', 'usr/local/bin', 'usr/local/sbin']
 
 /** Reads the host whose file system begins at `root`. */
 export function hostPorts(root = '/'): HostPorts {
@@ -37,6 +36,8 @@ async function findDockerSwarm(root: string): Promise<DockerSwarm | undefined> {
     const found = await readMembership(join(proc, pid, 'root'), read('cmdline').split('\0'))
     if (found) return { ...found, isRunning: true }
   }
+  // Removing Docker's packages leaves its data behind.
+  if (!programDirectories.some((directory) => existsSync(join(root, directory, 'dockerd')))) return undefined
   // A daemon in a network namespace of its own shares no ports with the host's Docker.
   const found = networkOf('1') === own ? await readMembership(root, []) : undefined
   return found && { ...found, isRunning: false }
@@ -46,10 +47,11 @@ async function findDockerSwarm(root: string): Promise<DockerSwarm | undefined> {
 async function readMembership(root: string, args: string[]): Promise<Omit<DockerSwarm, 'isRunning'> | undefined> {
   const configPath = flagValue(args, '--config-file') ?? '/etc/docker/daemon.json'
   const dataRoot = flagValue(args, '--data-root') ?? (await readField(join(root, configPath), 'data-root'))
+  // dockerd writes this file when it joins, and removes it when it leaves.
   const statePath = join(dataRoot || '/var/lib/docker', 'swarm/docker-state.json')
   const address = await readField(join(root, statePath), 'ListenAddr')
   if (address === undefined) return undefined
-  return { statePath, listenPort: Number(/:(\d+)$/.exec(address)?.[1] ?? defaults.remoteApiPort) }
+  return { listenPort: Number(/:(\d+)$/.exec(address)?.[1] ?? defaults.remoteApiPort) }
 }
 
 function flagValue(args: string[], name: string): string | undefined {

@@ -1,4 +1,3 @@
-import { conflict } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
 import { joinAddress, splitAddress } from '../addresses.js'
@@ -11,7 +10,7 @@ const withPort = (address: string, port: number): string => joinAddress(splitAdd
 /**
  * Chooses a node's ports so that Docker's swarm keeps its own. The default ports count as Docker's even while they are
  * free: it opens 2377 when the node is promoted, and 4789 with the first overlay network. The choice is saved with the
- * node's state, so it does not matter which daemon starts first at a boot.
+ * node's state, so it does not matter which daemon starts first at a boot. A port that the user names is kept.
  */
 export class PortChoice {
   constructor(
@@ -27,36 +26,18 @@ export class PortChoice {
     return this.docker !== undefined
   }
 
-  /** The VXLAN port of a new swarm. `given` is 0 if the user names none. Throws `conflict`. */
-  chooseDataPathPort(given: number): number {
-    if (given === 0) return this.replaceDataPathPort(defaults.dataPathPort)
-    this.assertFree(given, 'udp', 'Leave out --data-path-port, and skep picks a free one')
-    return given
-  }
-
   /** This VXLAN port, or a free one if Docker's swarm may need it. */
   replaceDataPathPort(port: number): number {
     return this.docker ? this.findFree(port, 'udp') : port
   }
 
-  /** Throws `conflict` if this host cannot join a swarm with this VXLAN port. */
-  assertCanJoin(dataPathPort: number): void {
-    this.assertFree(
-      dataPathPort,
-      'udp',
-      "All nodes of skep's swarm need that port for overlay networks. Create the swarm on this host instead, " +
-        `or with "--data-path-port ${this.findFree(dataPathPort, 'udp')}", or take this host out of Docker's swarm`,
-    )
-  }
-
   /**
    * The state of a new node, with other ports than Docker's. Clients send 2377 if the user names no port to listen on,
-   * so that port is replaced. `advertiseAddr` is the user's text. Throws `conflict` for other ports that are taken.
+   * so that port is replaced. `advertiseAddr` is the user's text.
    */
   avoidDocker(state: SwarmState, advertiseAddr: string, dataPathPort?: number): SwarmState {
     const [listened, advertised] = [portOf(state.listenAddress), portOf(advertiseAddr)]
     const port = listened === defaults.remoteApiPort ? advertised || this.findFree(listened, 'tcp') : listened
-    this.assertFree(port, 'tcp', 'Name no port in --listen-addr and --advertise-addr, and skep picks a free one')
     return withPorts(state, advertiseAddr, port, this.findFree(defaults.probePort, 'udp', dataPathPort))
   }
 
@@ -82,13 +63,6 @@ export class PortChoice {
     let port = first
     while (port === except || this.isTaken(port, protocol)) port++
     return port
-  }
-
-  private assertFree(port: number, protocol: 'tcp' | 'udp', remedy: string): void {
-    if (!this.docker || !this.isTaken(port, protocol)) return
-    throw conflict(
-      `port ${port}/${protocol} is not free on this host, which is in a swarm of Docker (see ${this.docker.statePath}). ${remedy}`,
-    )
   }
 }
 

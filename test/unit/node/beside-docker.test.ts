@@ -4,7 +4,9 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { portsNotice, portsWarning } from '#cli/commands/swarm/ports.js'
 import { dockerFindings } from '#daemon/doctor/docker-findings.js'
+import type { SystemInfo } from '#model/engine-api/system.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import { keepPorts, PortChoice } from '#node/beside-docker/port-choice.js'
 import type { SwarmState } from '#node/state-file.js'
@@ -32,22 +34,25 @@ describe("finding Docker's swarm on a host", () => {
     addProcess('self', 1, 'skepd')
     assert.equal(await find(), undefined)
     write('var/lib/docker/swarm/docker-state.json', '{"Listen')
+    assert.equal(await find(), undefined, 'Docker is not installed')
+    write('usr/bin/dockerd', '')
     assert.equal((await find())?.listenPort, 2377)
     write('etc/docker/daemon.json', '{"data-root":"/srv/my docker"}')
     assert.equal(await find(), undefined)
     const statePath = '/srv/my docker/swarm/docker-state.json'
     write(statePath, '{"ListenAddr":"[::]:2378"}')
-    assert.deepEqual(await find(), { statePath, listenPort: 2378, isRunning: false })
+    assert.deepEqual(await find(), { listenPort: 2378, isRunning: false })
   })
 
   it('follows the flags of a running dockerd, and ignores other network namespaces', async () => {
     addProcess('1', 1, 'init')
     addProcess('self', 2, 'skepd')
     addProcess('20', 1, 'dockerd')
+    write('usr/bin/dockerd', '')
     for (const folder of ['var/lib/docker', 'other']) write(`${folder}/swarm/docker-state.json`, '{}')
     assert.equal(await find(), undefined)
     addProcess('30', 2, 'dockerd', '--data-root=/other')
-    assert.deepEqual(await find(), { statePath: '/other/swarm/docker-state.json', listenPort: 2377, isRunning: true })
+    assert.deepEqual(await find(), { listenPort: 2377, isRunning: true })
   })
 
   it('reports a VXLAN port that both swarms need, while dockerd runs', async () => {
@@ -56,6 +61,7 @@ describe("finding Docker's swarm on a host", () => {
     addProcess('1', 1, 'init')
     addProcess('self', 1, 'skepd')
     write('var/lib/docker/swarm/docker-state.json', '{}')
+    write('usr/bin/dockerd', '')
     assert.deepEqual(await codesWith(4789), [])
     addProcess('20', 1, 'dockerd')
     assert.deepEqual([await codesWith(4789), await codesWith(4790)], [['port-of-docker'], []])
@@ -69,7 +75,7 @@ describe("finding Docker's swarm on a host", () => {
 })
 
 describe("the ports of a node beside Docker's swarm", () => {
-  const docker = { statePath: '/docker-state.json', listenPort: 2377, isRunning: true }
+  const docker = { listenPort: 2377, isRunning: true }
   const beside = (...bound: string[]): PortChoice => new PortChoice(docker, new Set(bound))
   const at = (listened: number, advertised = listened, probePort?: number): SwarmState => ({
     listenAddress: `0.0.0.0:${listened}`,
@@ -81,25 +87,27 @@ describe("the ports of a node beside Docker's swarm", () => {
 
   it('are the usual ones without Docker', () => {
     const alone = new PortChoice(undefined, new Set(['4789/udp']))
-    assert.equal(alone.chooseDataPathPort(0), 4789)
+    assert.equal(alone.replaceDataPathPort(4789), 4789)
     assert.deepEqual(alone.giveWay(at(2377), 'worker'), at(2377))
   })
 
   it("skip Docker's, also while those are closed, and those of other programs", () => {
     assert.deepEqual(beside().avoidDocker(at(2377), ''), at(2378, 2378, 7947))
     assert.deepEqual(beside('2378/tcp', '7947/udp').avoidDocker(at(2377), 'eth0', 7948), at(2379, 2379, 7949))
-    assert.deepEqual([beside().chooseDataPathPort(0), beside('4790/udp').chooseDataPathPort(0)], [4790, 4791])
+    assert.deepEqual([beside().replaceDataPathPort(4789), beside('4790/udp').replaceDataPathPort(4789)], [4790, 4791])
     const moved = new PortChoice({ ...docker, listenPort: 2378 }, new Set())
     assert.deepEqual(moved.avoidDocker(at(2377), ''), at(2379, 2379, 7947))
   })
 
-  it("are those that the user names, unless they are Docker's", () => {
+  it("are those that the user names, with a warning if they are Docker's", () => {
     assert.deepEqual(beside().avoidDocker(at(3000, 2377), 'eth0:2377'), at(3000, 2377, 7947))
     assert.deepEqual(beside().avoidDocker(at(2377, 3000), 'eth0:3000'), at(3000, 3000, 7947))
-    assert.equal(beside().chooseDataPathPort(5000), 5000)
-    assert.throws(() => beside().avoidDocker(at(2377), 'eth0:2377'), /2377\/tcp is not free.*Name no port/)
-    assert.throws(() => beside().chooseDataPathPort(7946), /7946\/udp is not free.*Leave out --data-path-port/)
-    assert.throws(() => beside().assertCanJoin(4789), /4789\/udp is not free.*--data-path-port 4790/)
+    assert.deepEqual(beside().avoidDocker(at(2377), 'eth0:2377'), at(2377, 2377, 7947))
+    const info = (Cluster: number, DataPath: number): SystemInfo =>
+      ({ Swarm: { Skep: { Ports: { Cluster, DataPath, Probe: 7947 } } } }) as SystemInfo
+    assert.equal(portsWarning(info(2378, 4790)), '')
+    assert.match(portsWarning(info(2377, 4789)), /2377\/tcp.*name no port.*\n.*4789\/udp.*--data-path-port 4790/)
+    assert.doesNotMatch(portsNotice(info(2378, 4789)), /keeps its ports/)
   })
 
   it('give way once, if the node chose them without knowing of Docker', () => {

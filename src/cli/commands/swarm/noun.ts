@@ -5,7 +5,7 @@ import { noun, verb } from '../../command.js'
 import { packageFlags } from '../../hosts/packages.js'
 import { backup, passphraseFlags, restoreSwarm } from './backup.js'
 import { ca } from './ca.js'
-import { portsNotice } from './ports.js'
+import { portsNotice, portsWarning } from './ports.js'
 import { rebalance } from './rebalance.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
@@ -105,6 +105,7 @@ const init = verb({
         "To add a manager to this swarm, run 'skep swarm join-token manager' and follow the instructions.\n\n",
     )
     stdout.write(portsNotice(info))
+    context.stderr.write(portsWarning(info))
     if (flags.autolock || swarm.Spec?.EncryptionConfig?.AutoLockManagers) {
       const key = await api.swarm.unlockKey()
       stdout.write(unlockKeyText(key))
@@ -124,7 +125,7 @@ const join = verb({
     'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', { default: '0.0.0.0:2377' }),
     token: flag.string('Token for entry into the swarm'),
   },
-  async run({ context: { api, stdout }, args, flags }) {
+  async run({ context: { api, stdout, stderr }, args, flags }) {
     await api.swarm.join({
       ListenAddr: flags['listen-addr'],
       AdvertiseAddr: flags['advertise-addr'] ?? '',
@@ -136,6 +137,7 @@ const join = verb({
     const info = await api.system.info()
     stdout.write(`This node joined a swarm as a ${info.Swarm?.ControlAvailable ? 'manager' : 'worker'}.\n`)
     stdout.write(portsNotice(info))
+    stderr.write(portsWarning(info))
   },
 })
 
