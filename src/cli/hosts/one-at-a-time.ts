@@ -6,11 +6,13 @@ import type { Node } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
+import { warn } from './faults.js'
 import { nameOf, type NodeHost } from './node-hosts.js'
 
 const pollMs = 1_000
 /** `ufw limit ssh` blocks an address for as long as it connects six times in 30 s. */
 const loginRetryMs = 7_000
+const failedLogin = /ssh ended with exit code 255|cannot reach it as root/
 const answerTimeoutMs = 60_000
 /** A wait that ends sooner is not worth a line of output. */
 const silentWaitMs = 5_000
@@ -45,6 +47,14 @@ export function listRegressions(before: SwarmHealth, now: SwarmHealth): string[]
     if (running < Math.min(desired, ranBefore)) found.push(`service ${spec?.Name} runs ${running} of ${desired} tasks`)
   }
   return found
+}
+
+/** Names the services that lack tasks before a round, perhaps because an earlier one has broken them. */
+export function warnOfMissingTasks(context: Context, services: readonly SwarmService[]): void {
+  for (const { Spec: spec, ServiceStatus: { RunningTasks: running = 0, DesiredTasks: desired = 0 } = {} } of services) {
+    if (running >= desired || spec?.Mode?.ReplicatedJob || spec?.Mode?.GlobalJob) continue
+    warn(context, `service ${spec?.Name}`, `it runs ${running} of ${desired} tasks, and the others are not waited for`)
+  }
 }
 
 /** Whether the other managers are a majority while this node is away. */
@@ -90,13 +100,15 @@ export async function waitUntilClear(
       report(context, name, `waiting: ${obstacles}`)
       shown.add(obstacles)
     }
-    await delay(clock, obstacles.includes('ssh ended with exit code 255') ? loginRetryMs : pollMs, signal)
+    await delay(clock, failedLogin.test(obstacles) ? loginRetryMs : pollMs, signal)
   }
 }
 
 export interface Round<T extends NodeHost> {
   /** How long the swarm may take to recover from each host. */
   timeoutMs: number
+  /** Whether the tasks of a service have to run again after each host. By default, all have to. */
+  waitsFor?(service: SwarmService): boolean
   work(host: T): Promise<void>
   /** What the user can do after a failure on `failed`. `remaining` were not touched. */
   advise(failed: T, remaining: readonly T[]): string | Promise<string>
@@ -114,7 +126,8 @@ export async function oneAtATime<T extends NodeHost>(
   for (const [index, current] of hosts.entries()) {
     const { name, node, host } = current
     try {
-      const before = await readHealth(context.api)
+      const { nodes, services } = await readHealth(context.api)
+      const before = { nodes, services: services.filter((service) => round.waitsFor?.(service) ?? true) }
       await round.work(current)
       const listObstacles = async (): Promise<string[]> => {
         const { LocalNodeState: state, Error: error } = (await host.api.system.info()).Swarm ?? {}

@@ -100,15 +100,16 @@ describe('a round through the hosts', () => {
     assert.equal(keepsQuorumWithout([manager('a'), manager('b'), manager('c', false)], 'a'), false)
   })
 
-  it('logs in less than six times in 30 s, and prints each reason once', async () => {
-    const [clock, stdout] = [new ManualClock(), new PassThrough()]
-    let logins = 0
-    const logIn = (): Promise<string[]> => Promise.reject(new Error(`ssh ended with exit code 255: ${++logins % 2}`))
-    const waited = waitUntilClear({ clock, signal: new AbortController().signal, stdout }, 'a', 28_000, logIn)
-    await Promise.all([assert.rejects(waited, /after 28 s/), passTime(clock)])
-    assert.equal(logins, 5)
-    assert.equal(String(stdout.read()).match(/waiting/g)?.length, 2)
-  })
+  for (const failure of ['ssh ended with exit code 255', 'cannot reach it as root'])
+    it(`logs in less than six times in 30 s after "${failure}", and prints each reason once`, async () => {
+      const [clock, stdout] = [new ManualClock(), new PassThrough()]
+      let logins = 0
+      const logIn = (): Promise<string[]> => Promise.reject(new Error(`${failure}: ${++logins % 2}`))
+      const waited = waitUntilClear({ clock, signal: new AbortController().signal, stdout }, 'a', 28_000, logIn)
+      await Promise.all([assert.rejects(waited, /after 28 s/), passTime(clock)])
+      assert.equal(logins, 5)
+      assert.equal(String(stdout.read()).match(/waiting/g)?.length, 2)
+    })
 
   it('gives up on a task that keeps failing between good answers', async () => {
     const clock = new ManualClock()

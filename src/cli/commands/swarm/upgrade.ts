@@ -21,6 +21,7 @@ import {
   report,
   sortManagersFirst,
   waitUntilClear,
+  warnOfMissingTasks,
 } from '../../hosts/one-at-a-time.js'
 import { packageFlags, Packages, type ExaminedHost } from '../../hosts/packages.js'
 import { passphraseFlags, readPassphrase, writeBackup } from './backup.js'
@@ -95,14 +96,7 @@ async function checkSwarm(
     else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable')
       faults.add(nameOf(node), 'the leader does not reach this manager: "skep doctor" says why')
   }
-  for (const { Spec: spec, ServiceStatus: { RunningTasks: running = 0, DesiredTasks: desired = 0 } = {} } of services) {
-    if (running < desired && !spec?.Mode?.ReplicatedJob && !spec?.Mode?.GlobalJob)
-      warn(
-        context,
-        `service ${spec?.Name}`,
-        `it runs ${running} of ${desired} tasks, and the others are not waited for`,
-      )
-  }
+  warnOfMissingTasks(context, services)
   const examine = (one: NodeHost): Promise<Target | undefined> =>
     faults.attempt(one.name, async () => ({ ...one, facts: await readFacts(one.host) }))
   const examined = await Promise.all((await reachNodes(context, ready, faults)).map(examine))

@@ -1,5 +1,6 @@
 import { unavailable } from '#base/errors.js'
 import { describeMove, moveHasEnded } from '#model/data/volume-move-json.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
 import { passingObstacles, TaskMoveDecision } from '#model/rebalance.js'
 import type { Context } from '../../../context.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
@@ -46,15 +47,20 @@ export async function listUnfinishedWork({ api }: Context, { id }: NodeHost): Pr
   return [...moves.map(describeMove), ...(isStopping ? ['its tasks are still stopping'] : [])]
 }
 
+export const restartsTasks = ({ Spec: spec }: SwarmService): boolean =>
+  spec?.TaskTemplate?.RestartPolicy?.Condition !== 'none'
+
 /** Names the services that still run on the node, and why. */
 export async function reportRemainingTasks(context: Context, { id, name }: NodeHost): Promise<void> {
   const { api } = context
   const tasks = await api.tasks.list({ node: [id] })
   const { Skipped: skipped } = await api.rebalance.plan()
-  for (const { ID, Spec: spec } of await api.services.list()) {
+  for (const service of await api.services.list()) {
+    const { ID, Spec: spec } = service
     if (!tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status?.State === 'running')) continue
     const otherwise = spec?.Mode?.Global || spec?.Mode?.GlobalJob ? 'it is global' : 'no other node can take it'
     const reason = skipped.find(({ Service }) => Service === spec?.Name)?.Reason ?? otherwise
-    report(context, name, `${spec?.Name} stops with the host: ${reason}`)
+    const afterwards = restartsTasks(service) ? '' : '. With the restart condition "none", that task stays stopped'
+    report(context, name, `${spec?.Name} stops with the host: ${reason}${afterwards}`)
   }
 }

@@ -6,7 +6,7 @@ import type { Context } from '../../../context.js'
 import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
 import { ensureUnlocked, keepsQuorumWithout, report, waitUntilClear, type Round } from '../../../hosts/one-at-a-time.js'
-import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks } from './evacuate.js'
+import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks, restartsTasks } from './evacuate.js'
 import { beginTurn, cancelTurn, hasTurn, markOf, setSilences } from './marks.js'
 
 const answerTimeoutMs = 30_000
@@ -37,6 +37,9 @@ export function listQuorumObstacles(nodes: readonly Node[], id: string): string[
 /** The steps for each host. All of them may be repeated. */
 export class RebootRound implements Round<HostToReboot> {
   readonly timeoutMs: number
+  readonly waitsFor = restartsTasks
+  /** The names of the nodes whose label was gone at their turn. */
+  readonly skipped: string[] = []
   /** The nodes whose hosts may have begun to shut down. */
   private readonly ordered = new Set<string>()
   /** The targets of silences, by the node for which they were set. */
@@ -56,12 +59,19 @@ export class RebootRound implements Round<HostToReboot> {
     else {
       if (await isDue()) await this.prepare(target)
       if (await isDue()) await this.orderReboot(target)
-      else report(context, target.name, 'skipped: it has rebooted meanwhile, or its reboot was cancelled')
+      else {
+        this.skipped.push(target.name)
+        report(context, target.name, 'skipped: it has rebooted meanwhile, or its reboot was cancelled')
+      }
     }
     await waitUntilClear(context, target.name, this.timeoutMs, async () => {
+      const obstacles = ['it has not returned from its reboot']
       // This fails until the host is back, and only a locked manager needs it.
-      if (target.node.ManagerStatus) await ensureUnlocked(target, this.options.unlockKey).catch(() => undefined)
-      return (await isDue()) ? ['it has not returned from its reboot'] : []
+      if (target.node.ManagerStatus)
+        await ensureUnlocked(target, this.options.unlockKey).catch((thrown: unknown) =>
+          obstacles.push(errorText(thrown)),
+        )
+      return (await isDue()) ? obstacles : []
     })
   }
 
@@ -81,6 +91,9 @@ export class RebootRound implements Round<HostToReboot> {
       () =>
         `${name} may take no tasks until it has rebooted, and its alerts resume within ${rebootGraceMs / 60_000} minutes.`,
     )
+    // The last label goes when this host is back, and then nothing tells a repeated command of this one.
+    if (remaining.length === 0 && this.ordered.has(id))
+      return `${state}\nNo other host is left. Once ${name} is back, the same command would start over: check with "skep doctor" instead.`
     const untouched = remaining.length > 0 ? ` Still to reboot: ${remaining.map((one) => one.name).join(', ')}.` : ''
     return `${state}${untouched}\nRun the same command again to continue. "skep doctor" says how to cancel instead.`
   }
@@ -131,6 +144,8 @@ export class RebootRound implements Round<HostToReboot> {
     const { context } = this
     // Later, a failed login could not be told from a connection that the shutdown has closed.
     await host.run('true')
+    if (!hasTurn(await context.api.nodes.inspect(id)))
+      throw unavailable('it was made active meanwhile and may have new tasks, so it was not rebooted')
     context.signal.throwIfAborted()
     const afterwards = this.options.unlockKey ? 'Run "skep swarm unlock" there afterwards' : 'It returns by itself'
     report(context, name, isOwn ? `rebooting, which ends this command. ${afterwards}` : 'rebooting')

@@ -9,7 +9,14 @@ import { verb } from '../../../command.js'
 import type { Context } from '../../../context.js'
 import { Faults } from '../../../hosts/faults.js'
 import { nameOf, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
-import { oneAtATime, readUnlockKey, report, sortManagersFirst, waitUntilClear } from '../../../hosts/one-at-a-time.js'
+import {
+  oneAtATime,
+  readUnlockKey,
+  report,
+  sortManagersFirst,
+  waitUntilClear,
+  warnOfMissingTasks,
+} from '../../../hosts/one-at-a-time.js'
 import { followMoves } from '../../swarm/rebalance.js'
 import { enqueue, findInterruptedRun, hasTurn, markOf, readTimeMs } from './marks.js'
 import { listQuorumObstacles, RebootRound, type HostToReboot } from './round.js'
@@ -34,12 +41,19 @@ export const reboot = verb({
     const { api } = context
     const timeoutMs = flags.timeout / 1e6
     const { hosts, startedAtMs } = await planReboots(context, args, timeoutMs)
+    warnOfMissingTasks(context, await api.services.list({ status: true }))
     const options = { timeoutMs, movesVolumes: flags['move-volumes'], unlockKey: await readUnlockKey(api) }
     for (const { id, hasRebooted } of hosts)
       if (!hasRebooted) await api.nodes.change(id, (spec) => enqueue(spec, startedAtMs))
-    await runInterruptibly(context, (inner) => oneAtATime(inner, hosts, new RebootRound(inner, options)))
+    const skipped = await runInterruptibly(context, async (inner) => {
+      const round = new RebootRound(inner, options)
+      await oneAtATime(inner, hosts, round)
+      return round.skipped
+    })
     if (!flags.all) return 0
-    context.stdout.write('All hosts have rebooted.\n')
+    context.stdout.write(
+      skipped.length > 0 ? `Done, but skipped ${skipped.join(', ')}.\n` : 'All hosts have rebooted.\n',
+    )
     await api.rebalance.start()
     return (await followMoves(context)).includes(TaskMoveDecision.failed) ? 1 : 0
   },
@@ -110,7 +124,7 @@ async function readBootTimeMs({ api }: Context, { host }: NodeHost): Promise<num
 }
 
 /** The first Ctrl-C only aborts the signal of `work`, so that it can put a paused node back. The second ends the command. */
-async function runInterruptibly(context: Context, work: (context: Context) => Promise<void>): Promise<void> {
+async function runInterruptibly<T>(context: Context, work: (context: Context) => Promise<T>): Promise<T> {
   const interrupted = new AbortController()
   const signals = context.takeSignals((signal) => {
     if (!['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'].includes(signal)) return
@@ -118,7 +132,7 @@ async function runInterruptibly(context: Context, work: (context: Context) => Pr
     interrupted.abort(unavailable('interrupted'))
   })
   try {
-    await work({ ...context, signal: interrupted.signal })
+    return await work({ ...context, signal: interrupted.signal })
   } finally {
     if (!interrupted.signal.aborted) signals[Symbol.dispose]()
   }
