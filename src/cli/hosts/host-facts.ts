@@ -49,12 +49,13 @@ dpkg-query -W -f 'package \${db:Status-Status}\\n' skep
 for path in ${packageCache}/skep_*.deb; do [ -f "$path" ] && echo "kept $path"; done
 [ -e /var/lib/skep/swarm/state.json ] && echo "swarm skep"
 docker=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json)
-[ -e "\${docker:-/var/lib/docker}/swarm/docker-state.json" ] && echo "swarm docker"
+[ -e "\${docker:-/var/lib/docker}/swarm/docker-state.json" ] && command -v dockerd >/dev/null && echo "swarm docker"
 ip -o address show up scope global | awk '{ sub("/.*", "", $4); print "address", $2, $4 }'
 ss -Hlntu | awk '{ sub(".*:", "", $5); print "bound", $5 "/" $1 }'`
 
 /** Throws `unavailable` if the host cannot be reached as root. */
 export async function readFacts(host: RemoteHost): Promise<HostFacts> {
+  await host.checkLogin()
   const facts = parseFacts(await host.run(script))
   if (!facts.programs.has('skep')) return facts
   try {

@@ -30,8 +30,13 @@ apt_install() {
 const stageScript = `${preamble}
 cat >new.deb
 echo "$1  new.deb" | sha256sum --check --status || { echo "the package was damaged on its way" >&2; exit 1; }
-# A host without a mirror may have all that the package needs.
-apt-get update -q >install.log 2>&1 || true
+# A new host often runs apt by itself, and DPkg::Lock::Timeout does not cover the lock of the lists.
+for attempt in $(seq 150); do
+  # A host without a mirror may have all that the package needs.
+  LC_ALL=C apt-get update -q >install.log 2>&1 || true
+  grep -q 'Could not get lock' install.log || break
+  sleep 2
+done
 # apt refuses to work after a power cut in the middle of dpkg.
 [ -z "$(ls /var/lib/dpkg/updates)" ] || dpkg --force-confold --configure -a >>install.log 2>&1 || true
 is_half_installed || apt_install --download-only ./new.deb`

@@ -72,6 +72,17 @@ export function resolveAddress({ addresses }: HostFacts, wanted: string, flagNam
   throw invalid(`${fault}: name the one for other nodes with ${flagName} (it has ${choices})`)
 }
 
+/** An address that the host does not have is right behind NAT, and otherwise a typo. */
+export function warnOfForeignAddress(context: Context, { name, facts }: ExaminedHost, wanted: string): void {
+  const own = facts.addresses.map(({ ip }) => ip)
+  if (isIP(wanted) === 0 || own.includes(wanted)) return
+  warn(
+    context,
+    name,
+    `it has ${own.join(', ') || 'no address'}, so --advertise-addr ${wanted} works only if NAT leads it there`,
+  )
+}
+
 /** Installs the package if the host needs it, and passes on what its daemon finds wrong there. */
 export async function ensureInstalled(context: Context, target: NewHost, packages: Packages): Promise<void> {
   const { name, host, facts } = target

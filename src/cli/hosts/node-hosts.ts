@@ -49,7 +49,7 @@ async function reachNode(context: Context, node: Node, urls: readonly string[]):
   for (const url of urls) {
     try {
       const host = new RemoteHost(context, url)
-      await host.run('true')
+      await host.checkLogin()
       // A name or a private address may lead to another machine from here.
       if ((await host.api.system.info()).Swarm?.NodeID === id) return { id, name: nameOf(node), node, host }
       failures.push(`${url}: this host is not the node`)

@@ -8,6 +8,9 @@ import { hostText, parseHost, type SshHost } from '#client/host.js'
 import type { Context } from '../context.js'
 
 const outputCharactersMax = 1_000_000
+const quotedCharactersMax = 200
+/** Root's current context on the host may lead to another daemon. */
+const withOwnDaemon = ['sh', '-c', 'SKEP_CONTEXT=default exec skep "$@"', 'sh']
 const asRoot = '[ "$(id -u)" = 0 ] || exec sudo -n -- "$@"; exec "$@"'
 
 /** A host on which commands run as root, through the system's ssh and, for other users, sudo. */
@@ -27,8 +30,18 @@ export class RemoteHost {
     this.url = hostText(address)
     this.dial = createSharedSshDialer({ clock, environment })
     const socket = address.path === undefined ? [] : ['--host', `unix://${address.path}`]
-    const dialSsh = (): Promise<Duplex> => this.start(['skep', ...socket, 'system', 'dial-stdio'])
+    const dialSsh = (): Promise<Duplex> => this.start([...withOwnDaemon, ...socket, 'system', 'dial-stdio'])
     this.api = new EngineApi(new Client({ host: this.url, dialSsh, reusesSessions: true }))
+  }
+
+  /** Throws `unavailable` unless commands run as root, and the login adds nothing to their output. */
+  async checkLogin(): Promise<void> {
+    // The line break finds the C shells, which cannot pass on a script.
+    const greeting = await this.run('true\n')
+    if (greeting === '') return
+    throw unavailable(
+      `its login prints ${quote(greeting)}, which would corrupt the daemon's answers: let files such as ~/.bashrc print only in interactive shells`,
+    )
   }
 
   /** Starts a program as root, and returns its standard input and output. Each word stays one argument. */
@@ -41,20 +54,22 @@ export class RemoteHost {
    * see the arguments, so secrets belong in `input`. Throws `unavailable`, with the remedy if ssh or sudo has refused.
    */
   async run(script: string, args: readonly string[] = [], input?: Uint8Array): Promise<string> {
+    let output = ''
     try {
       const session = await this.start(['sh', '-c', script, 'sh', ...args])
-      let output = ''
       for await (const text of session.end(input).setEncoding('utf8') as AsyncIterable<string>)
         output = `${output}${text}`.slice(-outputCharactersMax)
       return output
     } catch (thrown) {
-      throw unavailable(explainFailure(this.url, messageOf(thrown)), thrown)
+      throw unavailable(explainFailure(this.url, messageOf(thrown), output), thrown)
     }
   }
 }
 
+const quote = (output: string): string => JSON.stringify(output.trim().slice(-quotedCharactersMax))
+
 /** Adds the remedy to the messages of OpenSSH and sudo. */
-function explainFailure(url: string, message: string): string {
+function explainFailure(url: string, message: string, output: string): string {
   const said = message.replace(/^ssh ended with exit code \d+: /, '').replaceAll('\r', '')
   if (/Host key for .* has changed|IDENTIFICATION HAS CHANGED/.test(said))
     return `its host key has changed: run "ssh ${url}", which says what to do`
@@ -64,5 +79,8 @@ function explainFailure(url: string, message: string): string {
   const sudo = /sudo(?:-rs)?: .*(?:required|not found|tty|afraid).*|.*(?:sudoers|not allowed to execute).*/.exec(said)
   if (sudo) return `the user cannot become root (${sudo[0]}): log in as root, or allow sudo without a password`
   if (said.startsWith('cannot run ssh')) return `${said}: install OpenSSH's client`
-  return said
+  if (/^Unmatched '/m.test(said)) return 'its login shell is csh or tcsh: name a user with another shell'
+  if (!/^ssh ended with exit code \d+$/.test(said)) return said
+  // Cloud images print the right user's name in place of root's command, and `LogLevel QUIET` hides ssh's reasons.
+  return output.trim() === '' ? `${said}: try "ssh -v ${url}"` : `${said}: ${quote(output)}`
 }

@@ -14,6 +14,7 @@ import {
   isInSwarm,
   resolveAddress,
   splitPort,
+  warnOfForeignAddress,
   type NewHost,
 } from '../../hosts/new-hosts.js'
 import { nameOf, reachNodes } from '../../hosts/node-hosts.js'
@@ -47,10 +48,12 @@ export const add = verb({
     role: flag.string('Role of the nodes ("worker", "manager")', { default: 'worker' }),
   },
   async run({ context, args, flags }) {
+    const advertised = flags['advertise-addr']
     const swarm = await readDestination(context, flags.role.toLowerCase())
     const faults = new Faults()
     const { hosts, packages } = await examineNewHosts(context, args, flags.package, faults)
-    const peers = await checkHosts(context, hosts, swarm, flags['advertise-addr'], faults)
+    for (const target of hosts) warnOfForeignAddress(context, target, advertised ?? '')
+    const peers = await checkHosts(context, hosts, swarm, advertised, faults)
     faults.throwIfAny()
     await packages.make(
       context,
@@ -147,6 +150,9 @@ async function checkHost(
   }
   const ports = predictPorts(facts, swarm.dataPathPort, swarm.isBesideDocker)
   for (const fault of listTakenPorts(facts, ports)) faults.add(name, fault)
+  const { host: address, port } = splitPort(advertised ?? '')
+  if (isIP(address) !== 0 && port !== undefined)
+    throw invalid('leave the port out of --advertise-addr, or run "skep swarm join" on the host')
   if (advertised !== undefined) return { ...common, ports, ip: resolveAddress(facts, advertised) }
   const manager = splitPort(swarm.managers[0] ?? '').host
   const source = / src (\S+)/.exec(await host.run('ip -o route get "$1" || true', [manager]))?.[1] ?? ''

@@ -1,5 +1,7 @@
+import { hostname } from 'node:os'
 import { contextNameOf } from '#client/config/contexts/endpoint.js'
 import { defaultContextName, type ContextStore } from '#client/config/contexts/store.js'
+import { defaultHost, hostText } from '#client/host.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmInitRequest } from '#model/engine-api/swarm.js'
 import type { Context } from '../../context.js'
@@ -13,13 +15,14 @@ import {
   isInSwarm,
   resolveAddress,
   splitPort,
+  warnOfForeignAddress,
   type NewHost,
 } from '../../hosts/new-hosts.js'
 import { readUnlockKey, report } from '../../hosts/one-at-a-time.js'
 import { listTakenPorts } from '../../hosts/ports.js'
 import type { RemoteHost } from '../../hosts/remote-host.js'
 import { storeOf } from '../context/stored.js'
-import { portsNotice } from './ports.js'
+import { portsNotice, portsWarning } from './ports.js'
 import { unlockKeyText } from './tokens.js'
 
 /** `swarm init ssh://HOST`: installs skep, creates the swarm, and makes it the current context. */
@@ -33,7 +36,10 @@ export async function initOnHost(
   const store = storeOf(context)
   await faults.attempt('cannot save a context', () => store.checkWritable())
   const { hosts, packages } = await examineNewHosts(context, [url], packagePaths, faults)
-  for (const target of hosts) await checkFounder(target, request, store, faults)
+  for (const target of hosts) {
+    warnOfForeignAddress(context, target, splitPort(request.AdvertiseAddr ?? '').host)
+    await checkFounder(target, request, store, faults)
+  }
   faults.throwIfAny()
   await packages.make(
     context,
@@ -88,7 +94,7 @@ async function createSwarm(
   const { name, host, facts } = target
   const { stdout, globals, environment } = context
   // The context is saved first: it tells a repeated command that this swarm is the user's own.
-  const contextName = findContext(store, host) ?? saveContext(store, host)
+  const contextName = findContext(store, host) ?? saveContext(store, host, (await host.api.system.info()).Name)
   if (isInSwarm(facts)) report(context, name, 'has its swarm already, whose settings stay as they are')
   else {
     report(context, name, 'creating the swarm')
@@ -99,7 +105,9 @@ async function createSwarm(
   if (facts.sudoUser !== '') await admitUser(context, target)
   await finishNode(context, host.api, target)
   store.use(contextName)
-  stdout.write(portsNotice(await host.api.system.info()))
+  const info = await host.api.system.info()
+  stdout.write(portsNotice(info))
+  context.stderr.write(portsWarning(info))
   stdout.write(`The current context is now "${contextName}". Add hosts with "skep node add ssh://HOST".\n`)
   if (contextNameOf({ ...globals, host: [], context: undefined }, environment) !== contextName)
     warn(
@@ -124,15 +132,19 @@ async function admitUser(context: Context, { name, host, facts }: NewHost): Prom
   }
 }
 
-const findContext = (store: ContextStore, { url }: RemoteHost): string | undefined =>
-  store.list().find(({ host }) => host === url)?.name
+const withSocket = ({ address }: RemoteHost): string =>
+  hostText({ ...address, path: address.path ?? defaultHost.slice('unix://'.length) })
+
+const findContext = (store: ContextStore, remote: RemoteHost): string | undefined =>
+  store.list().find(({ host }) => host === remote.url || host === withSocket(remote))?.name
 
 /** Names the context after the host, with a number if that name is taken or not allowed. */
-function saveContext(store: ContextStore, { url, address }: RemoteHost): string {
-  const base = address.hostname.replace(/[^\w.-]+/g, '-').replace(/^[_.-]+/, '') || 'swarm'
+export function saveContext(store: ContextStore, remote: RemoteHost, remoteHostname: string | undefined): string {
+  const base = remote.address.hostname.replace(/[^\w.-]+/g, '-').replace(/^[_.-]+/, '') || 'swarm'
   let name = base
   for (let number = 2; name.length < 2 || name === defaultContextName || store.has(name); number++)
     name = `${base}-${number}`
-  store.save({ name, description: '', host: url })
+  // On this very host, the other end of ssh would follow the current context too, and log in again without end.
+  store.save({ name, description: '', host: remoteHostname === hostname() ? withSocket(remote) : remote.url })
   return name
 }

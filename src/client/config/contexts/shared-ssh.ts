@@ -66,8 +66,11 @@ class HostLogins {
     const settings = await this.settings
     if (this.refusal !== undefined) throw new Error(`${this.refusal}: correct the login, and start this command again`)
     if (this.logins.length === 0) this.addLogin(settings)
+    // ssh refuses a command while the user's settings have one too, such as tmux.
+    const overrides = /^remotecommand /m.test(settings) ? ['-o', 'RemoteCommand=none'] : []
+    const words = [...overrides, ...sshWords(this.host, command)]
     return new Promise((resolve, reject) => {
-      this.waiting.push({ start: (login) => resolve(this.startSession(login, command)), reject })
+      this.waiting.push({ start: (login) => resolve(this.startSession(login, words)), reject })
       this.startSessions()
     })
   }
@@ -104,10 +107,9 @@ class HostLogins {
     })
   }
 
-  private startSession(login: Login, command: string | undefined): Duplex {
+  private startSession(login: Login, words: readonly string[]): Duplex {
     login.sessions++
-    const words = [...login.words, ...sshWords(this.host, command)]
-    const connection = programConnection('ssh', words, {
+    const connection = programConnection('ssh', [...login.words, ...words], {
       env: this.options.environment,
       onFirstOutput: () => {
         login.isOpen = true

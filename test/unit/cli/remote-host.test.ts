@@ -1,0 +1,53 @@
+import { strict as assert } from 'node:assert'
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { hostname, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { saveContext } from '#cli/commands/swarm/init-host.js'
+import { RemoteHost } from '#cli/hosts/remote-host.js'
+import { ContextStore } from '#client/config/contexts/store.js'
+import { ManualClock } from '../../support/manual-clock.js'
+
+describe('a login on a host', () => {
+  let folder: string
+  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-login-'))))
+  afterEach(() => rmSync(folder, { recursive: true }))
+
+  const writeScript = (name: string, text: string): void =>
+    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
+
+  /** A host whose `ssh` runs this script. `setting` is a line of the user's configuration. */
+  function createHost(script: string, setting = ''): RemoteHost {
+    writeScript('ssh', `[ "$1" != -G ] || { echo "controlpath unused\n${setting}"; exit; }\n${script}`)
+    return new RemoteHost({ clock: new ManualClock(), environment: { PATH: folder } }, 'ssh://host1')
+  }
+
+  it('is refused if its shell prints a greeting', async () => {
+    await createHost('true').checkLogin()
+    await assert.rejects(createHost('echo Welcome').checkLogin(), /prints "Welcome".*bashrc/)
+  })
+
+  it('explains a failure for which ssh gives no reason', async () => {
+    await assert.rejects(createHost('echo Log in as ubuntu; exit 142').checkLogin(), /142: "Log in as ubuntu"/)
+    await assert.rejects(createHost('exit 255').checkLogin(), /try "ssh -v ssh:\/\/host1"/)
+    await assert.rejects(createHost(`echo "Unmatched '''." >&2; exit 1`).checkLogin(), /shell is csh/)
+  })
+
+  it("sets aside the user's RemoteCommand", async () => {
+    assert.match(await createHost('echo "$@"', 'remotecommand tmux').run('true'), /-o RemoteCommand=none .* -- host1/)
+  })
+
+  it("reaches the host's own daemon, whatever root's current context is", async () => {
+    symlinkSync('/bin/sh', join(folder, 'sh'))
+    writeScript('id', 'echo 0')
+    writeScript('skep', 'echo "$* in $SKEP_CONTEXT" >&2; exit 1')
+    const { api } = createHost('while [ "$1" != -- ]; do shift; done; exec sh -c "$3"')
+    await assert.rejects(api.system.info(), /system dial-stdio in default/)
+  })
+
+  it('gets a context that cannot lead to itself if the command runs on that host', () => {
+    const store = new ContextStore(folder)
+    const save = (name: string): string => store.get(saveContext(store, createHost('false'), name)).host
+    assert.equal(save(`not-${hostname()}`), 'ssh://host1')
+    assert.match(save(hostname()), /^ssh:\/\/host1\/.*skep\.sock$/)
+  })
+})
