@@ -1,5 +1,6 @@
 import ipaddr from 'ipaddr.js'
 import { invalid } from '#base/errors.js'
+import { dockerNodeIdLabel } from './migration.js'
 import type { Node } from './node.js'
 
 /** `node.labels.zone==east`, parsed. */
@@ -77,10 +78,10 @@ function matchesOne(constraint: Constraint, node: ConstrainedNode): boolean {
   return constraint.operator === '==' ? same : !same
 }
 
-function valueOf({ key, label }: Constraint, node: ConstrainedNode): string {
+function valueOf({ key, label, value }: Constraint, node: ConstrainedNode): string {
   switch (key) {
     case 'node.id':
-      return node.id
+      return node.spec.labels[dockerNodeIdLabel] === value.toLowerCase() ? value : node.id
     case 'node.hostname':
       return node.description?.hostname ?? ''
     case 'node.ip':

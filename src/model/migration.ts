@@ -68,6 +68,12 @@ export const migrationSilenceMaxMs = 60_000
 /** Both engines set it on the containers of tasks. */
 export const serviceNameLabel = 'com.docker.swarm.service.name'
 
+/** On a node: the id of its host in Docker's swarm, which Compose files go on naming in constraints. */
+export const dockerNodeIdLabel = 'skep.migration.node-id'
+
+/** On a service: the published ports that its owner has left to Docker to choose, separated by commas. */
+export const chosenPortsLabel = 'skep.migration.chosen-ports'
+
 /** `/var/run` is a link to `/run`. */
 export function isSameSocket(a: string, b: string): boolean {
   return a.replace(/^\/var\/run\//, '/run/') === b.replace(/^\/var\/run\//, '/run/')

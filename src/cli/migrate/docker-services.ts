@@ -107,6 +107,15 @@ export function stopInDocker(swarms: Swarms, services: readonly Service[]): Prom
   return forAll(services, (service) => update(swarms, service, (spec) => restrict(spec, [nowhere])))
 }
 
+/** Scales up the services that have served in skep, and that somebody has scaled to zero in Docker. They stay stopped. */
+export function restoreReplicas(swarms: Swarms, services: readonly Service[], places: readonly Place[]): Promise<void> {
+  return forAll(services, async (service) => {
+    const Replicas = placesOf(places, service).filter(({ State }) => State === 'running').length
+    if (Replicas > 0 && originalSpec(service.Spec).Mode?.Replicated?.Replicas === 0)
+      await update(swarms, service, (spec) => restrict({ ...spec, Mode: { Replicated: { Replicas } } }, [nowhere]))
+  })
+}
+
 /** Docker does not place tasks by their data, so constraints lead them there until `releaseInDocker`. */
 export async function startInDocker(swarms: Swarms, all: readonly Service[], places: readonly Place[]): Promise<void> {
   const services = all.filter(isRestricted)

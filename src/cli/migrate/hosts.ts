@@ -7,7 +7,12 @@ import { EngineApi } from '#client/engine.js'
 import { refusedChanges } from '#model/change-plan.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
-import { migrationSilenceMaxMs, type MigrationAnswers, type MigrationStep } from '#model/migration.js'
+import {
+  dockerNodeIdLabel,
+  migrationSilenceMaxMs,
+  type MigrationAnswers,
+  type MigrationStep,
+} from '#model/migration.js'
 import type { Context } from '../context.js'
 
 export const usualSocket = '/var/run/docker.sock'
@@ -29,6 +34,11 @@ export interface Member {
 export interface Host extends Member {
   dockerNode: Node
   dockerInfo: SystemInfo
+}
+
+/** The labels that the host's node in skep gets from Docker. */
+export function movedLabelsOf({ dockerNode }: Host): Record<string, string> {
+  return { ...dockerNode.Spec?.Labels, [dockerNodeIdLabel]: dockerNode.ID ?? '' }
 }
 
 export interface Swarms {

@@ -1,4 +1,4 @@
-import { internal, kindOf } from '#base/errors.js'
+import { conflict, internal, kindOf, messageOf } from '#base/errors.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
 import type { EngineApi } from '#client/engine.js'
 import { splitReference } from '#model/image-reference.js'
@@ -51,15 +51,16 @@ export async function findImages(
 export async function copyImages({ context, hosts, skep }: Swarms, images: readonly ImageCopy[]): Promise<void> {
   await onEach(hosts, async (host) => {
     for (const { name, id } of images.filter((image) => image.host === host)) {
-      const { name: repository, digest } = splitReference(name)
+      const { digest } = splitReference(name)
       if (digest !== '' && (await findId(host.skep, name)) !== undefined) continue
       // A pull also brings the manifest and the signatures. Docker's copy serves if the registry is gone or refuses.
-      const pull = async (): Promise<boolean> => {
-        const auth = await registryAuthOf(context, repository)
-        await finishProgress(await host.skep.images.pull(name, auth === undefined ? {} : { auth }))
-        return true
-      }
-      if (digest === '' || !(await pull().catch(() => false)))
+      if (
+        digest === '' ||
+        !(await pull(context, host.skep, name).then(
+          () => true,
+          () => false,
+        ))
+      )
         await host.run({ Kind: 'copy-image', Id: id, Name: name })
     }
   })
@@ -71,6 +72,35 @@ export async function copyImages({ context, hosts, skep }: Swarms, images: reado
     const { name: repository, tag } = splitReference(name)
     await skep.images.tag(name, repository, tag || 'latest')
   }
+}
+
+/** Gives Docker the images that it lacks for its `services`: it may have pruned them, or a task has changed its host. */
+export async function returnImages(
+  { context, hosts, skep }: Swarms,
+  services: readonly Service[],
+  places: readonly Place[],
+): Promise<void> {
+  await onEach(hosts, async (host) => {
+    for (const service of services) {
+      const name = service.Spec.TaskTemplate?.ContainerSpec?.Image ?? ''
+      const isHere = placesOf(places, service).some(({ Host, State }) => Host === host.id && State === 'running')
+      if (!isHere || (await findId(host.docker, name)) !== undefined) continue
+      try {
+        // Docker knows an image by its digest only after a pull. In skep, only the manager is sure to have the tag.
+        if (name.includes('@') || (await findId(skep, name)) === undefined) await pull(context, host.docker, name)
+        else await finishProgress(await host.docker.images.load(await skep.images.save([name]), { quiet: true }))
+      } catch (thrown) {
+        throw conflict(
+          `Docker lacks the image ${name} of ${service.Spec.Name}, so the stack stays in skep: pull it there, or give Docker's service another image (${messageOf(thrown)})`,
+        )
+      }
+    }
+  })
+}
+
+async function pull(context: Swarms['context'], { images }: EngineApi, name: string): Promise<void> {
+  const auth = await registryAuthOf(context, splitReference(name).name)
+  await finishProgress(await images.pull(name, auth === undefined ? {} : { auth }))
 }
 
 async function findId({ images }: EngineApi, name: string): Promise<string | undefined> {

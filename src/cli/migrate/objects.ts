@@ -2,7 +2,7 @@
 import type { Changes } from '#client/plans.js'
 import { refusedChanges } from '#model/change-plan.js'
 import type { Secret } from '#model/engine-api/secret.js'
-import { onEach, type Swarms } from './hosts.js'
+import { movedLabelsOf, onEach, type Swarms } from './hosts.js'
 import { findOverlap, networkRequest, type Objects } from './requests.js'
 import { readSecrets } from './secrets.js'
 import type { Survey } from './survey.js'
@@ -61,9 +61,9 @@ export async function copyObjects(swarms: Swarms, objects: Objects, skep: Survey
   const refusals = await findRefusals(swarms, request)
   if (refusals.length > 0) throw refusedChanges(refusals)
   await swarms.skep.plans.apply(request)
-  await onEach(swarms.hosts, async ({ id, node, dockerNode }) => {
-    const labels = dockerNode.Spec?.Labels ?? {}
-    if (Object.keys(labels).some((key) => node.Spec?.Labels?.[key] === undefined))
-      await swarms.skep.nodes.change(id, (spec) => void (spec.Labels = { ...labels, ...spec.Labels }))
+  await onEach(swarms.hosts, async (host) => {
+    const labels = movedLabelsOf(host)
+    if (Object.entries(labels).some(([key, value]) => host.node.Spec?.Labels?.[key] !== value))
+      await swarms.skep.nodes.change(host.id, (spec) => void (spec.Labels = { ...spec.Labels, ...labels }))
   })
 }

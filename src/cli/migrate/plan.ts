@@ -10,7 +10,7 @@ import type { Entry } from './journal.js'
 import { checkObjects, findRefusals, objectRequest } from './objects.js'
 import { findObjects, translateSpec, type Objects } from './requests.js'
 import { findRestarted, findUnrecorded } from './selection.js'
-import { checkOnHost, checkPlacement, checkService, hasPlugin } from './service-checks.js'
+import { checkOnHost, checkPlacement, checkService, findUnfinishedUpdate, hasPlugin } from './service-checks.js'
 import { findPlaces, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
 import type { Surveys } from './survey.js'
 import {
@@ -72,7 +72,7 @@ export async function planMove(
       ? begun
       : { ...fresh, Phase: begun?.Phase ?? 'in-docker', TakenAtMs: {}, Digests: {}, Removed: [] },
     services,
-    translated: services.map((one) => ({ ...one, Spec: translateSpec(one, docker.networks, swarms.hosts) })),
+    translated: services.map((one) => ({ ...one, Spec: translateSpec(one, docker.networks) })),
     firstPlaces: [],
     isServing: !present.some(isStopped),
     objects: findObjects(docker, services, group.names),
@@ -93,7 +93,8 @@ export async function planMove(
   if (hasSwitched) plan.faults.push(...findRestarted(present, begun))
   else {
     for (const service of services) checkService(service, placesOf(places, service), docker.tasks, plan)
-    if (!begun) plan.faults.push(...findUnrecorded(present))
+    if (!begun)
+      plan.faults.push(...findUnrecorded(present), ...present.flatMap((one) => findUnfinishedUpdate(one, docker.tasks)))
     for (const service of plan.translated) checkPlacement(service, placesOf(places, service), swarms.hosts, plan)
     checkImages(plan)
     checkObjects(swarms, plan.objects, skep, plan)

@@ -8,7 +8,6 @@ import type { Config, Secret } from '#model/engine-api/secret.js'
 import { stackLabel } from '#model/stack.js'
 import { overlaps, parseSubnet } from '#model/subnet.js'
 import { defined } from '../compose/defined.js'
-import type { Host } from './hosts.js'
 import { isGlobal, networkIdsOf, placesOf, withChosenPorts, type Place, type Service } from './services.js'
 import { isUsersNetwork, type Survey } from './survey.js'
 
@@ -58,22 +57,15 @@ export function networkRequest(network: Network, present: readonly Network[]): N
 }
 
 /** The spec with names in place of Docker's ids, and with the ports that Docker has chosen. */
-export function translateSpec(service: Service, networks: readonly Network[], hosts: readonly Host[]): Service['Spec'] {
+export function translateSpec(service: Service, networks: readonly Network[]): Service['Spec'] {
   const spec = withChosenPorts(service)
-  const { ContainerSpec: container, Placement: placement, Networks: attached } = spec.TaskTemplate ?? {}
+  const { ContainerSpec: container, Networks: attached } = spec.TaskTemplate ?? {}
   for (const one of [...(attached ?? []), ...(spec.Networks ?? [])])
     one.Target = networks.find(({ Id }) => Id === one.Target)?.Name ?? ''
   for (const secret of container?.Secrets ?? []) secret.SecretID = secret.SecretName ?? ''
   for (const config of container?.Configs ?? []) config.ConfigID = config.ConfigName ?? ''
   // Docker adds this to every spec.
   if (container?.Isolation === 'default') delete container.Isolation
-  if (placement?.Constraints)
-    placement.Constraints = placement.Constraints.map((constraint) =>
-      constraint.replace(
-        /(?<=^\s*node\.id\s*[!=]=\s*)\w+/i,
-        (id) => hosts.find((one) => one.dockerNode.ID === id)?.id ?? id,
-      ),
-    )
   return spec
 }
 

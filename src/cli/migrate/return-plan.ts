@@ -54,7 +54,7 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   entry.Services = all.map(({ Spec }) => Spec.Name)
   const volumes = findVolumes(swarms.members, skep, [...services, ...inDocker], places)
   entry.Volumes = listCopied(volumes)
-  if (entry.KeepsDockersData) return plan
+  if (entry.KeepsDockersData) return { ...plan, faults: [...plan.faults, ...findPruned(swarms.hosts, docker, stored)] }
   entry.Places = places
   for (const { name, host } of volumes.filter(({ isCurrent }) => !isCurrent))
     plan.notes.push(`the volume ${name} on ${host.name} stays in skep: its task uses the one on another host`)
@@ -76,6 +76,15 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
     if (options.data === undefined) await checkTargets(host, docker, plan)
   })
   return plan
+}
+
+/** The moved volumes that Docker has lost since. It would create empty ones in their place. */
+export function findPruned(hosts: readonly Host[], docker: Survey, { Volumes }: Entry): string[] {
+  return hosts.flatMap((host) =>
+    (Volumes[host.id] ?? [])
+      .filter((name) => !docker.volumes.get(host.id)?.some(({ Name }) => Name === name))
+      .map((name) => `${host.name}: Docker no longer has the volume ${name}: restore it there, or use --data skep`),
+  )
 }
 
 /** Where the service's data is now. A task that was healthy in Docker has to become so again. */

@@ -3,7 +3,7 @@ import { isStopped, listStarted } from './docker-services.js'
 import { journalName, type Entry, type Journal } from './journal.js'
 import { findObjects, type Objects } from './requests.js'
 import { findGroups, unitOf, type Group, type Service } from './services.js'
-import { isUsersNetwork, listShareable, type Survey } from './survey.js'
+import { isUsersNetwork, listShareable, type Survey, type Surveys } from './survey.js'
 
 /** The groups that the journal has, and then those that are at home in Docker. */
 export function listGroups(docker: Survey, journal: Journal): Group[] {
@@ -50,6 +50,17 @@ export function findUnrecorded(services: readonly Service[]): string[] {
     .map(
       ({ Spec }) =>
         `${Spec.Name} was moved before, but the config ${journalName} has no record of it. If Docker has its current data, deploy it there again`,
+    )
+}
+
+/** The services that were added in Docker to a stack that has moved. They would go with Docker's swarm. */
+export function findLeftBehind({ docker, skep }: Surveys, { Names, Services }: Entry): string[] {
+  const known = [...Services, ...skep.services.map(({ Spec }) => Spec.Name)]
+  return docker.services
+    .filter((service) => Names.includes(unitOf(service)) && !known.includes(service.Spec.Name))
+    .map(
+      ({ Spec }) =>
+        `${Spec.Name} was added in Docker after the move, so skep lacks it and its data: remove it there, or run "skep migrate back ${Names.join(' ')}" and move again`,
     )
 }
 

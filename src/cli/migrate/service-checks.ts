@@ -1,12 +1,15 @@
+import { posix } from 'node:path'
 import { matches, parseConstraints, type ConstrainedNode } from '#model/constraint.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
+import { deepEqual } from '#model/equality.js'
 import { isSameSocket } from '#model/migration.js'
-import type { Host } from './hosts.js'
+import { movedLabelsOf, type Host } from './hosts.js'
 import {
   hasSpreadSlots,
   isGlobal,
   isJob,
+  isUp,
   mayRun,
   mountsOf,
   needsItsHosts,
@@ -53,10 +56,18 @@ export function checkService(
       faults.push(`${name} mounts ${source}, which has another name in skep: use {{.Node.Hostname}}, or a fixed name`)
   }
   for (const { PublishedPort, TargetPort, PublishMode } of endpoint?.Ports ?? [])
-    if (!PublishedPort && PublishMode !== 'host')
-      notes.push(`${name} keeps the port that Docker has chosen for ${TargetPort}: write it into the Compose file`)
-  if (service.Spec.TaskTemplate?.Placement?.Constraints?.some((one) => /^\s*node\.id\b/i.test(one)))
-    notes.push(`${name} gets skep's id in its constraint on node.id: change the Compose file too`)
+    if (!PublishedPort && PublishMode === 'host')
+      notes.push(`${name} gets another host port for ${TargetPort}, as with each new task`)
+  if (/portainer\/portainer/.test(service.Spec.TaskTemplate?.ContainerSpec?.Image ?? ''))
+    notes.push(`${name} ties its stack files to the id of Docker's swarm: save them before the move`)
+}
+
+/** The move would replace tasks that serve with a version that has failed, and the way back would not restore them. */
+export function findUnfinishedUpdate({ ID, Spec, UpdateStatus }: Service, tasks: readonly SwarmTask[]): string[] {
+  if (!['updating', 'paused', 'rollback_started', 'rollback_paused'].includes(UpdateStatus?.State ?? '')) return []
+  const serving = tasks.filter((task) => task.ServiceID === ID && isUp(task))
+  if (serving.every((task) => deepEqual(task.Spec?.ContainerSpec, Spec.TaskTemplate?.ContainerSpec))) return []
+  return [`${Spec.Name} has an unfinished update in Docker (${UpdateStatus?.State}): finish it, or roll it back`]
 }
 
 /** Checks a translated service on a host where it has a task. Returns whether skep can start it there. */
@@ -74,6 +85,8 @@ export function checkOnHost(service: Service, host: Host, skep: SystemInfo, { fa
     if (type !== 'bind') continue
     if (`${source}/`.startsWith(`${host.dockerInfo.DockerRootDir}/`))
       notes.push(`${name} binds ${source}, and so goes on seeing Docker's files instead of skep's`)
+    if (isSameSocket(posix.join(source, posix.basename(host.socket)), host.socket))
+      notes.push(`${name} holds Docker's socket through ${source}, and goes on seeing Docker: bind the socket itself`)
     if (!isSameSocket(source, host.socket)) continue
     const [, feature] = builtIn.find(([image]) => image.test(task?.ContainerSpec?.Image ?? '')) ?? []
     const later = feature === undefined ? '' : ` Later, skep's ${feature} can replace it`
@@ -111,11 +124,12 @@ export function hasPlugin(plugins: readonly string[] | undefined, name: string):
 }
 
 /** Whether the host's node in skep meets the constraint, once it has Docker's labels. */
-function isMet(constraint: string, { id, name, node, dockerNode }: Host): boolean {
+function isMet(constraint: string, host: Host): boolean {
+  const { id, name, node } = host
   const { Platform: platform, Engine: engine } = node.Description ?? {}
   const future: ConstrainedNode = {
     id,
-    spec: { role: node.Spec?.Role ?? 'worker', labels: { ...dockerNode.Spec?.Labels, ...node.Spec?.Labels } },
+    spec: { role: node.Spec?.Role ?? 'worker', labels: { ...node.Spec?.Labels, ...movedLabelsOf(host) } },
     status: { address: node.Status?.Addr ?? '' },
     description: {
       hostname: name,

@@ -3,6 +3,7 @@ import { groupBy } from '#base/group.js'
 import type { Mount } from '#model/engine-api/container.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { chosenPortsLabel } from '#model/migration.js'
 import { stackLabel } from '#model/stack.js'
 import { fillIn } from '#model/task-template-values.js'
 
@@ -53,7 +54,10 @@ export function withChosenPorts(service: Service): Service['Spec'] {
         Protocol === port.Protocol &&
         !ports.some((one) => one.PublishedPort === PublishedPort),
     )
-    if (chosen?.PublishedPort) port.PublishedPort = chosen.PublishedPort
+    if (!chosen?.PublishedPort) continue
+    port.PublishedPort = chosen.PublishedPort
+    const earlier = spec.Labels?.[chosenPortsLabel]?.split(',') ?? []
+    spec.Labels = { ...spec.Labels, [chosenPortsLabel]: [...earlier, port.PublishedPort].join() }
   }
   return spec
 }

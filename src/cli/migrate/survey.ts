@@ -63,8 +63,17 @@ export const isUsersNetwork = ({ Name = '', Ingress }: Network): boolean =>
   !Ingress && !['host', 'bridge', 'none'].includes(Name)
 
 /** What the service can share only with services of the same swarm. */
-export function listShareable({ networks }: Survey, service: Service): string[] {
+export function listShareable({ networks, services }: Survey, service: Service): string[] {
   const own = networks.filter((network) => isUsersNetwork(network) && networkIdsOf(service).includes(network.Id ?? ''))
   const volumes = volumeSourcesOf(service).filter((source) => !source.includes('.Service.'))
-  return [...own.map(({ Name }) => `the network ${Name}`), ...volumes.map((name) => `the volume ${name}`)]
+  // Left in Docker, the scheduler would go on running the jobs there, on outdated volumes.
+  const isScheduled = service.Spec.Labels?.['swarm.cronjob.enable'] !== undefined
+  const schedulers = isScheduled || isScheduler(service) ? services.filter(isScheduler) : []
+  return [
+    ...own.map(({ Name }) => `the network ${Name}`),
+    ...volumes.map((name) => `the volume ${name}`),
+    ...schedulers.map(({ Spec }) => `the scheduler ${Spec.Name}`),
+  ]
 }
+
+const isScheduler = ({ Spec }: Service): boolean => /swarm-cronjob/.test(Spec.TaskTemplate?.ContainerSpec?.Image ?? '')

@@ -1,6 +1,14 @@
 import { conflict, messageOf } from '#base/errors.js'
-import { listStarted, originalSpec, releaseInDocker, startInDocker, stopInDocker } from './docker-services.js'
+import {
+  listStarted,
+  originalSpec,
+  releaseInDocker,
+  restoreReplicas,
+  startInDocker,
+  stopInDocker,
+} from './docker-services.js'
 import { onEach, type Swarms } from './hosts.js'
+import { returnImages } from './images.js'
 import type { Entry, Journal } from './journal.js'
 import type { ReturnPlan } from './return-plan.js'
 import type { Service } from './services.js'
@@ -25,6 +33,7 @@ export async function moveToDocker(
   const pausedAtMs = hasData ? undefined : await leaveSkep(swarms, journal, plan)
   await journal.write(entry, 'starting-in-docker')
   stdout.write(`Starting ${title} in Docker\n`)
+  await restoreReplicas(swarms, await listOwn(swarms, 'docker', entry), entry.Places)
   const services = await listOwn(swarms, 'docker', entry)
   await startInDocker(swarms, services, entry.Places)
   stdout.write('Waiting until the services are healthy\n')
@@ -63,6 +72,7 @@ export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, servic
 async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan): Promise<number | undefined> {
   const { stdout, clock } = swarms.context
   const wasServing = entry.Phase === 'in-skep'
+  if (wasServing) await returnImages(swarms, await listOwn(swarms, 'docker', entry), entry.Places)
   if (!entry.KeepsDockersData) {
     await ensureStoppedInDocker(swarms, entry, await listOwn(swarms, 'docker', entry))
     stdout.write('Copying volumes\n')

@@ -123,6 +123,8 @@ async function checkUnchanged(swarms: Swarms, plan: Plan, { mustBeStopped = fals
       return false
     if (hasEnded(service, places)) return !tasks.some((task) => task.ServiceID === service.ID && mayRun(task))
     if (mustBeStopped && !isStopped(service)) return false
+    // A task that has done its work during the copy must not run again.
+    if (!isStopped(service) && hasEnded(service, findDockerPlaces(swarms, service, tasks))) return false
     if (isGlobal(service) || !needsItsHosts(service)) return true
     return findDockerPlaces(swarms, service, tasks).every(({ Slot, Host }) =>
       places.every((place) => place.Slot !== Slot || place.Host === Host),

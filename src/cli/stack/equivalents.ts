@@ -1,4 +1,5 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { chosenPortsLabel } from '#model/migration.js'
 
 /**
  * Docker's clients sort some lists of a file, and write `restart: always` out. A service that one of them has made keeps
@@ -14,6 +15,7 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
   keepOrder(next.Mounts, before.Mounts, ({ Target }) => Target)
   keepOrder(next.Secrets, before.Secrets, ({ File }) => File?.Name)
   keepOrder(next.Configs, before.Configs, ({ File }) => File?.Name)
+  keepChosenPorts(spec, present)
   keepOrder(
     spec.EndpointSpec?.Ports,
     present.EndpointSpec?.Ports,
@@ -21,6 +23,22 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
   )
   const isDefault = policy?.Condition === 'any' && policy.Delay === undefined && !policy.MaxAttempts && !policy.Window
   if (!task.RestartPolicy && isDefault) task.RestartPolicy = policy
+}
+
+/** A migration writes the ports that Docker has chosen into the spec, while the file still leaves them open. */
+function keepChosenPorts(spec: ServiceSpec, present: ServiceSpec): void {
+  const label = present.Labels?.[chosenPortsLabel]
+  if (label === undefined) return
+  const ports = spec.EndpointSpec?.Ports?.filter(({ PublishMode }) => PublishMode !== 'host') ?? []
+  for (const { PublishedPort: chosen = 0, TargetPort: target, Protocol: protocol = 'tcp' } of present.EndpointSpec
+    ?.Ports ?? []) {
+    const alike = ports.filter(({ Protocol = 'tcp' }) => Protocol === protocol)
+    if (!label.split(',').includes(String(chosen)) || alike.some((port) => port.PublishedPort === chosen)) continue
+    const open = alike.find((port) => !port.PublishedPort && port.TargetPort === target)
+    if (!open) continue
+    open.PublishedPort = chosen
+    spec.Labels = { ...spec.Labels, [chosenPortsLabel]: label }
+  }
 }
 
 /** Sorts `items` like `before`, unless one of them is new. */

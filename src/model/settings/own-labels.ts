@@ -1,6 +1,7 @@
 import type { Carrier, DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
+import { chosenPortsLabel } from '../migration.js'
 import { lostContentLabel } from '../data/volume-loss.js'
 import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
 import type { Service } from '../service.js'
@@ -32,6 +33,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'the ID of the service whose [one-off command](services.md#one-off-commands) this job runs',
   ),
   own(oneOffSharesLabel, 'service', oneOffsSince, 'the task of a one-off command was run with `--share-volumes`'),
+  own(chosenPortsLabel, 'service', '0.3.0', 'the ports that Docker chose before a [migration](migration.md)'),
   own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),

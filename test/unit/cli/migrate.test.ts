@@ -1,10 +1,18 @@
 import { strict as assert } from 'node:assert'
-import type { Host } from '#cli/migrate/hosts.js'
+import { StatusError } from '#base/errors.js'
+import { isStopped, originalSpec, restoreReplicas } from '#cli/migrate/docker-services.js'
+import { movedLabelsOf, type Host, type Swarms } from '#cli/migrate/hosts.js'
+import { returnImages } from '#cli/migrate/images.js'
+import type { Entry } from '#cli/migrate/journal.js'
 import { networkRequest, translateSpec } from '#cli/migrate/requests.js'
-import { checkOnHost, checkService } from '#cli/migrate/service-checks.js'
+import { findPruned } from '#cli/migrate/return-plan.js'
+import { findLeftBehind } from '#cli/migrate/selection.js'
+import { checkOnHost, checkService, findUnfinishedUpdate } from '#cli/migrate/service-checks.js'
 import { findGroups, findPlaces, networkIdsOf, type Service } from '#cli/migrate/services.js'
+import { listShareable, type Survey } from '#cli/migrate/survey.js'
 import type { Remarks } from '#cli/migrate/volumes.js'
 import { keepEquivalents } from '#cli/stack/equivalents.js'
+import { matches, parseConstraints } from '#model/constraint.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 
@@ -29,6 +37,26 @@ const worker = {
   dockerNode: { ID: 'docker1', ManagerStatus: {} },
   dockerInfo: { DockerRootDir: '/var/lib/docker' },
 } as Host
+const ofImage = (Image: string): ServiceSpec => ({ TaskTemplate: { ContainerSpec: { Image } } })
+const surveyOf = (...services: Service[]): Survey => ({
+  services,
+  tasks: [],
+  networks: [],
+  secrets: [],
+  configs: [],
+  volumes: new Map(),
+  containers: new Map(),
+})
+const entry: Entry = {
+  Names: ['shop'],
+  Services: ['db'],
+  Phase: 'in-skep',
+  Places: [{ Service: 'db', Slot: 1, Host: 'skep1', State: 'running' }],
+  Volumes: { skep1: ['data', 'logs'] },
+  TakenAtMs: {},
+  Digests: {},
+  Removed: [],
+}
 
 describe("reading Docker's swarm for a migration", () => {
   it('groups stacks that are connected through a third', () => {
@@ -63,7 +91,7 @@ describe("reading Docker's swarm for a migration", () => {
     assert.deepEqual([stateWith('any'), stateWith('none')], ['down', 'complete'])
   })
 
-  it('keeps a port that Docker has chosen, and replaces the id of a node', () => {
+  it('keeps a port that Docker has chosen, also when the file is deployed', () => {
     const ports = [
       { TargetPort: 80, PublishedPort: 8080 },
       { TargetPort: 80, PublishedPort: 30_000 },
@@ -72,9 +100,62 @@ describe("reading Docker's swarm for a migration", () => {
       EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }, { TargetPort: 80 }] },
       TaskTemplate: { Placement: { Constraints: ['node.id != docker1', 'node.labels.a==docker1'] } },
     })
-    const spec = translateSpec({ ...given, Endpoint: { Ports: ports } }, [], [worker])
+    const spec = translateSpec({ ...given, Endpoint: { Ports: ports } }, [])
     assert.deepEqual(spec.EndpointSpec?.Ports, ports)
-    assert.deepEqual(spec.TaskTemplate?.Placement?.Constraints, ['node.id != skep1', 'node.labels.a==docker1'])
+    const file = structuredClone(given.Spec)
+    keepEquivalents(file, spec)
+    assert.deepEqual(file, spec)
+    const edited = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 30_000 }, { TargetPort: 80 }] } }
+    const wanted = structuredClone(edited)
+    keepEquivalents(edited, spec)
+    assert.deepEqual(edited, wanted)
+  })
+
+  it('matches a node by its id in either swarm', () => {
+    const node = {
+      id: 'skep1',
+      spec: { role: 'worker', labels: movedLabelsOf(worker) },
+      status: { address: '' },
+    } as const
+    const all = ['skep1', 'Docker1', 'docker2'].flatMap((id) => [`node.id==${id}`, `node.id!=${id}`])
+    assert.deepEqual(
+      all.filter((one) => matches(parseConstraints([one]), node)),
+      ['node.id==skep1', 'node.id==Docker1', 'node.id!=docker2'],
+    )
+  })
+
+  it('refuses a paused update only while the older version serves', () => {
+    const db: Service = { ...service('db', ofImage('db:2')), UpdateStatus: { State: 'paused' } }
+    const faultsWith = (Image: string): string[] =>
+      findUnfinishedUpdate(db, [{ ...task(1, 'n1', 'running', 'running'), Spec: { ContainerSpec: { Image } } }])
+    assert.match(faultsWith('db:1').join(), /unfinished update/)
+    assert.deepEqual(faultsWith('db:2'), [])
+  })
+
+  it('groups swarm-cronjob with its jobs', () => {
+    const docker = surveyOf(
+      service('cron', ofImage('crazymax/swarm-cronjob')),
+      service('dump', { Labels: { 'swarm.cronjob.enable': 'true' } }),
+      service('web'),
+    )
+    const groups = findGroups(docker.services, (one) => listShareable(docker, one))
+    assert.deepEqual(
+      groups.map(({ names }) => names),
+      [['cron', 'dump'], ['web']],
+    )
+  })
+
+  it('names a service that only Docker has of a moved stack', () => {
+    const inShop = (name: string): Service => service(name, { Labels: { 'com.docker.stack.namespace': 'shop' } })
+    const docker = surveyOf(inShop('db'), inShop('cache'), inShop('queue'), service('other'))
+    assert.match(findLeftBehind({ docker, skep: surveyOf(inShop('cache')) }, entry).join('\n'), /^queue was added.*$/)
+  })
+
+  it("names an add-on that binds the directory of Docker's socket", () => {
+    const remarks: Remarks = { faults: [], notes: [] }
+    const spec: ServiceSpec = { TaskTemplate: { ContainerSpec: { Mounts: [{ Type: 'bind', Source: '/run/' }] } } }
+    checkOnHost(service('cadvisor', spec), worker, {}, remarks)
+    assert.match(remarks.notes.join(), /goes on seeing Docker/)
   })
 
   it('keeps a subnet only if it is free', () => {
@@ -98,6 +179,40 @@ describe("reading Docker's swarm for a migration", () => {
     assert.match(
       remarks.faults.join('\n'),
       /has not ended.*\n.*another name in skep.*\n.*does not meet node.role==manager.*\n.*skep node promote h1/,
+    )
+  })
+})
+
+describe('returning to a Docker that was cleaned up', () => {
+  it('names the volumes that are gone', () => {
+    const docker = { ...surveyOf(), volumes: new Map([['skep1', [{ Name: 'logs' }]]]) } as Survey
+    assert.match(findPruned([worker], docker, entry).join('\n'), /^h1: Docker no longer has the volume data.*$/)
+  })
+
+  it('scales up only a service that has served, and leaves it stopped', async () => {
+    const all = ['db', 'idle'].map((name) => service(name, { Mode: { Replicated: { Replicas: 0 } } }))
+    const updated: Service[] = []
+    const services = {
+      inspect: (id: string) => all.find(({ ID }) => ID === id),
+      update: (ID: string, _: number, Spec: Service['Spec']) => updated.push({ ID, Spec }),
+    }
+    await restoreReplicas({ docker: { services } } as unknown as Swarms, all, entry.Places)
+    assert.deepEqual(
+      updated.map((one) => [one.ID, originalSpec(one.Spec).Mode?.Replicated?.Replicas, isStopped(one)]),
+      [['db', 1, true]],
+    )
+  })
+
+  it("loads a missing image from skep's manager, and reports a failure", async () => {
+    const images = {
+      inspect: () => Promise.reject(new StatusError('notFound', 'no such image')),
+      load: (archive: string) => [{ error: `no room for ${archive}` }],
+    }
+    const skep = { images: { inspect: () => ({ Id: 'id' }), save: ([name]: string[]) => `${name}.tar` } }
+    const swarms = { skep, hosts: [{ ...worker, docker: { images } }] } as unknown as Swarms
+    await assert.rejects(
+      returnImages(swarms, [service('db', ofImage('db:1'))], entry.Places),
+      /h1: Docker lacks the image db:1.*no room for db:1.tar/,
     )
   })
 })

@@ -1,10 +1,11 @@
 import { describeWayOn, serviceNameLabel } from '#model/migration.js'
 import { verb } from '../../command.js'
+import { listStarted } from '../../migrate/docker-services.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'
 import { planMove } from '../../migrate/plan.js'
 import { describePlan, describeRows } from '../../migrate/plan-text.js'
-import { findUnknownNames, findUnused, listGroups, selectGroups } from '../../migrate/selection.js'
+import { findLeftBehind, findUnknownNames, findUnused, listGroups, selectGroups } from '../../migrate/selection.js'
 import { surveyBoth, type Surveys } from '../../migrate/survey.js'
 import { findVolumes } from '../../migrate/volumes.js'
 import { from, skipAnonymousVolumes } from './flags.js'
@@ -30,7 +31,15 @@ export const plan = verb({
       if (entry) {
         const state =
           entry.Phase === 'in-skep' ? 'moved to skep' : `unfinished (${entry.Phase}): ${describeWayOn(entry)}`
-        stdout.write(describeRows(group.names.join(', '), { state: [state] }))
+        const moved = surveys.docker.services.filter(
+          ({ Spec }) => entry.Phase === 'in-skep' && entry.Services.includes(Spec.Name),
+        )
+        const note = listStarted(moved, entry.Places).map(
+          ({ Spec }) => `${Spec.Name} was started in Docker again: "skep migrate stack" stops it`,
+        )
+        const cannot = entry.Phase === 'in-skep' ? findLeftBehind(surveys, entry) : []
+        hasFaults ||= cannot.length > 0
+        stdout.write(describeRows(group.names.join(', '), { state: [state], note, cannot }))
         continue
       }
       const made = await planMove(swarms, surveys, group, undefined, options)

@@ -8,6 +8,7 @@ import { Journal, type Entry } from '../../migrate/journal.js'
 import { checkObjects, copyObjects } from '../../migrate/objects.js'
 import { planMove, type Plan } from '../../migrate/plan.js'
 import {
+  findLeftBehind,
   findReturning,
   findUnknownNames,
   findUnnamed,
@@ -78,6 +79,8 @@ export const stack = verb({
       context.stdout.write('Copying the networks, configs and secrets that no service uses\n')
       await copyObjects(swarms, unused, surveys.skep)
     }
+    const left = moved.flatMap((entry) => findLeftBehind(surveys, entry))
+    if (left.length > 0) throw conflict(left.join('\n'))
     return 0
   },
 })
