@@ -1,9 +1,10 @@
-import type { Carrier, DeclaredLabel } from './setting.js'
+import type { DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
-import { chosenPortsLabel } from '../migration.js'
+import { chosenPortsLabel, dockerNodeIdLabel } from '../migration.js'
 import { lostContentLabel } from '../data/volume-loss.js'
 import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
+import { rebootLabel, rebootSince } from '../reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../sleep.js'
 
@@ -19,7 +20,12 @@ export function preStartOwnerOf({ spec }: Pick<Service, 'spec'>): string | undef
   return spec.labels[PreStartLabel.owner]
 }
 
-const own = (label: string, on: Carrier, since: string, help: string): DeclaredLabel => ({ label, on, since, help })
+const own = (label: string, on: DeclaredLabel['on'], since: string, help: string): DeclaredLabel => ({
+  label,
+  on,
+  since,
+  help,
+})
 
 /** The labels that skep sets itself. */
 export const ownLabels: readonly DeclaredLabel[] = [
@@ -47,6 +53,8 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
   own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that a failover lost'),
+  own(rebootLabel, 'node', rebootSince, 'the state of its reboot'),
+  own(dockerNodeIdLabel, 'node', '0.3.0', "its ID in Docker's swarm"),
 ]
 
 export function preStartJobName(service: Pick<Service, 'spec'>): string {

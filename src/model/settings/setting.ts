@@ -9,7 +9,7 @@ export type Carrier = 'service' | 'container' | 'volume'
 export interface DeclaredLabel {
   /** A name that ends with a dot stands for all labels that begin with it. */
   label: string
-  on: Carrier
+  on: Carrier | 'node'
   /** The first release that has it. */
   since: string
   /** For the reference, in Markdown. Links start from `docs/reference`. */
@@ -21,6 +21,7 @@ export interface DeclaredLabel {
  * its checks, its warnings and its row in the reference all follow from this declaration.
  */
 export interface Setting<Value = unknown> extends DeclaredLabel {
+  on: Carrier
   /** Reads the stored spelling. Throws with the right form. */
   parse(text: string, label: string): Value
   /** Turns what people type into the stored spelling, which every release from `since` on reads. See `spelling.ts`. */
