@@ -1,7 +1,9 @@
 import { notFound, StatusError } from '#base/errors.js'
 import { describeActor, type Actor } from '#model/actor.js'
 import { patternOfTemplate, type Confinement } from '#model/grant.js'
-import type { Service, ServiceSpec } from '#model/service.js'
+import { deepEqual } from '#model/equality.js'
+import { chosenPortsLabel } from '#model/migration.js'
+import type { PortConfig, Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
 import type { Task } from '#model/task.js'
 import { coversStack } from '#model/user.js'
@@ -19,7 +21,19 @@ export function checkServiceAccess(tx: ReadTx, actor: Actor, spec: ServiceSpec, 
   const context = contextOfWrite(tx, actor, 'service', spec, present)
   if (!context) return
   const ofName = present || hasStackPrefix(spec.name, context) ? [] : [`its name must begin with ${context.stack}_`]
-  checkNeeds(context, 'service', [...ofName, ...serviceRule(spec, context)])
+  checkNeeds(context, 'service', [...ofName, ...serviceRule(withOpenPorts(spec, present?.spec), context)])
+}
+
+/** Ports that Docker chose before a migration count as chosen by the swarm, as long as they and their label stay. */
+function withOpenPorts(spec: ServiceSpec, stored: ServiceSpec | undefined): ServiceSpec {
+  const { [chosenPortsLabel]: chosen, ...labels } = spec.labels
+  if (chosen === undefined || chosen !== stored?.labels[chosenPortsLabel]) return spec
+  if (!spec.endpoint) return { ...spec, labels }
+  const isKept = (port: PortConfig): boolean =>
+    chosen.split(',').includes(String(port.publishedPort)) &&
+    (stored.endpoint?.ports ?? []).some((one) => deepEqual(one, port))
+  const ports = spec.endpoint.ports.map((port) => (isKept(port) ? { ...port, publishedPort: 0 } : port))
+  return { ...spec, labels, endpoint: { ...spec.endpoint, ports } }
 }
 
 /** Throws `notFound` if the start of an id leads a deployer to another stack's network, whose name a refusal would tell. */

@@ -10,7 +10,7 @@ import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import { settings } from '#model/settings/settings.js'
-import { ci, refusalOf, specOf, startTeam } from './team.js'
+import { admin, ci, refusalOf, specOf, startTeam } from './team.js'
 
 function findUndeclared(fields: Fields, rule: Rule<never>, path = ''): string[] {
   if (rule.isClosed) return []
@@ -41,6 +41,21 @@ describe('the access of deployers', () => {
         await refusalOf(control.createService(specOf({ labels: { [label]: 'x' } }), ci)),
         /only admins may set the label/,
       )
+  })
+
+  it('includes the port that Docker chose for a migrated service, and no other', async () => {
+    const { control, grant, update } = await startTeam()
+    const withPort = (PublishedPort: number, label: string, Protocol = 'tcp') =>
+      specOf({
+        labels: { 'skep.migration.chosen-ports': label },
+        service: { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort, Protocol }] } },
+      })
+    await control.createService(withPort(30_000, '30000'), admin)
+    assert.match(await refusalOf(update(withPort(30_000, '30000'), ci)), /--port auto/)
+    await grant('app', '--port auto')
+    await update(withPort(30_000, '30000'), ci)
+    assert.match(await refusalOf(update(withPort(30_000, '30000', 'udp'), ci)), /--port 30000/)
+    assert.match(await refusalOf(update(withPort(22, '22'), ci)), /only admins may set the label/)
   })
 
   it('is in the manual for each field of --allow', () => {
