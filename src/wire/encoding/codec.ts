@@ -1,8 +1,15 @@
 import { messageOf, StatusError } from '#base/errors.js'
+import { skep } from '#wire/gen/skep.js'
 import { asBuffer } from './encoded-message.js'
 import { MessageReader } from './message-reader.js'
 import { MessageWriter } from './message-writer.js'
 import { toPlain, plainWithViews } from './plain-message.js'
+import { shareMessages } from './shared-messages.js'
+
+// The tasks of a service have these in common. The last three are most of the copy that each has of its networks.
+// This has to happen before any codec exists, because a type keeps the converter that its first message got.
+const { TaskSpec, Endpoint, Annotations, NetworkSpec, Ipam, Driver } = skep.v1
+for (const type of [TaskSpec, Endpoint, Annotations, NetworkSpec, Ipam, Driver]) shareMessages(type)
 
 /** Encodes and decodes one type of the model, or one message of an RPC. */
 export interface Codec<T> {

@@ -8,11 +8,6 @@ import type { Task } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
 import { codec, storedCodec, type Codec } from './codec.js'
 import { skep } from '#wire/gen/skep.js'
-import { shareMessages } from './shared-messages.js'
-
-// The tasks of a service have these in common. The last three are most of the copy that each has of its networks.
-const { TaskSpec, Endpoint, Annotations, NetworkSpec, Ipam, Driver } = skep.v1
-for (const type of [TaskSpec, Endpoint, Annotations, NetworkSpec, Ipam, Driver]) shareMessages(type)
 
 export const nodeCodec = codec<Node>(skep.v1.Node)
 export const serviceCodec = codec<Service>(skep.v1.Service)
