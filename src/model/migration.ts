@@ -1,4 +1,4 @@
-/** What `skep migrate` and the nodes tell each other. */
+/** The messages between `skep migrate` and the nodes. */
 import { complete, flag, listOf, oneOf, text, variants } from './json-check.js'
 
 export type Side = 'docker' | 'skep'
@@ -80,7 +80,7 @@ export function isSameSocket(a: string, b: string): boolean {
 }
 
 /** The commands that end an interrupted migration. */
-export function describeWayOn({ Names, Phase }: MigrationState): string {
+export function describeRecovery({ Names, Phase }: MigrationState): string {
   const back = `"skep migrate back ${Names.join(' ')}"`
   return Phase === 'leaving-skep' || Phase === 'starting-in-docker'
     ? `go on with ${back}`

@@ -3,7 +3,7 @@ import { isSameSocket, type MigrationState } from '#model/migration.js'
 import { stackLabel } from '#model/stack.js'
 import type { Task } from '#model/task.js'
 
-/** What the last `skep migrate` has told this node. */
+/** The state that the last `skep migrate` sent to this node. */
 export interface MigrationRecord {
   dockerSocket: string
   /** Empty if the host is not in Docker's swarm. */

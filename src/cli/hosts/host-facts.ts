@@ -10,7 +10,7 @@ export const packageCache = '/var/cache/skep'
 const freeMibMin = 500
 export const architectures: readonly string[] = ['amd64', 'arm64']
 
-/** What a host is like. Reading it changes nothing there. */
+/** The result of a read-only inspection of a host over ssh. */
 export interface HostFacts {
   /** Such as `Debian GNU/Linux 13 (trixie)`. */
   system: string

@@ -31,7 +31,7 @@ export async function readHealth(api: EngineApi): Promise<SwarmHealth> {
 const isReady = (node: Node | undefined): boolean => node?.Status?.State === 'ready'
 const isReachable = (node: Node | undefined): boolean => node?.ManagerStatus?.Reachability === 'reachable'
 
-/** What is worse `now` than `before`, in sentences. What was already broken holds nothing up. */
+/** Returns a message for a missing leader, and for each node or service that is less healthy than `before`. */
 export function listRegressions(before: SwarmHealth, now: SwarmHealth): string[] {
   const found = now.nodes.some((node) => node.ManagerStatus?.Leader) ? [] : ['the managers have no leader']
   for (const node of now.nodes) {
@@ -110,7 +110,7 @@ export interface Round<T extends NodeHost> {
   /** Whether the tasks of a service have to run again after each host. By default, all have to. */
   waitsFor?(service: SwarmService): boolean
   work(host: T): Promise<void>
-  /** What the user can do after a failure on `failed`. `remaining` were not touched. */
+  /** Returns advice for the error message when work on `failed` fails. Work on `remaining` has not begun. */
   advise(failed: T, remaining: readonly T[]): string | Promise<string>
 }
 

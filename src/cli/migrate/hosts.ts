@@ -68,7 +68,7 @@ export class Sessions implements Disposable {
   /** `from` has the values of `--from`. Throws if no manager of Docker's swarm answers. */
   async connect(from: readonly string[]): Promise<Swarms> {
     const { context } = this
-    // Of two commands, the one that gets the first node gets them all.
+    // Sessions are exclusive. With a fixed order, two commands cannot each lock some of the nodes.
     const nodes = (await context.api.nodes.list()).sort((a, b) => ((a.ID ?? '') < (b.ID ?? '') ? -1 : 1))
     const sockets = parseSockets(from, nodes.map(nameOf))
     const members: Member[] = []

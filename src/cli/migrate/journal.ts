@@ -1,7 +1,7 @@
 import { conflict, messageOf } from '#base/errors.js'
 import type { Config } from '#model/engine-api/secret.js'
 import { complete, count, flag, listOf, mapOf, maybe, oneOf, text } from '#model/json-check.js'
-import { describeWayOn, migrationStateFields, type MigrationPhase, type MigrationState } from '#model/migration.js'
+import { describeRecovery, migrationStateFields, type MigrationPhase, type MigrationState } from '#model/migration.js'
 import { inTime, onEach, type Swarms } from './hosts.js'
 import type { Place } from './services.js'
 
@@ -74,7 +74,7 @@ export class Journal {
     entry.Phase = phase
     this.entries = [...others, entry]
     this.config = await configs.inspect(written)
-    await this.tellNodes().catch((thrown: unknown) => {
+    await this.sendPhasesToNodes().catch((thrown: unknown) => {
       // A host that has failed must not keep the others from serving.
       if (phase === 'leaving-docker' || phase === 'leaving-skep') throw thrown
       this.swarms.context.stderr.write(`Warning: ${messageOf(thrown)}\n`)
@@ -82,17 +82,17 @@ export class Journal {
   }
 
   /** Adds to an error how to end the migration that it has interrupted. */
-  async withWayOn<T>(names: readonly string[], work: Promise<T>): Promise<T> {
+  async withRecoveryAdvice<T>(names: readonly string[], work: Promise<T>): Promise<T> {
     try {
       return await work
     } catch (thrown) {
       const entry = this.find(names[0] ?? '')
       if (!entry || entry.Phase === 'in-skep') throw thrown
-      throw conflict(`${messageOf(thrown)}\nThe migration is unfinished: ${describeWayOn(entry)}`, thrown)
+      throw conflict(`${messageOf(thrown)}\nThe migration is unfinished: ${describeRecovery(entry)}`, thrown)
     }
   }
 
-  async tellNodes(): Promise<void> {
+  async sendPhasesToNodes(): Promise<void> {
     const { context, members, hosts } = this.swarms
     const states = this.entries.map(({ Names, Services, Phase }) => ({ Names, Services, Phase }))
     await onEach(members, (member) => {

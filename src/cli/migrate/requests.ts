@@ -11,7 +11,7 @@ import { defined } from '../compose/defined.js'
 import { isGlobal, networkIdsOf, placesOf, withChosenPorts, type Place, type Service } from './services.js'
 import { isUsersNetwork, type Survey } from './survey.js'
 
-/** What services refer to. */
+/** The swarm objects that service specs refer to. */
 export interface Objects {
   networks: Network[]
   secrets: Secret[]

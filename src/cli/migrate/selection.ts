@@ -1,4 +1,4 @@
-import { describeWayOn } from '#model/migration.js'
+import { describeRecovery } from '#model/migration.js'
 import { isStopped, listStarted } from './docker-services.js'
 import { journalName, type Entry, type Journal } from './journal.js'
 import { findObjects, type Objects } from './requests.js'
@@ -40,7 +40,7 @@ export function findUnnamed(groups: readonly Group[], names: readonly string[], 
 export function findReturning(journal: Journal, { names: [name = ''] }: Group): string[] {
   const entry = journal.find(name)
   if (entry?.Phase !== 'leaving-skep') return []
-  return [`the return of ${entry.Names.join(', ')} to Docker was interrupted: ${describeWayOn(entry)}`]
+  return [`the return of ${entry.Names.join(', ')} to Docker was interrupted: ${describeRecovery(entry)}`]
 }
 
 /** For Docker's services of which the journal knows nothing. Nobody can tell which swarm has the data of a stopped one. */

@@ -18,7 +18,7 @@ import {
 } from './services.js'
 import type { Remarks } from './volumes.js'
 
-/** What skep has in place of add-ons, by their images. */
+/** Image names of add-ons, each with the feature of skep that replaces it. */
 const builtIn: [RegExp, string][] = [
   [/traefik|caddy|nginx-proxy/, 'HTTPS routes'],
   [/swarm-cronjob/, 'scheduled jobs'],

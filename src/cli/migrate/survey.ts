@@ -8,7 +8,7 @@ import { onEach, type Swarms } from './hosts.js'
 import { readerName } from './secrets.js'
 import { networkIdsOf, unitOf, volumeSourcesOf, type Service } from './services.js'
 
-/** What one swarm has. The maps are by the ids of hosts. */
+/** An inventory of one swarm. The maps are keyed by host id. */
 export interface Survey {
   services: Service[]
   tasks: SwarmTask[]
@@ -62,7 +62,7 @@ async function survey(swarms: Swarms, side: Side): Promise<Survey> {
 export const isUsersNetwork = ({ Name = '', Ingress }: Network): boolean =>
   !Ingress && !['host', 'bridge', 'none'].includes(Name)
 
-/** What the service can share only with services of the same swarm. */
+/** Lists the resources that the service can share only within one swarm. */
 export function listShareable({ networks, services }: Survey, service: Service): string[] {
   const own = networks.filter((network) => isUsersNetwork(network) && networkIdsOf(service).includes(network.Id ?? ''))
   const volumes = volumeSourcesOf(service).filter((source) => !source.includes('.Service.'))

@@ -6,7 +6,7 @@ import type { Entry } from './journal.js'
 import { isGlobal, mountsOf, placesOf, volumeNamesAt, type Place, type Service } from './services.js'
 import type { Survey } from './survey.js'
 
-/** What a check has found. A fault keeps a stack from moving. */
+/** The findings of a check. A fault keeps a stack from moving. */
 export interface Remarks {
   faults: string[]
   notes: string[]

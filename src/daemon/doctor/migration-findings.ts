@@ -1,9 +1,9 @@
 import { listSome } from '#base/list-some.js'
 import type { Finding } from '#model/doctor-report.js'
-import { describeWayOn, type MigrationState } from '#model/migration.js'
+import { describeRecovery, type MigrationState } from '#model/migration.js'
 import { problem, withCode } from './finding.js'
 
-/** What is wrong with migrations while no command works on them. `inDocker` are the services that Docker runs here. */
+/** Finds problems of migrations that no command is working on. `inDocker` are the services that Docker runs here. */
 export function migrationFindings(
   states: readonly MigrationState[],
   inDocker: readonly string[],
@@ -14,7 +14,7 @@ export function migrationFindings(
     const names = state.Names.join(' ')
     if (phase !== 'in-skep' && phase !== 'in-docker') {
       const message = `the migration of ${names} was interrupted (${phase}), so its services may be down`
-      return withCode('migration-unfinished', problem('migration', message, describeWayOn(state)), names)
+      return withCode('migration-unfinished', problem('migration', message, describeRecovery(state)), names)
     }
     const twice = services.filter((name) => inDocker.includes(name) && (phase === 'in-skep' || isInSkep(name)))
     if (twice.length === 0) return []

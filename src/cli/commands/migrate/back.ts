@@ -52,12 +52,12 @@ export const back = verb({
     ]
     if (faults.length > 0) throw refusedChanges([...new Set(faults)])
 
-    await journal.tellNodes()
+    await journal.sendPhasesToNodes()
     await removeReader(swarms)
     for (const name of atHome) context.stdout.write(`${name} is in Docker already\n`)
     for (const plan of plans) {
       for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)
-      await journal.withWayOn(plan.entry.Names, moveToDocker(swarms, journal, plan, flags.timeout / 1e6))
+      await journal.withRecoveryAdvice(plan.entry.Names, moveToDocker(swarms, journal, plan, flags.timeout / 1e6))
     }
     return 0
   },

@@ -1,4 +1,4 @@
-import { describeWayOn, serviceNameLabel } from '#model/migration.js'
+import { describeRecovery, serviceNameLabel } from '#model/migration.js'
 import { verb } from '../../command.js'
 import { listStarted } from '../../migrate/docker-services.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'
@@ -30,7 +30,7 @@ export const plan = verb({
       const entry = journal.find(group.names[0] ?? '')
       if (entry) {
         const state =
-          entry.Phase === 'in-skep' ? 'moved to skep' : `unfinished (${entry.Phase}): ${describeWayOn(entry)}`
+          entry.Phase === 'in-skep' ? 'moved to skep' : `unfinished (${entry.Phase}): ${describeRecovery(entry)}`
         const moved = surveys.docker.services.filter(
           ({ Spec }) => entry.Phase === 'in-skep' && entry.Services.includes(Spec.Name),
         )

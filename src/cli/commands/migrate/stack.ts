@@ -63,7 +63,7 @@ export const stack = verb({
     faults.push(...plans.flatMap((plan) => plan.faults))
     if (faults.length > 0) throw refusedChanges([...new Set(faults)])
 
-    await journal.tellNodes()
+    await journal.sendPhasesToNodes()
     await pauseOnly(swarms, [])
     for (const entry of moved) await keepInSkep(swarms, entry)
     for (const [at, first] of plans.entries()) {
@@ -71,7 +71,8 @@ export const stack = verb({
       const plan = at === 0 ? first : await planMove(swarms, surveys, first, entryOf(first), options)
       if (plan.faults.length > 0) throw conflict(plan.faults.join('\n'))
       for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)
-      if (!(await journal.withWayOn(plan.names, moveToSkep(swarms, journal, plan, surveys.skep, options)))) return 1
+      if (!(await journal.withRecoveryAdvice(plan.names, moveToSkep(swarms, journal, plan, surveys.skep, options))))
+        return 1
       surveys = await surveyBoth(swarms)
     }
     const unused = findUnused(surveys.docker, surveys.skep)

@@ -36,7 +36,7 @@ export async function moveVolumes(context: Context, { id }: NodeHost): Promise<v
   if ((await followDrain(context, id, ended)) !== 0) throw unavailable('a volume did not move')
 }
 
-/** What a reboot would cut short: moves of volumes, and tasks that still finish their requests. */
+/** Lists the volume moves and the stopping tasks that a reboot would interrupt. */
 export async function listUnfinishedWork({ api }: Context, { id }: NodeHost): Promise<string[]> {
   const moves = (await api.volumes.moves.list()).filter(
     (move) => !moveHasEnded(move) && [move.SourceID, move.TargetID].includes(id),
