@@ -28,6 +28,12 @@ const flags = [
   '--no-typeurl',
 ]
 const importLine = 'import $protobuf from "protobufjs/minimal.js";\n'
+const rootLine = 'const $root = $protobuf.roots["default"] || ($protobuf.roots["default"] = {});\n'
+
+function replaceLine(text, line, replacement) {
+  if (!text.includes(line)) throw new Error(`pbjs no longer writes ${line.trim()} Adapt scripts/gen-proto.mjs`)
+  return text.replace(line, () => replacement)
+}
 
 function generate(folder, out, name) {
   mkdirSync(out, { recursive: true })
@@ -35,17 +41,7 @@ function generate(folder, out, name) {
     .filter((file) => file.endsWith('.proto'))
     .sort()
     .map((file) => join(folder, file))
-  // Without a separate root, the second module would include the content of the first.
-  const target = (file, ...more) => [
-    ...flags,
-    ...more,
-    ...(name === 'skep' ? [] : ['-r', name]),
-    '-p',
-    folder,
-    '-o',
-    file,
-    ...protos,
-  ]
+  const target = (file, ...more) => [...flags, ...more, '-p', folder, '-o', file, ...protos]
   // The declarations are generated from the comments, which the program itself does not need.
   const commented = join(out, `.commented-${process.pid}.js`)
   try {
@@ -56,12 +52,14 @@ function generate(folder, out, name) {
   }
   const js = join(out, `${name}.js`)
   run('pbjs', target(js, '--no-comments'))
+  let text = readFileSync(js, 'utf8')
   // Without Long, 64-bit numbers are JavaScript numbers, as in the model.
-  const text = readFileSync(js, 'utf8')
-  if (!text.includes(importLine)) throw new Error('pbjs writes its import differently now: adapt scripts/gen-proto.mjs')
+  text = replaceLine(text, importLine, `${importLine}$protobuf.util.Long = undefined;\n$protobuf.configure();\n`)
+  // Types find each other through the root. In the library's global one, a second copy of the module would replace them.
+  text = replaceLine(text, rootLine, 'const $root = {};\n')
   // Only plain objects of the model are encoded, which inherit no fields. Asking each field takes a third of the time.
   const lean = name === 'skep' ? text.replaceAll(/ && \$Object\.hasOwnProperty\.call\(message, "[\w$]+"\)/g, '') : text
-  writeFileSync(js, lean.replace(importLine, `${importLine}$protobuf.util.Long = undefined;\n$protobuf.configure();\n`))
+  writeFileSync(js, lean)
 }
 
 /** Writes all files below the directory `out`, at the paths that they have in the repository. */

@@ -1,8 +1,10 @@
 import { strict as assert } from 'node:assert'
+import { pathToFileURL } from 'node:url'
 import fc from 'fast-check'
 import type { Task } from '#model/task.js'
 import { storeChangeCodec, type WireAction } from '#manager/store/wire-codec.js'
 import { taskCodec } from '#wire/encoding/object-codecs.js'
+import { skep } from '#wire/gen/skep.js'
 import { clusterNetwork } from '#test/support/network-rows.js'
 import { containerSpec, task, taskSpec } from '#test/support/objects.js'
 import { anyTask } from './arbitraries.js'
@@ -49,6 +51,13 @@ describe('messages that many others contain', () => {
     })
     assert.deepEqual(a, clusterNetwork('back'))
     for (const part of ['spec', 'ipam', 'driverState'] as const) assert.equal(a?.[part], b?.[part])
+  })
+
+  it('stay one object after a second copy of the generated code is loaded', async () => {
+    const copy = (await import(`${pathToFileURL('src/wire/gen/skep.js').href}?second`)) as { skep: unknown }
+    assert.notEqual(copy.skep, skep)
+    const bytes = taskCodec.encode({ ...task('t'), meta })
+    assert.equal(taskCodec.decode(bytes).spec, taskCodec.decode(bytes).spec)
   })
 
   it('are encoded alike each time', () => {
