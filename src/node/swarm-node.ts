@@ -35,11 +35,12 @@ import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { NotAManagerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
+import { AddressChoice, type AddressOptions } from './address-choice.js'
 import { AddressWatch, CopyOfManagerError } from './address-watch.js'
-import { joinAddress, splitAddress, chooseAddresses, type OutsideHost } from './addresses.js'
+import { joinAddress, splitAddress, type OutsideHost } from './addresses.js'
 import type { AgentSide } from './agent-side.js'
 import type { HostPorts } from './beside-docker/docker-swarm.js'
-import { keepPorts, PortChoice } from './beside-docker/port-choice.js'
+import { PortChoice } from './beside-docker/port-choice.js'
 import { stateAfterJoiningAgain } from './join-again.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
 import { ManagerDisk } from './manager-disk.js'
@@ -102,6 +103,7 @@ export class SwarmNode implements AsyncDisposable {
   private firstDataPathPort: number | undefined
   private readonly clockWatch: Disposable
   private readonly addresses: AddressWatch
+  private readonly addressChoice: AddressChoice
   private readonly work = new Sequencer()
 
   constructor(private readonly deps: SwarmNodeDeps) {
@@ -117,6 +119,12 @@ export class SwarmNode implements AsyncDisposable {
       onChange: () => this.work.run(() => this.restartMembership()),
       clock: deps.clock,
       log: deps.log,
+    })
+    this.addressChoice = new AddressChoice({
+      defaultAdvertiseAddress: deps.defaultAdvertiseAddress,
+      outside: deps.outside,
+      watch: this.addresses,
+      isMember: () => this.current !== undefined,
     })
   }
 
@@ -209,7 +217,7 @@ export class SwarmNode implements AsyncDisposable {
       const ports = await PortChoice.read(this.deps.hostPorts)
       const { isBesideDocker } = ports
       const dataPathPort = options.dataPathPort || ports.replaceDataPathPort(defaults.dataPathPort)
-      const usual = this.founderAddresses(options)
+      const usual = this.addressChoice.forFounder(options)
       const state = isBesideDocker ? ports.avoidDocker(usual, options.advertiseAddr, dataPathPort) : usual
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
       const founded = await foundCluster({
@@ -251,7 +259,7 @@ export class SwarmNode implements AsyncDisposable {
       )
     }
     await assertInNone()
-    const usual = this.founderAddresses(options)
+    const usual = this.addressChoice.forFounder(options)
     const ports = await PortChoice.read(this.deps.hostPorts)
     // A slow client must not hold up other commands, or the end of the daemon.
     const { identity, unlockKey, snapshot, isBesideDocker, summary, notes } = await restoreCluster({
@@ -290,7 +298,10 @@ export class SwarmNode implements AsyncDisposable {
   join(options: SwarmJoinOptions): Promise<void> {
     return this.work.run(async () => {
       const chooseAgain = (advertiseAddr: string) =>
-        this.newAddresses({ ...options, advertiseAddr }, must(this.current, 'only a member joins again').state)
+        this.addressChoice.forKnownNode(
+          { ...options, advertiseAddr },
+          must(this.current, 'only a member joins again').state,
+        )
       const rejoined =
         this.current && (await stateAfterJoiningAgain(this.current, options, chooseAgain, this.deps.clock))
       if (rejoined) {
@@ -304,7 +315,7 @@ export class SwarmNode implements AsyncDisposable {
         throw new StatusError('invalid', 'a join token is required: see "docker swarm join-token" on a manager')
       if (options.remoteAddrs.length === 0)
         throw new StatusError('invalid', 'at least one address of a manager (host:port) is needed to join')
-      const usual = this.hostAddresses(options, this.deps.defaultAdvertiseAddress)
+      const usual = this.addressChoice.forNewNode(options)
       const ports = await PortChoice.read(this.deps.hostPorts)
       let state = usual
       const managers = options.remoteAddrs.map((text) => {
@@ -507,27 +518,6 @@ export class SwarmNode implements AsyncDisposable {
     })
   }
 
-  private founderAddresses(options: Parameters<typeof chooseAddresses>[0]): SwarmState {
-    const { defaultAdvertiseAddress } = this.deps
-    // Without root and without an address, it is a swarm of one host, which opens no ports there.
-    const isAlone = options.advertiseAddr === '' && defaultAdvertiseAddress === ''
-    return isAlone
-      ? this.addresses.follow(chooseAddresses(options, ''))
-      : this.hostAddresses(options, defaultAdvertiseAddress)
-  }
-
-  /** The addresses of a node that other hosts reach. Throws also if a daemon without root cannot open its ports. */
-  private hostAddresses(options: Parameters<typeof chooseAddresses>[0], defaultAdvertiseAddress: string): SwarmState {
-    const { outside } = this.deps
-    const state = chooseAddresses(options, defaultAdvertiseAddress, outside?.interfaces)
-    if (!this.current) outside?.network.forward('udp', '0.0.0.0', defaults.dataPathPort).close()
-    return this.addresses.follow(state)
-  }
-
-  private newAddresses(options: Parameters<typeof chooseAddresses>[0], known: SwarmState): SwarmState {
-    return keepPorts(this.hostAddresses(options, ''), options.advertiseAddr, known)
-  }
-
   private async startMembership(
     state: SwarmState,
     identity: NodeIdentity,
@@ -584,13 +574,13 @@ export class SwarmNode implements AsyncDisposable {
    * Starts over alone with this manager's state, and with new addresses if given, because the state may come from
    * another host. A failure leaves the node unchanged.
    */
-  private async forceNewCluster(
-    options: Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'>,
-    known: SwarmState,
-  ): Promise<string> {
+  private async forceNewCluster(options: AddressOptions, known: SwarmState): Promise<string> {
     const readdressed = options.advertiseAddr !== '' || options.dataPathAddr !== ''
     const addresses = readdressed
-      ? this.newAddresses({ ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress }, known)
+      ? this.addressChoice.forKnownNode(
+          { ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress },
+          known,
+        )
       : known
     const identity = await NodeIdentity.load(this.identityDeps())
     if (!identity) throw unavailable('the certificate of this node is missing')
