@@ -126,8 +126,11 @@ const filterErrorCharactersMax = 1000
 export interface ProgramConnectionOptions {
   env?: NodeJS.ProcessEnv | undefined
   onFirstOutput?: () => void
-  /** Called if the program fails, unlike the listeners for `error`, which also hear why a user has destroyed it. */
-  onFailure?: (failure: Error) => void
+  /**
+   * Called if the program fails, unlike the listeners for `error`, which also hear why a user has destroyed it. Returns
+   * the error for those listeners.
+   */
+  onFailure?: (failure: Error, exitCode: number | null) => Error
 }
 
 /**
@@ -159,9 +162,8 @@ export function programConnection(
   })
   if (onFirstOutput) stdout.once('data', onFirstOutput)
   stdin.on('error', () => undefined)
-  const fail = (failure: Error): void => {
-    onFailure?.(failure)
-    connection.destroy(failure)
+  const fail = (failure: Error, exitCode: number | null = null): void => {
+    connection.destroy(onFailure?.(failure, exitCode) ?? failure)
   }
   child.once('error', (cause) => fail(startFailure(program, cause)))
   child.once('close', (code, signal) => {
@@ -169,6 +171,7 @@ export function programConnection(
     else
       fail(
         new Error(`${program} ended with ${signal ?? `exit code ${String(code)}`}${said.trim() && `: ${said.trim()}`}`),
+        code,
       )
   })
   return connection

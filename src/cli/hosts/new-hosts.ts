@@ -7,7 +7,7 @@ import { logInToEach, warn, type Faults } from './faults.js'
 import { readFacts, type HostFacts } from './host-facts.js'
 import { installPackage, stagePackage } from './install.js'
 import { sshLabel } from './node-hosts.js'
-import { report, waitUntilClear } from './one-at-a-time.js'
+import { report, waitForHost } from './one-at-a-time.js'
 import { Packages, type ExaminedHost } from './packages.js'
 import { RemoteHost } from './remote-host.js'
 
@@ -97,7 +97,7 @@ export async function ensureInstalled(context: Context, target: NewHost, package
 /** Waits until the host's node is ready in the swarm of `api`, and records its ssh address there. */
 export async function finishNode(context: Context, api: EngineApi, { name, host }: NewHost): Promise<void> {
   let role = ''
-  await waitUntilClear(context, name, readyTimeoutMs, async () => {
+  await waitForHost(context, name, readyTimeoutMs, async () => {
     const { NodeID: id, Error: error } = (await host.api.system.info()).Swarm ?? {}
     if (!id || error) return [error || 'it has not joined yet']
     const { Spec: spec = {}, Status: status, ManagerStatus: manager, Version: version } = await api.nodes.inspect(id)

@@ -1,4 +1,4 @@
-import { unavailable } from '#base/errors.js'
+import { findLoginError, LoginError } from '#client/config/contexts/login-error.js'
 import { hostText, parseHost } from '#client/host.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
@@ -24,7 +24,7 @@ export const nameOf = (node: Node): string => node.Description?.Hostname ?? node
 export async function reachNodes(context: Context, nodes: readonly Node[], faults: Faults): Promise<NodeHost[]> {
   const connectedId = (await context.api.system.info()).Swarm?.NodeID
   return logInToEach(context, nodes, (node) =>
-    faults.attempt(nameOf(node), () => reachNode(context, node, listAddresses(node, context.host, connectedId))),
+    faults.attempt(nameOf(node), () => reachNode(context, node, connectedId)),
   )
 }
 
@@ -43,10 +43,12 @@ export function listAddresses(node: Node, contextHost: string, connectedId: stri
   return [...new Set([...(login && node.ID === connectedId ? [contextHost] : []), ...(label ? [label] : guesses)])]
 }
 
-async function reachNode(context: Context, node: Node, urls: readonly string[]): Promise<NodeHost> {
+/** Logs in to a node's host. `connectedId` is the node that the context leads to. Throws `LoginError`. */
+export async function reachNode(context: Context, node: Node, connectedId: string | undefined): Promise<NodeHost> {
   const { ID: id = '' } = node
   const failures: string[] = []
-  for (const url of urls) {
+  let isRefused = false
+  for (const url of listAddresses(node, context.host, connectedId)) {
     try {
       const host = new RemoteHost(context, url)
       await host.checkLogin()
@@ -55,8 +57,9 @@ async function reachNode(context: Context, node: Node, urls: readonly string[]):
       failures.push(`${url}: this host is not the node`)
     } catch (thrown) {
       failures.push(`${url}: ${errorText(thrown)}`)
+      if (findLoginError(thrown)?.isRefused) isRefused = true
     }
   }
   const remedy = `If it has another address, run "skep node update --label-add ${sshLabel}=ssh://USER@HOST ${id}".`
-  throw unavailable(['cannot reach it as root', ...failures, remedy].join('\n'))
+  throw new LoginError(['cannot reach it as root', ...failures, remedy].join('\n'), isRefused)
 }

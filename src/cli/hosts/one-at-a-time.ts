@@ -1,4 +1,3 @@
-import { delay, withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
@@ -6,16 +5,10 @@ import type { Node } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
+import { waitUntil } from '../wait-until.js'
 import { warn } from './faults.js'
 import { nameOf, type NodeHost } from './node-hosts.js'
 
-const pollMs = 1_000
-/** `ufw limit ssh` blocks an address for as long as it connects six times in 30 s. */
-const loginRetryMs = 7_000
-const failedLogin = /ssh ended with exit code 255|cannot reach it as root/
-const answerTimeoutMs = 60_000
-/** A wait that ends sooner is not worth a line of output. */
-const silentWaitMs = 5_000
 /** Managers learn of a failure a little late, so one good answer proves too little. */
 const healthyPollsMin = 3
 
@@ -74,34 +67,16 @@ export function report({ stdout }: Pick<Context, 'stdout'>, name: string, text: 
   stdout.write(escapeInLines(`${name}: ${text}\n`))
 }
 
-/**
- * Polls until `listObstacles` has returned nothing `times` in a row, and prints what it waits for. An error counts as an
- * obstacle. Throws `unavailable` with the obstacles after `timeoutMs`.
- */
-export async function waitUntilClear(
+/** Calls `waitUntil`, and prints what it waits for as the progress of a host. */
+export function waitForHost(
   context: Pick<Context, 'clock' | 'signal' | 'stdout'>,
   name: string,
   timeoutMs: number,
   listObstacles: () => Promise<string[]>,
   times = 1,
 ): Promise<void> {
-  const { clock, signal } = context
-  const startMs = clock.monotonicMs()
-  const shown = new Set<string>()
-  let clear = 0
-  for (;;) {
-    const answer = withTimeout(clock, answerTimeoutMs, listObstacles(), () => unavailable('no answer'))
-    const obstacles = (await answer.catch((thrown: unknown) => [errorText(thrown)])).join('; ')
-    clear = obstacles === '' ? clear + 1 : 0
-    if (clear >= times) return
-    const waitedMs = clock.monotonicMs() - startMs
-    if (clear === 0 && waitedMs >= timeoutMs) throw unavailable(`after ${Math.round(timeoutMs / 1000)} s, ${obstacles}`)
-    if (clear === 0 && waitedMs >= silentWaitMs && !shown.has(obstacles)) {
-      report(context, name, `waiting: ${obstacles}`)
-      shown.add(obstacles)
-    }
-    await delay(clock, failedLogin.test(obstacles) ? loginRetryMs : pollMs, signal)
-  }
+  const onWait = (obstacles: string): void => report(context, name, `waiting: ${obstacles}`)
+  return waitUntil(context, timeoutMs, listObstacles, { pollMs: 1_000, times, onWait })
 }
 
 export interface Round<T extends NodeHost> {
@@ -135,7 +110,7 @@ export async function oneAtATime<T extends NodeHost>(
         // A manager that answers for the swarm has found the leader again.
         return listRegressions(before, await readHealth(node.ManagerStatus ? host.api : context.api))
       }
-      await waitUntilClear(context, name, round.timeoutMs, listObstacles, healthyPollsMin)
+      await waitForHost(context, name, round.timeoutMs, listObstacles, healthyPollsMin)
       report(context, name, 'ready')
     } catch (thrown) {
       const advice = await round.advise(current, hosts.slice(index + 1))

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream'
 import { invalid, messageOf, unavailable } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
 import { Client } from '#client/client.js'
+import { LoginError } from '#client/config/contexts/login-error.js'
 import { createSharedSshDialer, type SharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
 import { hostText, parseHost, type SshHost } from '#client/host.js'
@@ -11,6 +12,7 @@ const outputCharactersMax = 1_000_000
 const quotedCharactersMax = 200
 /** Root's current context on the host may lead to another daemon. */
 const withOwnDaemon = ['sh', '-c', 'SKEP_CONTEXT=default exec skep "$@"', 'sh']
+const refusedSudo = /sudo(?:-rs)?: .*(?:required|not found|tty|afraid).*|.*(?:sudoers|not allowed to execute).*/
 const asRoot = '[ "$(id -u)" = 0 ] || exec sudo -n -- "$@"; exec "$@"'
 
 /** A host on which commands run as root, through the system's ssh and, for other users, sudo. */
@@ -61,7 +63,9 @@ export class RemoteHost {
         output = `${output}${text}`.slice(-outputCharactersMax)
       return output
     } catch (thrown) {
-      throw unavailable(explainFailure(this.url, messageOf(thrown), output), thrown)
+      const message = messageOf(thrown)
+      const cause = refusedSudo.test(message) ? new LoginError(message, true) : thrown
+      throw unavailable(explainFailure(this.url, message, output), cause)
     }
   }
 }
@@ -76,7 +80,7 @@ function explainFailure(url: string, message: string, output: string): string {
   if (said.includes('Host key verification failed'))
     return `its host key is unknown: run "ssh ${url}" once, and compare the fingerprint`
   if (said.includes('Permission denied (')) return `it refuses the login: make "ssh ${url}" work, or name another user`
-  const sudo = /sudo(?:-rs)?: .*(?:required|not found|tty|afraid).*|.*(?:sudoers|not allowed to execute).*/.exec(said)
+  const sudo = refusedSudo.exec(said)
   if (sudo) return `the user cannot become root (${sudo[0]}): log in as root, or allow sudo without a password`
   if (said.startsWith('cannot run ssh')) return `${said}: install OpenSSH's client`
   if (/^Unmatched '/m.test(said)) return 'its login shell is csh or tcsh: name a user with another shell'

@@ -1,10 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
+import { unavailable } from '#base/errors.js'
 import { listInstallFaults, parseFacts } from '#cli/hosts/host-facts.js'
 import { resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
 import { listAddresses } from '#cli/hosts/node-hosts.js'
-import { keepsQuorumWithout, listRegressions, waitUntilClear, type SwarmHealth } from '#cli/hosts/one-at-a-time.js'
+import { keepsQuorumWithout, listRegressions, waitForHost, type SwarmHealth } from '#cli/hosts/one-at-a-time.js'
 import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
+import { LoginError } from '#client/config/contexts/login-error.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { PortChoice } from '#node/beside-docker/port-choice.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
@@ -100,22 +102,22 @@ describe('a round through the hosts', () => {
     assert.equal(keepsQuorumWithout([manager('a'), manager('b'), manager('c', false)], 'a'), false)
   })
 
-  for (const failure of ['ssh ended with exit code 255', 'cannot reach it as root'])
-    it(`logs in less than six times in 30 s after "${failure}", and prints each reason once`, async () => {
-      const [clock, stdout] = [new ManualClock(), new PassThrough()]
-      let logins = 0
-      const logIn = (): Promise<string[]> => Promise.reject(new Error(`${failure}: ${++logins % 2}`))
-      const waited = waitUntilClear({ clock, signal: new AbortController().signal, stdout }, 'a', 28_000, logIn)
-      await Promise.all([assert.rejects(waited, /after 28 s/), passTime(clock)])
-      assert.equal(logins, 5)
-      assert.equal(String(stdout.read()).match(/waiting/g)?.length, 2)
-    })
+  it('logs in less than six times in 30 s, and prints each reason once', async () => {
+    const [clock, stdout] = [new ManualClock(), new PassThrough()]
+    let logins = 0
+    const logIn = (): Promise<string[]> =>
+      Promise.reject(unavailable(`reason ${++logins % 2}`, new LoginError('no route', false)))
+    const waited = waitForHost({ clock, signal: new AbortController().signal, stdout }, 'a', 28_000, logIn)
+    await Promise.all([assert.rejects(waited, /after 28 s/), passTime(clock)])
+    assert.equal(logins, 5)
+    assert.equal(String(stdout.read()).match(/waiting/g)?.length, 2)
+  })
 
   it('gives up on a task that keeps failing between good answers', async () => {
     const clock = new ManualClock()
     const context = { clock, signal: new AbortController().signal, stdout: new PassThrough() }
     let polls = 0
-    const waited = waitUntilClear(context, 'a', 10_000, async () => (++polls % 3 === 0 ? ['web is down'] : []), 3)
+    const waited = waitForHost(context, 'a', 10_000, async () => (++polls % 3 === 0 ? ['web is down'] : []), 3)
     await Promise.all([assert.rejects(waited, /after 10 s, web is down/), passTime(clock)])
   })
 })

@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { findLoginError } from '#client/config/contexts/login-error.js'
 import { createSharedSshDialer, type SshOptions } from '#client/config/contexts/shared-ssh.js'
 import { parseHost } from '#client/host.js'
 import { HttpClient } from '#client/http.js'
@@ -14,7 +15,7 @@ const standIn = `#!/bin/sh
 echo "$*" >>"$DIRECTORY/sessions"
 login="$DIRECTORY/login-$(echo "$*" | grep -o 'skep-ssh-[^/]*')"
 [ -e "$login" ] || { echo login >>"$DIRECTORY/logins"; sleep 0.1; }
-[ -z "$FAILURE" ] || { echo "$FAILURE" >&2; exit 255; }
+[ -z "$FAILURE" ] || { echo "$FAILURE" >&2; exit \${CODE:-255}; }
 : >"$login"
 read -r method path rest
 [ "$path" = /stream ] && length=1 || length=0
@@ -72,6 +73,18 @@ describe('a shared SSH login', () => {
   it("is the user's own, if their settings share one between commands", async () => {
     await clientWith({ SETTINGS: 'controlpath /home/me/.ssh/socket\ncontrolpersist 600' }).json('GET', '/_ping')
     assert.doesNotMatch(linesOf('sessions').join(), /ControlPath|ControlPersist/)
+  })
+
+  it('tells a refused login and a failed one from a failed command', async () => {
+    const isRefused = async (variables: Record<string, string>): Promise<boolean | undefined> =>
+      (
+        await clientWith(variables)
+          .send('GET', '/_ping')
+          .then(() => assert.fail('it has answered'), findLoginError)
+      )?.isRefused
+    assert.equal(await isRefused({ FAILURE: 'Permission denied (publickey).' }), true)
+    assert.equal(await isRefused({ FAILURE: 'No route to host' }), false)
+    assert.equal(await isRefused({ FAILURE: 'skep: not found', CODE: '127' }), undefined)
   })
 
   it('is not tried again once the host has refused it', async () => {

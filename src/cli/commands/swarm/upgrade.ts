@@ -20,7 +20,7 @@ import {
   readUnlockKey,
   report,
   sortManagersFirst,
-  waitUntilClear,
+  waitForHost,
   warnOfMissingTasks,
 } from '../../hosts/one-at-a-time.js'
 import { packageFlags, Packages, type ExaminedHost } from '../../hosts/packages.js'
@@ -137,7 +137,7 @@ async function upgradeHost(
 ): Promise<void> {
   const { id, name } = target
   if (isManager(target)) {
-    await waitUntilClear(context, name, timeoutMs, async () => {
+    await waitForHost(context, name, timeoutMs, async () => {
       const managers = (await context.api.nodes.list()).filter((node) => node.ManagerStatus)
       if (keepsQuorumWithout(managers, id)) return []
       if (managers.length > 2) return ['the other managers would have no quorum without it']
@@ -148,7 +148,7 @@ async function upgradeHost(
   await withTimeout(context.clock, timeoutMs, installPackage(context, target, packages.for(target)), () =>
     unavailable('the installation has not ended in time, and goes on there'),
   )
-  await waitUntilClear(context, name, timeoutMs, async () => {
+  await waitForHost(context, name, timeoutMs, async () => {
     await ensureUnlocked(target, unlockKey)
     const reported = (await context.api.nodes.inspect(id)).Description?.Engine?.EngineVersion ?? ''
     return isAtLeast(reported, packages.version) ? [] : [`the node still reports skep ${reported}`]

@@ -5,9 +5,12 @@ import { hostText, type SshHost } from '#client/host.js'
 import { execOk, programConnection, runBeforeExit } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
 import { isWindows } from '#sys/portable-files.js'
+import { LoginError } from './login-error.js'
 
 /** OpenSSH's words for a login that the server has refused (sshconnect2.c, and sshd's auth.c). */
 const refusedLogin = /Permission denied \(|Too many authentication failures/
+/** The exit code of ssh for its own errors. Any other is the remote command's (ssh(1)). */
+const sshFailedCode = 255
 /** sshd allows 10 sessions in a login (MaxSessions), and learns of the end of one a little later than we do. */
 const sessionsMax = 8
 /** If all sessions stay open for this long, they are streams such as logs, and further ones need another login. */
@@ -64,7 +67,8 @@ class HostLogins {
       () => '',
     )
     const settings = await this.settings
-    if (this.refusal !== undefined) throw new Error(`${this.refusal}: correct the login, and start this command again`)
+    if (this.refusal !== undefined)
+      throw new LoginError(`${this.refusal}: correct the login, and start this command again`, true)
     if (this.logins.length === 0) this.addLogin(settings)
     // ssh refuses a command while the user's settings have one too, such as tmux.
     const overrides = /^remotecommand /m.test(settings) ? ['-o', 'RemoteCommand=none'] : []
@@ -115,11 +119,14 @@ class HostLogins {
         login.isOpen = true
         this.startSessions()
       },
-      onFailure: (failure) => {
-        if (login.isOpen) return
-        if (refusedLogin.test(failure.message) && !this.options.retriesRefusal) this.refusal = failure.message
+      onFailure: (cause, exitCode) => {
+        const isRefused = refusedLogin.test(cause.message)
+        const failure = exitCode === sshFailedCode ? new LoginError(cause.message, isRefused) : cause
+        if (login.isOpen) return failure
+        if (isRefused && !this.options.retriesRefusal) this.refusal = failure.message
         // They have waited for this login.
         for (const { reject } of this.waiting.splice(0)) reject(failure)
+        return failure
       },
     })
     return connection.once('close', () => {

@@ -4,7 +4,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import { passingObstacles, TaskMoveDecision } from '#model/rebalance.js'
 import type { Context } from '../../../context.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
-import { report, waitUntilClear } from '../../../hosts/one-at-a-time.js'
+import { report, waitForHost } from '../../../hosts/one-at-a-time.js'
 import { followMoves } from '../../swarm/rebalance.js'
 import { followDrain, listEndedMoves } from '../drain.js'
 import { beginTurn } from './marks.js'
@@ -15,7 +15,7 @@ export async function moveReplicas(context: Context, { name }: NodeHost, timeout
   const passing: string[] = Object.values(passingObstacles)
   for (;;) {
     let hasMoves = false
-    await waitUntilClear(context, name, timeoutMs, async () => {
+    await waitForHost(context, name, timeoutMs, async () => {
       const { Moves: moves, Skipped: skipped } = await api.rebalance.plan()
       hasMoves = moves.length > 0 || (await api.rebalance.progress()).Running
       const waiting = hasMoves ? [] : skipped.filter(({ Reason }) => passing.includes(Reason))

@@ -5,7 +5,7 @@ import { rebootGraceMs } from '#model/reboot.js'
 import type { Context } from '../../../context.js'
 import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
-import { ensureUnlocked, keepsQuorumWithout, report, waitUntilClear, type Round } from '../../../hosts/one-at-a-time.js'
+import { ensureUnlocked, keepsQuorumWithout, report, waitForHost, type Round } from '../../../hosts/one-at-a-time.js'
 import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks, restartsTasks } from './evacuate.js'
 import { beginTurn, cancelTurn, hasTurn, markOf, setSilences } from './marks.js'
 
@@ -64,14 +64,15 @@ export class RebootRound implements Round<HostToReboot> {
         report(context, target.name, 'skipped: it has rebooted meanwhile, or its reboot was cancelled')
       }
     }
-    await waitUntilClear(context, target.name, this.timeoutMs, async () => {
-      const obstacles = ['it has not returned from its reboot']
-      // This fails until the host is back, and only a locked manager needs it.
-      if (target.node.ManagerStatus)
-        await ensureUnlocked(target, this.options.unlockKey).catch((thrown: unknown) =>
-          obstacles.push(errorText(thrown)),
-        )
-      return (await isDue()) ? obstacles : []
+    await waitForHost(context, target.name, this.timeoutMs, async () => {
+      const obstacle = 'it has not returned from its reboot'
+      try {
+        // This fails until the host is back, and only a locked manager needs it.
+        if (target.node.ManagerStatus) await ensureUnlocked(target, this.options.unlockKey)
+      } catch (thrown) {
+        if (await isDue().catch(() => true)) throw unavailable(`${obstacle}; ${errorText(thrown)}`, thrown)
+      }
+      return (await isDue()) ? [obstacle] : []
     })
   }
 
@@ -108,7 +109,7 @@ export class RebootRound implements Round<HostToReboot> {
       const others = nodes.filter((other) => other.ID !== id && hasTurn(other))
       return [...others.map((other) => `${nameOf(other)} is being rebooted`), ...listQuorumObstacles(nodes, id)]
     }
-    await waitUntilClear(context, name, timeoutMs, listObstacles)
+    await waitForHost(context, name, timeoutMs, listObstacles)
     const keepsQuorum = keepsQuorumWithout(await api.nodes.list(), id)
     const targets = [`node/${node.Spec?.Name || name}`, ...(keepsQuorum ? [] : ['no-leader'])]
     this.silenced.set(id, targets)
@@ -119,7 +120,7 @@ export class RebootRound implements Round<HostToReboot> {
     report(context, name, 'takes no new tasks, and its alerts are silenced')
     await moveReplicas(context, target, timeoutMs)
     if (this.options.movesVolumes) await moveVolumes(context, target)
-    await waitUntilClear(context, name, timeoutMs, async () => [
+    await waitForHost(context, name, timeoutMs, async () => [
       ...(await listUnfinishedWork(context, target)),
       ...(await listObstacles()),
     ])

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os'
 import { messageOf, unavailable } from '#base/errors.js'
 import { flag, UsageError } from '#base/flags.js'
+import { findLoginError } from '#client/config/contexts/login-error.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { TaskMoveDecision } from '#model/rebalance.js'
 import { rebootGraceMs, rebootSince } from '#model/reboot.js'
@@ -8,13 +9,13 @@ import { firstRelease, isAtLeast } from '#model/release.js'
 import { verb } from '../../../command.js'
 import type { Context } from '../../../context.js'
 import { Faults } from '../../../hosts/faults.js'
-import { nameOf, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
+import { nameOf, reachNode, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
 import {
   oneAtATime,
   readUnlockKey,
   report,
   sortManagersFirst,
-  waitUntilClear,
+  waitForHost,
   warnOfMissingTasks,
 } from '../../../hosts/one-at-a-time.js'
 import { followMoves } from '../../swarm/rebalance.js'
@@ -102,14 +103,14 @@ async function planReboots(
 
 /** An interrupted run may have left the host in the middle of its reboot. */
 function waitForLogin(context: Context, node: Node, timeoutMs: number): Promise<void> {
-  return waitUntilClear(context, nameOf(node), timeoutMs, async () => {
-    const faults = new Faults()
-    await reachNodes(context, [node], faults)
+  return waitForHost(context, nameOf(node), timeoutMs, async () => {
+    const connectedId = (await context.api.system.info()).Swarm?.NodeID
     try {
-      faults.throwIfAny('it may still be rebooting, or need "skep swarm unlock":')
+      await reachNode(context, node, connectedId)
     } catch (thrown) {
-      // Hosts ban an address after a few refused logins. The checks that follow report these faults.
-      if (!/refuses the login|cannot become root/.test(messageOf(thrown))) throw thrown
+      // A refused login is not repeated here. The checks that follow report it.
+      if (!findLoginError(thrown)?.isRefused)
+        throw unavailable(`it may still be rebooting, or need "skep swarm unlock": ${messageOf(thrown)}`, thrown)
     }
     return []
   })
