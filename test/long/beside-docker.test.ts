@@ -6,6 +6,8 @@ import { DockerEngine } from '../bench/docker-engine.js'
 import { converged, printLogs, startLab } from '../e2e/support.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { skepScript, SshHosts } from '../lab/ssh-hosts.js'
+import { backupToolOrSkip } from '../support/backup-tools.js'
 import { dockerSideOf } from '../support/docker-swarm.js'
 import { earlierDaemon, isInHistory } from '../support/earlier-release.js'
 import { eventually } from '../support/eventually.js'
@@ -92,6 +94,17 @@ describe("a swarm beside Docker's, which has two of three hosts", function () {
     await h3.skep('swarm', 'backup', '--passphrase-file', passphrase, backup)
     assert.match(await h2.skep('swarm', 'init', '--from', backup, '--passphrase-file', passphrase), notice)
     for (const host of [h2, h3]) await host.skep('swarm', 'leave', '--force')
+  })
+
+  it('is created and joined over ssh', async function () {
+    using ssh = await SshHosts.create(lab, backupToolOrSkip(this, 'sshd'))
+    for (const host of lab.hosts) ssh.write(host, { 'usr/bin/skep': skepScript })
+    const laptop = (line: string): Promise<string> =>
+      lab.outside.runOk('skep', words(line), { env: ssh.env, timeoutMs: 200_000 })
+    assert.match(await laptop('swarm init ssh://host1'), notice)
+    assert.match(await laptop('node add ssh://host2 ssh://host3'), notice)
+    for (const host of lab.hosts) assert.equal(await portsOf(host), '2378 7947')
+    for (const host of lab.hosts.toReversed()) await host.skep('swarm', 'leave', '--force')
   })
 
   it('picks and names the same free ports on all hosts', async () => {
