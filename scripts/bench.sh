@@ -17,6 +17,7 @@
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
 #   npm run bench -- migrate                            the pause of a stack that moves from Docker, beside its three parts
+#   npm run bench -- hosts                              node add over ssh: three hosts beside one
 #   npm run bench -- standby --peer 0.2.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's

@@ -31,6 +31,7 @@ import { benchDeadHost } from './dead-host.js'
 import { DockerEngine } from './docker-engine.js'
 import { besideEarlier, measureRelease } from './earlier-figures.js'
 import { benchEncrypted } from './encrypted.js'
+import { benchHosts } from './hosts.js'
 import { benchHttpChanges } from './http-changes.js'
 import { benchHttpCpu } from './http-cpu.js'
 import { benchHttpRoutes } from './http-routes.js'
@@ -101,6 +102,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'http-changes': (context) => benchHttpChanges(context, resolve(values.daemon)),
   move: (context) => benchMove(context, resolve(values.daemon)),
   migrate: (context) => benchMigrate(context, resolve(values.daemon)),
+  hosts: (context) => benchHosts(context, resolve(values.daemon)),
   backup: (context) => benchBackup(context, resolve(values.daemon)),
   standby: (context) =>
     benchStandby(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),

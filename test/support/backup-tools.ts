@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fromCondaForge, skipWithout } from './skip.js'
 
 /** Has rclone, sshd and a current restic: `scripts/setup.sh --test` installs them where micromamba exists. */
-const backupToolsFolder = join(import.meta.dirname, '../../.cache/backup-tools/bin')
+export const backupToolsFolder = join(import.meta.dirname, '../../.cache/backup-tools/bin')
 
 /** The path of such a program. Skips the tests if it is missing. */
 export function backupToolOrSkip(context: Mocha.Context, name: 'rclone' | 'restic' | 'sshd'): string {
