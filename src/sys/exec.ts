@@ -1,5 +1,6 @@
-import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { once } from 'node:events'
+import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { errnoOf, messageOf, StatusError } from '#base/errors.js'
@@ -216,7 +217,14 @@ export function startDetached(program: string, args: readonly string[], env: Nod
     .unref()
 }
 
-/** Runs a program from a listener for `exit`, which cannot await. It gets two seconds, and its result is not reported. */
-export function runBeforeExit(program: string, args: readonly string[], env: NodeJS.ProcessEnv | undefined): void {
-  spawnSync(program, args, { env, stdio: 'ignore', timeout: 2_000 })
+/**
+ * Runs a shell script once this process has ended, even by SIGKILL: the shell waits for the end of a pipe from here. Its
+ * result is not reported.
+ */
+export function runAfterExit(script: string, args: readonly string[], env: NodeJS.ProcessEnv | undefined): void {
+  const words = ['-c', `trap '' TERM; read -r _; ${script}`, 'sh', ...args]
+  const child = spawn('/bin/sh', words, { env, stdio: ['pipe', 'ignore', 'ignore'], detached: true })
+  child.on('error', () => undefined).unref()
+  const pipe = child.stdin as Socket | undefined
+  pipe?.unref()
 }

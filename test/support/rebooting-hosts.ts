@@ -37,8 +37,7 @@ export class RebootingHosts {
     }
     writeScript(
       join(this.path, 'ssh'),
-      `# With a ControlPath of the user, a killed command leaves no directory in /tmp.
-[ "$1" != -G ] || { echo controlpath unused; exit; }
+      `[ "$1" != -G ] || exit
 while [ "$1" != -- ]; do shift; done
 [ -e "${this.path}/$2/booted" ] || { echo "ssh: connect to host $2 port 22: No route to host" >&2; exit 255; }
 PATH=/usr/bin:/bin exec unshare --pid --kill-child --mount-proc sh -ec 'mount -t tmpfs none /run

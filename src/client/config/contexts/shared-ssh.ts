@@ -1,8 +1,8 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import type { Duplex } from 'node:stream'
 import type { Clock, Timer } from '#base/clock.js'
 import { hostText, type SshHost } from '#client/host.js'
-import { execOk, programConnection, runBeforeExit } from '#sys/exec.js'
+import { execOk, programConnection, runAfterExit } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
 import { isWindows } from '#sys/portable-files.js'
 import { LoginError } from './login-error.js'
@@ -136,20 +136,17 @@ class HostLogins {
   }
 }
 
-/** What ends each login of this process. */
-const logouts: (() => void)[] = []
+/** Ends the login whose socket is in the directory `$1`. The other arguments are its destination. */
+const logoutScript = `directory=$1; shift
+[ ! -e "$directory/login" ] || ssh -S "$directory/login" -O exit "$@"
+command -p rm -rf -- "$directory"`
 
 /** The path for the socket of a login, which ends when this process exits. */
 function reserveSocket(host: SshHost, environment: NodeJS.ProcessEnv | undefined): string {
   // TMPDIR may be too long for the path of a socket.
   const directory = mkdtempSync('/tmp/skep-ssh-')
-  const path = `${directory}/login`
-  if (logouts.length === 0) process.once('exit', () => logouts.forEach((logOut) => logOut()))
-  logouts.push(() => {
-    if (existsSync(path)) runBeforeExit('ssh', ['-S', path, '-O', 'exit', ...sshDestination(host)], environment)
-    rmSync(directory, { recursive: true, force: true })
-  })
-  return path
+  runAfterExit(logoutScript, [directory, ...sshDestination(host)], environment)
+  return `${directory}/login`
 }
 
 /** The arguments for `ssh` that run `command`. Without one, the host's skep forwards its standard streams to the daemon. */
