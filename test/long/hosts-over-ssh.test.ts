@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { currentRelease } from '#model/release.js'
 import { converged, printLogs } from '../e2e/support.js'
 import { Lab } from '../lab/lab.js'
@@ -77,6 +77,18 @@ describe('bare hosts, managed over ssh', function () {
     assert.equal(await laptop(0, '--context=host1', 'node', 'ls', '-q'), id)
     const stranger = `--config=${join(lab.folder, 'stranger')}`
     assert.match(await laptop(1, stranger, 'swarm', 'init', 'ssh://root@host1'), /host1: it manages another swarm/)
+  })
+
+  it('ends its login and removes the socket also when it is killed', async () => {
+    const env = { ...environment(lab.outside.folder), ...ssh.env }
+    const earlier = ssh.commands.length
+    const child = lab.outside.spawn('skep', ['events'], { env, stdio: 'ignore' })
+    const socket = await eventually('it has logged in', () => {
+      const path = /ControlPath=(\S+)/.exec(ssh.commands.slice(earlier))?.[1] ?? ''
+      return existsSync(path) && path
+    }).finally(() => child.kill('SIGKILL'))
+    await eventually('the directory is gone', () => !existsSync(dirname(socket)))
+    assert.ok(ssh.commands.includes(`-S ${socket} -O exit`))
   })
 
   it('names all faults of all hosts at once, and changes nothing', async () => {
@@ -170,7 +182,14 @@ describe('bare hosts, managed over ssh', function () {
       return !/Down|Unknown|Unreachable/.test(rows)
     })
 
-    await laptop(0, 'swarm', 'upgrade', newer)
+    const unplaceable = 'service create -d --name=broken --constraint=node.hostname==none --no-resolve-image busybox'
+    await lab.host(1).skep(...unplaceable.split(' '))
+    assert.match(
+      await laptop(1, 'swarm', 'upgrade', newer, '--timeout=1s'),
+      /Nothing was changed.*\n {2}service broken: it runs 0 of 1 tasks/,
+    )
+    await laptop(0, 'swarm', 'upgrade', newer, '--allow-degraded=broken')
+    await lab.host(1).skep('service', 'rm', 'broken')
     assert.equal(restarted.lastIndexOf(upgraded), 0)
     assert.equal(restarted.indexOf('h4'), 5)
     assert.deepEqual(

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AlertsJson } from '#model/alert-json.js'
 import type { Node } from '#model/engine-api/swarm.js'
@@ -44,9 +44,16 @@ describe('node reboot, on three managers', function () {
     return silence ? (Date.parse(silence.Until) - Date.now()) / 60_000 : 0
   }
 
-  function start(...args: string[]): { ended: Promise<unknown>; kill(signal: NodeJS.Signals): Promise<unknown> } {
+  const start = (...args: string[]): ReturnType<typeof startOn> => startOn(undefined, ...args)
+
+  /** Starts the command with the host name of `own`. */
+  function startOn(
+    own: LabHost | undefined,
+    ...args: string[]
+  ): { ended: Promise<unknown>; kill(signal: NodeJS.Signals): Promise<unknown> } {
     const words = [join(programsFolder, 'skep'), 'node', 'reboot', ...args]
-    const child = lab.outside.spawn(process.execPath, words, {
+    const uts = `--uts=/proc/${own?.daemon?.pid ?? 'self'}/ns/uts`
+    const child = lab.outside.spawn('/usr/bin/nsenter', [uts, process.execPath, ...words], {
       // A power cut ends every process that has the host's folder in its arguments.
       env: { ...environment(lab.outside.folder), PATH: hosts.path, SKEP_HOST: `unix://${anyHost().socketPath}` },
     })
@@ -132,6 +139,35 @@ describe('node reboot, on three managers', function () {
     for (const service of ['db', 'files'])
       assert.equal(new Set((await tasks(third, service)).flatMap(({ NodeID }) => NodeID || [])).size, 1)
     assert.deepEqual(await spread(third, await converged(third, 'web', 3)), { h1: 1, h2: 1, h3: 1 })
+  })
+
+  it('ends with the host that runs it, and leaves the others alone while that host lacks a task', async () => {
+    const own = lab.host(1)
+    const device = join(lab.folder, 'device')
+    mkdirSync(device)
+    await skep(
+      `service create -d --name agent --mode global --restart-max-attempts 1 --restart-delay 1s --mount type=bind,src=${device},dst=/data web:1`,
+    )
+    await converged(own, 'agent', 3)
+    const command = startOn(own, 'h1')
+    await eventually('h1 reboots', () => hosts.ordered[0], waiting)
+    // systemd ends the users' sessions first.
+    await command.kill('SIGTERM')
+    assert.match(output, /h1: rebooting, which ends this command[^]*h1 is shutting down/)
+    await shutDownNext()
+    rmdirSync(device)
+    await hosts.boot(own)
+    await eventually('it returns without the command', async () => (await stateOf('h1')) === 'active done', waiting)
+    await allWell(own)
+
+    assert.equal(await start('--timeout=1s', 'h2').ended, 1)
+    assert.match(output, /Nothing was changed[^]*service agent: it runs 2 of 3 tasks/)
+    assert.equal(await stateOf('h2'), 'active done')
+    using _inhibitor = hosts.inhibit(lab.host(2))
+    assert.equal(await startOn(own, '--allow-degraded=agent', 'h1', 'h2').ended, 1)
+    assert.match(output, /Stopped at h2: reboot failed: inhibited[^]*Still to reboot: h1/)
+    for (const name of ['h1', 'h2']) await skep(`node update --label-rm skep.reboot ${name}`)
+    await skep('service rm agent')
   })
 
   it('puts the node back after Ctrl-C, and if its host refuses', async () => {

@@ -7,6 +7,10 @@ import { escapeInLines } from '../terminal-text.js'
 export class Faults {
   private readonly lines = new Set<string>()
 
+  get isEmpty(): boolean {
+    return this.lines.size === 0
+  }
+
   add(subject: string, fault: string): void {
     this.lines.add(`  ${subject}: ${fault.replaceAll('\n', '\n    ')}`)
   }
@@ -23,11 +27,11 @@ export class Faults {
 
   /** Throws `invalid` with all faults, if there is one. */
   throwIfAny(heading = 'Nothing was changed. Correct this, and run the command again:'): void {
-    if (this.lines.size > 0) throw invalid(this.describe(heading))
+    if (!this.isEmpty) throw invalid(this.describe(heading))
   }
 
   warnIfAny({ stderr }: Context, heading: string): void {
-    if (this.lines.size > 0) stderr.write(escapeInLines(`WARNING: ${this.describe(heading)}\n`))
+    if (!this.isEmpty) stderr.write(escapeInLines(`WARNING: ${this.describe(heading)}\n`))
   }
 
   private describe(heading: string): string {

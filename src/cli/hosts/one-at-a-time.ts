@@ -1,53 +1,28 @@
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
 import { waitUntil } from '../wait-until.js'
-import { warn } from './faults.js'
 import { nameOf, type NodeHost } from './node-hosts.js'
 
 /** Managers learn of a failure a little late, so one good answer proves too little. */
-const healthyPollsMin = 3
-
-export interface SwarmHealth {
-  nodes: readonly Node[]
-  services: readonly SwarmService[]
-}
-
-export async function readHealth(api: EngineApi): Promise<SwarmHealth> {
-  return { nodes: await api.nodes.list(), services: await api.services.list({ status: true }) }
-}
+export const healthyPollsMin = 3
 
 const isReady = (node: Node | undefined): boolean => node?.Status?.State === 'ready'
 const isReachable = (node: Node | undefined): boolean => node?.ManagerStatus?.Reachability === 'reachable'
 
-/** Returns a message for a missing leader, and for each node or service that is less healthy than `before`. */
-export function listRegressions(before: SwarmHealth, now: SwarmHealth): string[] {
-  const found = now.nodes.some((node) => node.ManagerStatus?.Leader) ? [] : ['the managers have no leader']
-  for (const node of now.nodes) {
-    const old = before.nodes.find(({ ID }) => ID === node.ID)
+/** Returns a message for a missing leader, and for each node that is less healthy than `before`. */
+export function listRegressions(before: readonly Node[], now: readonly Node[]): string[] {
+  const found = now.some((node) => node.ManagerStatus?.Leader) ? [] : ['the managers have no leader']
+  for (const node of now) {
+    const old = before.find(({ ID }) => ID === node.ID)
     if (isReady(old) && !isReady(node)) found.push(`node ${nameOf(node)} is not ready`)
     if (isReachable(old) && node.ManagerStatus && !isReachable(node))
       found.push(`manager ${nameOf(node)} is unreachable`)
   }
-  for (const { ID: id, Spec: spec, ServiceStatus: status } of now.services) {
-    if (spec?.Mode?.ReplicatedJob || spec?.Mode?.GlobalJob) continue
-    const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = status ?? {}
-    const ranBefore = before.services.find(({ ID }) => ID === id)?.ServiceStatus?.RunningTasks ?? 0
-    if (running < Math.min(desired, ranBefore)) found.push(`service ${spec?.Name} runs ${running} of ${desired} tasks`)
-  }
   return found
-}
-
-/** Names the services that lack tasks before a round, perhaps because an earlier one has broken them. */
-export function warnOfMissingTasks(context: Context, services: readonly SwarmService[]): void {
-  for (const { Spec: spec, ServiceStatus: { RunningTasks: running = 0, DesiredTasks: desired = 0 } = {} } of services) {
-    if (running >= desired || spec?.Mode?.ReplicatedJob || spec?.Mode?.GlobalJob) continue
-    warn(context, `service ${spec?.Name}`, `it runs ${running} of ${desired} tasks, and the others are not waited for`)
-  }
 }
 
 /** Whether the other managers are a majority while this node is away. */
@@ -82,15 +57,14 @@ export function waitForHost(
 export interface Round<T extends NodeHost> {
   /** How long the swarm may take to recover from each host. */
   timeoutMs: number
-  /** Whether the tasks of a service have to run again after each host. By default, all have to. */
-  waitsFor?(service: SwarmService): boolean
+  services: { listObstacles(api: EngineApi): Promise<string[]> }
   work(host: T): Promise<void>
   /** Returns advice for the error message when work on `failed` fails. Work on `remaining` has not begun. */
   advise(failed: T, remaining: readonly T[]): string | Promise<string>
 }
 
 /**
- * Works on each host in turn, and goes on only when the swarm is as healthy as before that host. Throws `unavailable` at
+ * Works on each host in turn, and goes on only when the nodes and services have recovered. Throws `unavailable` at
  * the first failure, with the round's advice.
  */
 export async function oneAtATime<T extends NodeHost>(
@@ -101,14 +75,14 @@ export async function oneAtATime<T extends NodeHost>(
   for (const [index, current] of hosts.entries()) {
     const { name, node, host } = current
     try {
-      const { nodes, services } = await readHealth(context.api)
-      const before = { nodes, services: services.filter((service) => round.waitsFor?.(service) ?? true) }
+      const before = await context.api.nodes.list()
       await round.work(current)
       const listObstacles = async (): Promise<string[]> => {
         const { LocalNodeState: state, Error: error } = (await host.api.system.info()).Swarm ?? {}
         if (state !== 'active') return [`its membership is ${state}${error ? `: ${error}` : ''}`]
         // A manager that answers for the swarm has found the leader again.
-        return listRegressions(before, await readHealth(node.ManagerStatus ? host.api : context.api))
+        const api = node.ManagerStatus ? host.api : context.api
+        return [...listRegressions(before, await api.nodes.list()), ...(await round.services.listObstacles(api))]
       }
       await waitForHost(context, name, round.timeoutMs, listObstacles, healthyPollsMin)
       report(context, name, 'ready')

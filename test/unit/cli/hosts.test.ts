@@ -4,7 +4,7 @@ import { unavailable } from '#base/errors.js'
 import { listInstallFaults, parseFacts } from '#cli/hosts/host-facts.js'
 import { resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
 import { listAddresses } from '#cli/hosts/node-hosts.js'
-import { keepsQuorumWithout, listRegressions, waitForHost, type SwarmHealth } from '#cli/hosts/one-at-a-time.js'
+import { keepsQuorumWithout, listRegressions, waitForHost } from '#cli/hosts/one-at-a-time.js'
 import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
 import { LoginError } from '#client/config/contexts/login-error.js'
 import type { Node } from '#model/engine-api/swarm.js'
@@ -80,20 +80,14 @@ describe('a round through the hosts', () => {
     Status: { State: isUp ? 'ready' : 'down' },
     ManagerStatus: { Leader: ID === 'a' && isUp, Reachability: isUp ? 'reachable' : 'unreachable' },
   })
-  const health = (nodes: Node[], RunningTasks: number, DesiredTasks = 3): SwarmHealth => ({
-    nodes,
-    services: [{ ID: 's', Spec: { Name: 'web' }, ServiceStatus: { RunningTasks, DesiredTasks } }],
-  })
 
-  it('waits for what has become worse, but not for what was broken or is scaled down', () => {
+  it('waits for the nodes that have become worse, but not for one that was down', () => {
     const nodes = [manager('a'), manager('b', false)]
-    assert.deepEqual(listRegressions(health(nodes, 2), health(nodes, 2)), [])
-    assert.deepEqual(listRegressions(health(nodes, 3), health(nodes, 1, 1)), [])
-    assert.deepEqual(listRegressions(health(nodes, 2), health([manager('a', false)], 1)), [
+    assert.deepEqual(listRegressions(nodes, nodes), [])
+    assert.deepEqual(listRegressions(nodes, [manager('a', false)]), [
       'the managers have no leader',
       'node a is not ready',
       'manager a is unreachable',
-      'service web runs 1 of 3 tasks',
     ])
   })
 

@@ -1,60 +1,108 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
+import { restartsTasks } from '#cli/commands/node/reboot/evacuate.js'
 import { RebootRound, type HostToReboot } from '#cli/commands/node/reboot/round.js'
 import type { Context } from '#cli/context.js'
 import { errorText } from '#cli/errors.js'
 import { oneAtATime } from '#cli/hosts/one-at-a-time.js'
+import { ServiceCheck } from '#cli/hosts/service-check.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
 import { formatRebootMark, rebootLabel } from '#model/reboot.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
 
-/** Reboots a node whose only task does not come back, and returns the output. `meanwhile` runs while it is paused. */
-async function reboot(restartCondition: string, meanwhile?: (spec: NodeSpec) => unknown): Promise<string> {
-  const spec: NodeSpec = { Availability: 'active', Labels: { [rebootLabel]: formatRebootMark({ startedAtMs: 0 }) } }
-  const node: Node = { ID: 'a', Spec: spec, ManagerStatus: { Leader: true, Reachability: 'reachable' } }
+interface Scene {
+  /** The restart condition of a service whose only task does not come back. */
+  condition: string
+  /** The hosts of each command. All commands start at once. */
+  commands?: string[][]
+  /** Runs while h1 is paused. */
+  meanwhile?: (spec: NodeSpec) => unknown
+  /** When h1 has booted without its skepd having reported that yet. */
+  bootedAtMs?: number
+}
+
+/** Returns the output of the commands, with a line for each host that returns. */
+async function reboot({ condition, commands = [['h1']], meanwhile, bootedAtMs = -1_000 }: Scene): Promise<string> {
+  const [clock, stdout] = [new ManualClock(), new PassThrough()]
+  const nodes = ['h1', 'h2'].map((ID): Node & { Spec: NodeSpec } => ({
+    ID,
+    Spec: { Availability: 'active', Labels: { [rebootLabel]: formatRebootMark({ startedAtMs: 0 }) } },
+    ManagerStatus: { Leader: ID === 'h1', Reachability: 'reachable' },
+  }))
+  const find = (id: string) => nodes.find(({ ID }) => ID === id) ?? assert.fail(id)
   const status = { RunningTasks: 1, DesiredTasks: 1 }
-  const service = { ID: 's', Spec: { Name: 'web', TaskTemplate: { RestartPolicy: { Condition: restartCondition } } } }
+  const service = { ID: 's', Spec: { Name: 'web', TaskTemplate: { RestartPolicy: { Condition: condition } } } }
   const api = {
     nodes: {
-      list: async () => [node],
-      inspect: async () => node,
-      change: async (_id: string, change: (spec: NodeSpec) => void) => change(spec),
+      list: async () => structuredClone(nodes),
+      inspect: async (id: string) => find(id),
+      change: async (id: string, change: (spec: NodeSpec) => void) => change(find(id).Spec),
     },
     services: { list: async () => [{ ...service, ServiceStatus: { ...status } }] },
     tasks: { list: async () => [{ ServiceID: 's', Status: { State: 'running' } }] },
-    system: { info: async () => ({ Swarm: { LocalNodeState: 'active' } }) },
-    alerts: { list: async () => ({ Silences: [] }), silence: async () => meanwhile?.(spec) },
+    system: { info: async () => ({ SystemTime: new Date(60_000).toISOString(), Swarm: { LocalNodeState: 'active' } }) },
+    alerts: { list: async () => ({ Silences: [] }), silence: async () => meanwhile?.(find('h1').Spec) },
     rebalance: { plan: async () => ({ Moves: [], Skipped: [] }), progress: async () => ({ Running: false }) },
     volumes: { moves: { list: async () => [] } },
   }
-  const run = async (script: string): Promise<void> => {
-    if (!script.includes('reboot')) return
-    Object.assign(spec, { Availability: 'active', Labels: {} })
-    status.RunningTasks = 0
+  const hostOf = (id: string): HostToReboot => {
+    const run = async (script: string): Promise<string> => {
+      if (script.includes('uptime')) return `${(60_000 - bootedAtMs) / 1000} 0`
+      status.RunningTasks = 0
+      clock.setTimer(3_000, () => {
+        find(id).Spec = { Availability: 'active', Labels: {} }
+        stdout.write(`${id} is back\n`)
+      })
+      return ''
+    }
+    return { id, name: id, node: find(id), host: { api, run } } as unknown as HostToReboot
   }
-  const [clock, stdout] = [new ManualClock(), new PassThrough()]
   const context = { api, clock, stdout, signal: new AbortController().signal } as unknown as Context
-  const host = { id: 'a', name: 'h1', node, host: { api, run } } as unknown as HostToReboot
-  const round = new RebootRound(context, { timeoutMs: 4_000, movesVolumes: false, unlockKey: undefined })
-  const ended = oneAtATime(context, [host], round).then(() => '', errorText)
-  for (let second = 0; second < 10; second++) {
+  const options = {
+    timeoutMs: 20_000,
+    services: new ServiceCheck(restartsTasks),
+    movesVolumes: false,
+    unlockKey: undefined,
+  }
+  const ended = commands.map((ids) =>
+    oneAtATime(context, ids.map(hostOf), new RebootRound(context, options)).then(() => '', errorText),
+  )
+  for (let second = 0; second < 60; second++) {
     await settle()
     await clock.advance(1_000)
   }
-  return `${String(stdout.read())}${await ended}`
+  return `${String(stdout.read())}${(await Promise.all(ended)).join('')}`
 }
 
 describe('the reboot of a host', () => {
   it('names a task that never restarts, and does not wait for it', async () => {
-    assert.match(await reboot('none'), /web stops with the host.*stays stopped[^]*h1: rebooting\nh1: ready\n$/)
+    assert.match(
+      await reboot({ condition: 'none' }),
+      /web stops with the host.*stays stopped[^]*h1: rebooting\nh1 is back\nh1: ready\n$/,
+    )
   })
 
   it('does not advise a second reboot if a task is missing after the last host', async () => {
-    assert.match(await reboot('any'), /web runs 0 of 1 tasks\n.*\nNo other host is left/)
+    assert.match(await reboot({ condition: 'any' }), /web runs 0 of 1 tasks\n.*\nNo other host is left/)
+  })
+
+  it('takes turns with a command that starts at the same moment', async () => {
+    const output = await reboot({ condition: 'none', commands: [['h2'], ['h1']] })
+    assert.match(output, /h1: rebooting[^]*h1 is back[^]*h2: takes no new tasks[^]*h2: ready\n$/)
+  })
+
+  it('does not follow another command that has broken a service', async () => {
+    const output = await reboot({ condition: 'any', commands: [['h1'], ['h2']] })
+    assert.match(output, /Stopped at h2: .*web runs 0 of 1 tasks\nh2 has the availability active/)
+    assert.doesNotMatch(output, /h2: rebooting/)
+  })
+
+  it('is left out if another command has just done it', async () => {
+    assert.match(await reboot({ condition: 'none', bootedAtMs: 30_000 }), /h1: skipped/)
   })
 
   it('stops if a user has made the node active', async () => {
-    const output = await reboot('any', (spec) => (spec.Availability = 'active'))
+    const output = await reboot({ condition: 'any', meanwhile: (spec) => (spec.Availability = 'active') })
     assert.match(output, /it was made active meanwhile[^]*Run the same command again/)
     assert.doesNotMatch(output, /h1: rebooting/)
   })

@@ -16,14 +16,13 @@ import {
   ensureUnlocked,
   keepsQuorumWithout,
   oneAtATime,
-  readHealth,
   readUnlockKey,
   report,
   sortManagersFirst,
   waitForHost,
-  warnOfMissingTasks,
 } from '../../hosts/one-at-a-time.js'
 import { packageFlags, Packages, type ExaminedHost } from '../../hosts/packages.js'
+import { ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../hosts/service-check.js'
 import { passphraseFlags, readPassphrase, writeBackup } from './backup.js'
 
 type Target = NodeHost & ExaminedHost
@@ -41,8 +40,9 @@ export const upgrade = verb({
   name: 'upgrade',
   summary: 'Upgrade skep on all nodes over ssh, one at a time',
   details:
-    'Backs up the swarm to ~/.skep/backups, and takes the managers first. After each host, it waits for the quorum and for all tasks that ran before. Containers keep running. It stops at the first failure, and goes on from there when it is run again.',
+    'Backs up the swarm to ~/.skep/backups, and takes the managers first. After each host, it waits for the quorum and for the tasks of all services. Containers keep running. It stops at the first failure, and goes on from there when it is run again.',
   flags: {
+    ...serviceCheckFlags,
     ...packageFlags,
     ...passphraseFlags,
     timeout: flag.duration('How long to wait at each step of a host', { default: 300e9 }),
@@ -56,6 +56,8 @@ export const upgrade = verb({
     // A person is asked only when nothing else is in the way.
     const isAsked = context.stdin.isTTY && flags['passphrase-file'] === undefined
     const passphrase = isAsked ? undefined : await faults.attempt('backup', getPassphrase)
+    const services = new ServiceCheck()
+    await services.begin(context, flags['allow-degraded'], Math.min(timeoutMs, settleTimeoutMs), faults)
     faults.throwIfAny()
 
     const packaged = targets.filter(isPackaged)
@@ -74,6 +76,7 @@ export const upgrade = verb({
       const unlockKey = await readUnlockKey(context.api)
       await oneAtATime(context, pending, {
         timeoutMs,
+        services,
         work: (target) => upgradeHost(context, target, packages, { timeoutMs, unlockKey }),
         advise: (failed, remaining) => advise(context, failed, remaining, unlockKey !== undefined),
       })
@@ -87,7 +90,7 @@ async function checkSwarm(
   packagePaths: readonly string[],
   faults: Faults,
 ): Promise<{ targets: Target[]; packages: Packages }> {
-  const { nodes, services } = await readHealth(context.api)
+  const nodes = await context.api.nodes.list()
   context.stdout.write(`Checking ${nodes.map(nameOf).sort().join(', ')}.\n`)
   const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
   for (const node of nodes) {
@@ -96,7 +99,6 @@ async function checkSwarm(
     else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable')
       faults.add(nameOf(node), 'the leader does not reach this manager: "skep doctor" says why')
   }
-  warnOfMissingTasks(context, services)
   const examine = (one: NodeHost): Promise<Target | undefined> =>
     faults.attempt(one.name, async () => ({ ...one, facts: await readFacts(one.host) }))
   const examined = await Promise.all((await reachNodes(context, ready, faults)).map(examine))
@@ -163,7 +165,7 @@ function advise(context: Context, failed: Target, remaining: readonly Target[], 
   const restore = `restore a backup of ${release} from ${backupFolder(context)}`
   return [
     ...(remaining.length > 0 ? [`Not upgraded yet: ${remaining.map((one) => one.name).join(', ')}.`] : []),
-    `The way on: find the cause with "skep doctor", or with "journalctl -u skepd" on ${host.url}. Once skepd runs there, run this command again.`,
+    `The way on: find the cause with "skep doctor", or with "journalctl -u skepd" on ${host.url}. Once skepd and the services run again, repeat this command.`,
     `The way back: ${isKept ? '' : `copy the old package to ${name}, and `}run "dpkg -i ${file}" as root on ${name}, then on the hosts before it.`,
     ...(locksManagers ? ['A manager that has restarted needs "skep swarm unlock".'] : []),
     ...(remaining.some(isManager)

@@ -7,7 +7,7 @@ import type { NodeHost } from '../../../hosts/node-hosts.js'
 import { report, waitForHost } from '../../../hosts/one-at-a-time.js'
 import { followMoves } from '../../swarm/rebalance.js'
 import { followDrain, listEndedMoves } from '../drain.js'
-import { beginTurn } from './marks.js'
+import { beginTurn, changeNode } from './marks.js'
 
 /** While it is a node's turn, a rebalance only empties that node. Each new task runs before the old one stops. */
 export async function moveReplicas(context: Context, { name }: NodeHost, timeoutMs: number): Promise<void> {
@@ -32,7 +32,7 @@ export async function moveReplicas(context: Context, { name }: NodeHost, timeout
 
 export async function moveVolumes(context: Context, { id }: NodeHost): Promise<void> {
   const ended = (await listEndedMoves(context)) ?? new Set()
-  await context.api.nodes.change(id, (spec) => beginTurn(spec, 'drain'))
+  await changeNode(context.api, id, (spec) => beginTurn(spec, 'drain'))
   if ((await followDrain(context, id, ended)) !== 0) throw unavailable('a volume did not move')
 }
 

@@ -1,9 +1,12 @@
+import { messageOf, unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
 import { formatRebootMark, rebootGraceMs, rebootLabel, rebootMarkOf, type RebootMark } from '#model/reboot.js'
+import type { NodeHost } from '../../../hosts/node-hosts.js'
 
 /** After this time there may be a newer kernel again, so the hosts that an interrupted run has rebooted do not count. */
 const resumeWithinMs = 24 * 3600_000
+const changeAttemptsMax = 5
 
 export const markOf = (node: Node): RebootMark | undefined => rebootMarkOf(node.Spec?.Labels)
 export const hasTurn = (node: Node): boolean =>
@@ -14,10 +17,31 @@ export async function readTimeMs(api: EngineApi): Promise<number> {
   return Date.parse((await api.system.info()).SystemTime ?? '')
 }
 
+/** When the host has booted, by the manager's clock. Throws also if it has no program to reboot it. */
+export async function readBootTimeMs(api: EngineApi, { host }: NodeHost): Promise<number> {
+  const nowMs = await readTimeMs(api)
+  const uptime = await host.run('if command -v reboot >/dev/null; then cat /proc/uptime; fi')
+  if (uptime === '') throw unavailable('root has no program "reboot" in its PATH there: install it')
+  return nowMs - Number.parseFloat(uptime) * 1000
+}
+
 /** When the interrupted run on these nodes began. Undefined if there is none to continue. */
 export function findInterruptedRun(nodes: readonly Node[], nowMs: number): number | undefined {
   const startedAtMs = Math.max(...nodes.map((node) => markOf(node)?.startedAtMs ?? -Infinity))
   return nowMs - startedAtMs < resumeWithinMs ? startedAtMs : undefined
+}
+
+/** Edits the spec of a node, which another run of the command may edit at the same moment. */
+export async function changeNode(api: EngineApi, id: string, edit: (spec: NodeSpec) => void): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await api.nodes.change(id, edit)
+      return
+    } catch (thrown) {
+      // The Engine API has no status code for this error.
+      if (!messageOf(thrown).includes('out of sequence') || attempt === changeAttemptsMax) throw thrown
+    }
+  }
 }
 
 function setMark(spec: NodeSpec, mark: RebootMark): void {

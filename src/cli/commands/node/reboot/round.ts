@@ -1,4 +1,4 @@
-import { withTimeout, type Timer } from '#base/clock.js'
+import { delay, withTimeout, type Timer } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { rebootGraceMs } from '#model/reboot.js'
@@ -6,12 +6,15 @@ import type { Context } from '../../../context.js'
 import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
 import { ensureUnlocked, keepsQuorumWithout, report, waitForHost, type Round } from '../../../hosts/one-at-a-time.js'
-import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks, restartsTasks } from './evacuate.js'
-import { beginTurn, cancelTurn, hasTurn, markOf, setSilences } from './marks.js'
+import type { ServiceCheck } from '../../../hosts/service-check.js'
+import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks } from './evacuate.js'
+import { beginTurn, cancelTurn, changeNode, hasTurn, markOf, readBootTimeMs, setSilences } from './marks.js'
 
 const answerTimeoutMs = 30_000
 /** The leader needs a moment to see that a problem has ended, and would send it if its silence ended at once. */
 const silenceAfterFailureMs = 30_000
+/** How much longer a command stands back for each node with a lower id that has tried to take the turn too. */
+const backoffMs = 5_000
 
 export interface HostToReboot extends NodeHost {
   /** Whether an interrupted run has rebooted it, so that it only has to return to the swarm. */
@@ -22,6 +25,7 @@ export interface HostToReboot extends NodeHost {
 
 export interface RebootOptions {
   timeoutMs: number
+  services: ServiceCheck
   movesVolumes: boolean
   unlockKey: string | undefined
 }
@@ -37,9 +41,11 @@ export function listQuorumObstacles(nodes: readonly Node[], id: string): string[
 /** The steps for each host. All of them may be repeated. */
 export class RebootRound implements Round<HostToReboot> {
   readonly timeoutMs: number
-  readonly waitsFor = restartsTasks
+  readonly services: ServiceCheck
   /** The names of the nodes whose label was gone at their turn. */
   readonly skipped: string[] = []
+  /** The nodes that this command has paused, or found paused. */
+  private readonly turns = new Set<string>()
   /** The nodes whose hosts may have begun to shut down. */
   private readonly ordered = new Set<string>()
   /** The targets of silences, by the node for which they were set. */
@@ -50,6 +56,7 @@ export class RebootRound implements Round<HostToReboot> {
     private readonly options: RebootOptions,
   ) {
     this.timeoutMs = options.timeoutMs
+    this.services = options.services
   }
 
   async work(target: HostToReboot): Promise<void> {
@@ -58,7 +65,7 @@ export class RebootRound implements Round<HostToReboot> {
     if (target.hasRebooted) this.ordered.add(target.id)
     else {
       if (await isDue()) await this.prepare(target)
-      if (await isDue()) await this.orderReboot(target)
+      if (await this.needsReboot(target)) await this.orderReboot(target)
       else {
         this.skipped.push(target.name)
         report(context, target.name, 'skipped: it has rebooted meanwhile, or its reboot was cancelled')
@@ -76,11 +83,14 @@ export class RebootRound implements Round<HostToReboot> {
     })
   }
 
-  async advise({ id, name }: HostToReboot, remaining: readonly HostToReboot[]): Promise<string> {
-    const { api, clock } = this.context
+  async advise({ id, name, isOwn }: HostToReboot, remaining: readonly HostToReboot[]): Promise<string> {
+    const { api, clock, signal } = this.context
+    // The signal comes from the shutdown, so nothing has failed, and the alerts stay silent.
+    if (isOwn && this.ordered.has(id) && signal.aborted)
+      return `${name} is shutting down. Once it is back, "skep doctor" shows whether anything is left to do.`
     const cleanUp = async (): Promise<string> => {
       const targets = this.silenced.get(id) ?? []
-      if (targets.length > 0 && !this.ordered.has(id)) await api.nodes.change(id, cancelTurn)
+      if (this.turns.has(id) && !this.ordered.has(id)) await changeNode(api, id, cancelTurn)
       await setSilences(api, targets, silenceAfterFailureMs)
       const node = await api.nodes.inspect(id)
       const state = hasTurn(node)
@@ -103,18 +113,12 @@ export class RebootRound implements Round<HostToReboot> {
     const { context, timeoutMs } = this
     const { api } = context
     const { id, name, node } = target
-    // Another user may run this command too, and managers may fail while tasks move.
-    const listObstacles = async (): Promise<string[]> => {
-      const nodes = await api.nodes.list()
-      const others = nodes.filter((other) => other.ID !== id && hasTurn(other))
-      return [...others.map((other) => `${nameOf(other)} is being rebooted`), ...listQuorumObstacles(nodes, id)]
-    }
-    await waitForHost(context, name, timeoutMs, listObstacles)
+    // The pause comes first, so that doctor shows whatever a killed command has left.
+    await waitForHost(context, name, timeoutMs, () => this.tryToTakeTurn(id))
+    if (!this.turns.has(id)) return
     const keepsQuorum = keepsQuorumWithout(await api.nodes.list(), id)
     const targets = [`node/${node.Spec?.Name || name}`, ...(keepsQuorum ? [] : ['no-leader'])]
     this.silenced.set(id, targets)
-    // The pause comes first, so that doctor shows whatever a killed command has left.
-    await api.nodes.change(id, (spec) => beginTurn(spec, 'pause'))
     await setSilences(api, targets, rebootGraceMs)
     using _renewal = this.renewSilences(targets)
     report(context, name, 'takes no new tasks, and its alerts are silenced')
@@ -122,11 +126,56 @@ export class RebootRound implements Round<HostToReboot> {
     if (this.options.movesVolumes) await moveVolumes(context, target)
     await waitForHost(context, name, timeoutMs, async () => [
       ...(await listUnfinishedWork(context, target)),
-      ...(await listObstacles()),
+      // Managers may have failed while the tasks moved.
+      ...listQuorumObstacles(await api.nodes.list(), id),
     ])
     await reportRemainingTasks(context, target)
     if (!keepsQuorum) report(context, name, 'the swarm has no quorum until it is back. Other hosts keep their tasks')
-    await setSilences(api, targets, rebootGraceMs)
+    if (hasTurn(await api.nodes.inspect(id))) await setSilences(api, targets, rebootGraceMs)
+  }
+
+  /**
+   * Pauses the node, or returns why not. Another user may run this command too. Each pauses its node first and then looks
+   * for others, so at least one of two sees the other, and stands back.
+   */
+  private async tryToTakeTurn(id: string): Promise<string[]> {
+    const { api, clock, signal } = this.context
+    const isRival = (node: Node): boolean => node.ID !== id && hasTurn(node)
+    const describe = (rival: Node): string => `${nameOf(rival)} is being rebooted`
+    const nodes = await api.nodes.list()
+    const own = nodes.find(({ ID }) => ID === id)
+    if (!own || !markOf(own)) return []
+    if (!hasTurn(own)) {
+      const obstacles = [
+        ...nodes.filter(isRival).map(describe),
+        ...listQuorumObstacles(nodes, id),
+        ...(await this.services.listObstacles(api)),
+      ]
+      if (obstacles.length > 0) return obstacles
+    }
+    this.turns.add(id)
+    await changeNode(api, id, (spec) => beginTurn(spec, 'pause'))
+    const rivals = (await api.nodes.list()).filter(isRival)
+    if (rivals.length === 0) return []
+    await changeNode(api, id, cancelTurn)
+    this.turns.delete(id)
+    await delay(clock, backoffMs * rivals.filter(({ ID = '' }) => ID < id).length, signal)
+    return rivals.map(describe)
+  }
+
+  /**
+   * Another run of the command may have rebooted the host, whose label stays until skepd has started. This also proves the
+   * login: later, a failed one could not be told from a connection that the shutdown has closed.
+   */
+  private async needsReboot(target: HostToReboot): Promise<boolean> {
+    const { context } = this
+    let isNeeded = false
+    await waitForHost(context, target.name, this.timeoutMs, async () => {
+      const mark = markOf(await context.api.nodes.inspect(target.id))
+      isNeeded = mark !== undefined && (await readBootTimeMs(context.api, target)) <= mark.startedAtMs
+      return []
+    })
+    return isNeeded
   }
 
   private renewSilences(targets: readonly string[]): Disposable {
@@ -143,8 +192,6 @@ export class RebootRound implements Round<HostToReboot> {
 
   private async orderReboot({ id, name, host, isOwn }: HostToReboot): Promise<void> {
     const { context } = this
-    // Later, a failed login could not be told from a connection that the shutdown has closed.
-    await host.run('true')
     if (!hasTurn(await context.api.nodes.inspect(id)))
       throw unavailable('it was made active meanwhile and may have new tasks, so it was not rebooted')
     context.signal.throwIfAborted()

@@ -10,16 +10,11 @@ import { verb } from '../../../command.js'
 import type { Context } from '../../../context.js'
 import { Faults } from '../../../hosts/faults.js'
 import { nameOf, reachNode, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
-import {
-  oneAtATime,
-  readUnlockKey,
-  report,
-  sortManagersFirst,
-  waitForHost,
-  warnOfMissingTasks,
-} from '../../../hosts/one-at-a-time.js'
+import { oneAtATime, readUnlockKey, report, sortManagersFirst, waitForHost } from '../../../hosts/one-at-a-time.js'
+import { ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../../hosts/service-check.js'
 import { followMoves } from '../../swarm/rebalance.js'
-import { enqueue, findInterruptedRun, hasTurn, markOf, readTimeMs } from './marks.js'
+import { restartsTasks } from './evacuate.js'
+import { changeNode, enqueue, findInterruptedRun, hasTurn, markOf, readBootTimeMs, readTimeMs } from './marks.js'
 import { listQuorumObstacles, RebootRound, type HostToReboot } from './round.js'
 
 export const reboot = verb({
@@ -31,6 +26,7 @@ export const reboot = verb({
   maxArgs: Infinity,
   flags: {
     all: flag.bool('Reboot every node, and then rebalance the tasks', { short: 'a' }),
+    ...serviceCheckFlags,
     'move-volumes': flag.bool('Drain each node, so that tasks with volumes move instead of waiting'),
     timeout: flag.duration('How long to wait for each host, and for its services', { default: rebootGraceMs * 1e6 }),
   },
@@ -41,11 +37,10 @@ export const reboot = verb({
     if (context.globals.node !== undefined) throw new UsageError('leave out --node, and name the nodes after "reboot"')
     const { api } = context
     const timeoutMs = flags.timeout / 1e6
-    const { hosts, startedAtMs } = await planReboots(context, args, timeoutMs)
-    warnOfMissingTasks(context, await api.services.list({ status: true }))
-    const options = { timeoutMs, movesVolumes: flags['move-volumes'], unlockKey: await readUnlockKey(api) }
+    const { hosts, startedAtMs, services } = await planReboots(context, args, flags['allow-degraded'], timeoutMs)
+    const options = { timeoutMs, services, movesVolumes: flags['move-volumes'], unlockKey: await readUnlockKey(api) }
     for (const { id, hasRebooted } of hosts)
-      if (!hasRebooted) await api.nodes.change(id, (spec) => enqueue(spec, startedAtMs))
+      if (!hasRebooted) await changeNode(api, id, (spec) => enqueue(spec, startedAtMs))
     const skipped = await runInterruptibly(context, async (inner) => {
       const round = new RebootRound(inner, options)
       await oneAtATime(inner, hosts, round)
@@ -64,8 +59,9 @@ export const reboot = verb({
 async function planReboots(
   context: Context,
   refs: readonly string[],
+  degradedRefs: readonly string[],
   timeoutMs: number,
-): Promise<{ hosts: HostToReboot[]; startedAtMs: number }> {
+): Promise<{ hosts: HostToReboot[]; startedAtMs: number; services: ServiceCheck }> {
   const { api } = context
   const faults = new Faults()
   const atFirst = await api.nodes.list()
@@ -85,9 +81,18 @@ async function planReboots(
     if (isChosen(node) && interruptedAtMs === undefined)
       for (const fault of listQuorumObstacles(nodes, node.ID ?? '')) faults.add(name, fault)
   }
+  const reached = await reachNodes(context, nodes.filter(isChosen), faults)
+  const services = new ServiceCheck(restartsTasks)
+  // The tasks of a host that has just returned get as much time as they would have had in the interrupted run.
+  await services.begin(
+    context,
+    degradedRefs,
+    underWay.length > 0 ? timeoutMs : Math.min(timeoutMs, settleTimeoutMs),
+    faults,
+  )
   const hosts: HostToReboot[] = []
-  for (const one of sortManagersFirst(await reachNodes(context, nodes.filter(isChosen), faults))) {
-    const bootMs = (await faults.attempt(one.name, () => readBootTimeMs(context, one))) ?? 0
+  for (const one of sortManagersFirst(reached)) {
+    const bootMs = (await faults.attempt(one.name, () => readBootTimeMs(api, one))) ?? 0
     hosts.push({ ...one, hasRebooted: bootMs > (interruptedAtMs ?? Infinity), isOwn: one.name === hostname() })
   }
   faults.throwIfAny()
@@ -98,7 +103,7 @@ async function planReboots(
   const wasUnderWay = ({ id }: NodeHost): boolean => underWay.some(({ ID }) => ID === id)
   const rank = (one: HostToReboot): number => (wasUnderWay(one) ? -1 : Number(one.isOwn))
   const due = hosts.filter((one) => !one.hasRebooted || wasUnderWay(one) || markOf(one.node))
-  return { hosts: due.sort((a, b) => rank(a) - rank(b)), startedAtMs }
+  return { hosts: due.sort((a, b) => rank(a) - rank(b)), startedAtMs, services }
 }
 
 /** An interrupted run may have left the host in the middle of its reboot. */
@@ -114,14 +119,6 @@ function waitForLogin(context: Context, node: Node, timeoutMs: number): Promise<
     }
     return []
   })
-}
-
-/** When the host has booted, by the manager's clock. Throws also if it has no program to reboot it. */
-async function readBootTimeMs({ api }: Context, { host }: NodeHost): Promise<number> {
-  const nowMs = await readTimeMs(api)
-  const uptime = await host.run('if command -v reboot >/dev/null; then cat /proc/uptime; fi')
-  if (uptime === '') throw unavailable('root has no program "reboot" in its PATH there: install it')
-  return nowMs - Number.parseFloat(uptime) * 1000
 }
 
 /** The first Ctrl-C only aborts the signal of `work`, so that it can put a paused node back. The second ends the command. */
