@@ -12,7 +12,7 @@ import type { Figure } from './report.js'
 /** The lab's hosts share the CPUs and download nothing. This wait stands for the work that a real host does by itself. */
 const installMs = 20_000
 
-/** `node add` with three hosts beside that with one, through a real sshd and apt. Hosts in turn would give a ratio of 3. */
+/** `node add` with three hosts beside that with one, through a real sshd and apt. Hosts in turn would take three times as long. */
 export async function benchHosts(context: BenchContext, daemon: string): Promise<Figure[]> {
   const sshd = join(backupToolsFolder, 'sshd')
   if (!existsSync(sshd)) {
@@ -31,7 +31,14 @@ export async function benchHosts(context: BenchContext, daemon: string): Promise
     const oneMs = await timed(() => skep('node', 'add', 'ssh://host2'))
     const threeMs = await timed(() => skep('node', 'add', 'ssh://host3', 'ssh://host4', 'ssh://host5'))
     const subject = waitMs === 0 ? 'node add' : `node add, each installation made ${waitMs / 1000} s longer`
-    figures.push({ bench: 'hosts', subject, figure: 'three hosts, beside one', unit: 'ms', skep: threeMs, peer: oneMs })
+    figures.push({
+      bench: 'hosts',
+      subject,
+      figure: 'three hosts, beside one',
+      unit: 'ms',
+      skep: Math.round(threeMs),
+      peer: Math.round(oneMs),
+    })
   }
   return figures
 }
