@@ -77,9 +77,11 @@ function networksOf(key: string, service: Service, scope: ServiceScope): NonNull
           MacAddress: attachment?.mac_address ?? (network === main ? macAddress : undefined),
           GwPriority: attachment?.gw_priority,
         })
+        // The networks of a node, such as an external `host`, have no names for services.
+        const names = nodeNetworks.includes(target) ? [] : [...scope.implied.of(network, key), key]
         return {
           Target: target,
-          Aliases: [...new Set([...(attachment?.aliases ?? []), ...scope.implied.of(network, key), key])],
+          Aliases: [...new Set([...(attachment?.aliases ?? []), ...names])],
           ...((options ?? device) !== undefined && {
             DriverOpts: { ...(device !== undefined && { 'com.docker.network.endpoint.ifname': device }), ...options },
           }),
