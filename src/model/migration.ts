@@ -30,8 +30,8 @@ export type MigrationStep =
   | { Kind: 'copy-image'; Id: string; Name: string }
   /** The last pass needs the volumes unused, and puts the copies in their place. */
   | { Kind: 'copy-volumes'; To: Side; Volumes: string[]; IsLast: boolean }
-  /** Turns skep's volumes into old copies. */
-  | { Kind: 'set-aside'; Volumes: string[] }
+  /** Turns volumes into old copies. */
+  | { Kind: 'set-aside'; Side: Side; Volumes: string[] }
   | { Kind: 'record'; DockerNodeId: string; States: MigrationState[] }
 
 export interface MigrationAnswers {
@@ -53,14 +53,18 @@ export interface MigrationAnswers {
 const side = oneOf('docker', 'skep')
 const names = listOf(text)
 export const migrationStateFields = { Names: names, Services: names, Phase: oneOf(...migrationPhases) }
+export const migrationStates = listOf(complete<MigrationState>(migrationStateFields))
 
 export const migrationStep = variants<MigrationStep, 'Kind'>('Kind', {
   examine: { Side: side, Volumes: names },
   'copy-image': { Id: text, Name: text },
   'copy-volumes': { To: side, Volumes: names, IsLast: flag },
-  'set-aside': { Volumes: names },
-  record: { DockerNodeId: text, States: listOf(complete<MigrationState>(migrationStateFields)) },
+  'set-aside': { Side: side, Volumes: names },
+  record: { DockerNodeId: text, States: migrationStates },
 })
+
+/** The config of skep's swarm that has the state of all migrations. */
+export const journalName = 'skep-migration'
 
 /** A node ends the session of a command that has sent nothing for so long, such as one on a sleeping laptop. */
 export const migrationSilenceMaxMs = 60_000
@@ -73,6 +77,9 @@ export const dockerNodeIdLabel = 'skep.migration.node-id'
 
 /** On a service: the published ports that its owner has left to Docker to choose, separated by commas. */
 export const chosenPortsLabel = 'skep.migration.chosen-ports'
+
+/** On a service of a moved stack: `skep stack deploy` ignores the keys of its file that Docker has ignored. */
+export const ignoreKeysLabel = 'skep.migration.ignore-keys'
 
 /** `/var/run` is a link to `/run`. */
 export function isSameSocket(a: string, b: string): boolean {

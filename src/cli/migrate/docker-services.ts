@@ -4,6 +4,7 @@
  */
 import { messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
+import { stackLabel } from '#model/stack.js'
 import { defined } from '../compose/defined.js'
 import type { Swarms } from './hosts.js'
 import {
@@ -17,11 +18,16 @@ import {
   type Place,
   type Service,
 } from './services.js'
-import { waitUntil } from './wait.js'
+import { waitWithProgress } from './wait.js'
 
 type Spec = Service['Spec']
 
 const nowhere = 'node.id==moved-to-skep'
+/**
+ * Ends the stack's name in the label of a stopped service. `docker stack deploy` would replace the spec with its
+ * constraint. Now it does not find the service, and fails to create another of that name. `docker stack rm` spares it.
+ */
+const movedSuffix = '-moved-to-skep'
 /** On a service in Docker: how to undo what the migration has changed in its spec. */
 const undoLabel = 'skep.migration.undo'
 /** A rolling update would wait for its first new task for ever. */
@@ -45,9 +51,16 @@ export function listStarted(services: readonly Service[], places: readonly Place
 
 const isRestricted = ({ Spec }: Service): boolean => Spec.Labels?.[undoLabel] !== undefined
 
+/** The spec with the real name of its stack. */
+export function withOwnStack(spec: Spec): Spec {
+  const stack = spec.Labels?.[stackLabel]
+  if (!stack?.endsWith(movedSuffix) || spec.Labels?.[undoLabel] === undefined) return spec
+  return { ...spec, Labels: { ...spec.Labels, [stackLabel]: stack.slice(0, -movedSuffix.length) } }
+}
+
 /** The spec as its owner has written it. */
 export function originalSpec(spec: Spec): Spec {
-  const { [undoLabel]: json, ...labels } = spec.Labels ?? {}
+  const { [undoLabel]: json, ...labels } = withOwnStack(spec).Labels ?? {}
   if (json === undefined) return spec
   const { added, replaced } = JSON.parse(json) as Undo
   const { UpdateConfig: _, ...rest } = spec
@@ -72,9 +85,14 @@ function restrict(spec: Spec, added: string[], replicas?: number): Spec {
     EndpointSpec: closesPorts ? EndpointSpec : undefined,
   })
   const undo: Undo = { added, replaced }
+  const stack = added.includes(nowhere) ? spec.Labels?.[stackLabel] : undefined
   return {
     ...withConstraints(spec, [...(spec.TaskTemplate?.Placement?.Constraints ?? []), ...added]),
-    Labels: { ...spec.Labels, [undoLabel]: JSON.stringify(undo) },
+    Labels: {
+      ...spec.Labels,
+      ...(stack !== undefined && { [stackLabel]: stack + movedSuffix }),
+      [undoLabel]: JSON.stringify(undo),
+    },
     UpdateConfig: allAtOnce,
     ...(closesPorts && { EndpointSpec: defined({ Mode: EndpointSpec.Mode }) }),
     ...(replicas !== undefined && { Mode: { Replicated: { Replicas: replicas } } }),
@@ -160,7 +178,7 @@ async function fillSlots(swarms: Swarms, service: Service, places: readonly Plac
       places.map(({ Host }) => Host).filter((host) => host !== places[count - 1]?.Host),
     )
     await update(swarms, service, (spec) => restrict(spec, constraints, count))
-    await waitUntil(swarms, 60_000, async () => {
+    await waitWithProgress(swarms, 60_000, async () => {
       const tasks = await swarms.docker.tasks.list({ service: [service.ID], 'desired-state': ['running', 'ready'] })
       if (tasks.length > count) {
         // Docker skips a surplus task that its scheduler writes at the same time, and tries again only after an update.

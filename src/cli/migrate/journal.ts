@@ -1,11 +1,15 @@
 import { conflict, messageOf } from '#base/errors.js'
 import type { Config } from '#model/engine-api/secret.js'
 import { complete, count, flag, listOf, mapOf, maybe, oneOf, text } from '#model/json-check.js'
-import { describeRecovery, migrationStateFields, type MigrationPhase, type MigrationState } from '#model/migration.js'
+import {
+  describeRecovery,
+  journalName,
+  migrationStateFields,
+  type MigrationPhase,
+  type MigrationState,
+} from '#model/migration.js'
 import { inTime, onEach, type Swarms } from './hosts.js'
 import type { Place } from './services.js'
-
-export const journalName = 'skep-migration'
 
 /** All that the next command needs to finish or undo a migration. Hosts are named by their ids in skep. */
 export interface Entry extends MigrationState {
@@ -13,6 +17,8 @@ export interface Entry extends MigrationState {
   Places: Place[]
   /** The copied volumes of each host. */
   Volumes: Record<string, string[]>
+  /** Set by a return: Docker's volumes of each host whose data is on another host by now. */
+  Outdated?: Record<string, string[]>
   /** When each host took Docker's volumes, by its own clock. */
   TakenAtMs: Record<string, number>
   /** By the names of services: a digest of what skep was given to run. */
@@ -29,6 +35,7 @@ const entries = listOf(
     ...migrationStateFields,
     Places: listOf(place),
     Volumes: mapOf(listOf(text)),
+    Outdated: maybe(mapOf(listOf(text))),
     TakenAtMs: mapOf(count),
     Digests: mapOf(text),
     Removed: listOf(text),

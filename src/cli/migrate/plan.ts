@@ -10,7 +10,14 @@ import type { Entry } from './journal.js'
 import { checkObjects, findRefusals, objectRequest } from './objects.js'
 import { findObjects, translateSpec, type Objects } from './requests.js'
 import { findRestarted, findUnrecorded } from './selection.js'
-import { checkOnHost, checkPlacement, checkService, findUnfinishedUpdate, hasPlugin } from './service-checks.js'
+import {
+  checkOnHost,
+  checkPlacement,
+  checkService,
+  findUnfinishedUpdate,
+  findUnhealthy,
+  hasPlugin,
+} from './service-checks.js'
 import { findPlaces, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
 import type { Surveys } from './survey.js'
 import {
@@ -93,6 +100,7 @@ export async function planMove(
   if (hasSwitched) plan.faults.push(...findRestarted(present, begun))
   else {
     for (const service of services) checkService(service, placesOf(places, service), docker.tasks, plan)
+    if (plan.isServing) plan.notes.push(...services.flatMap((service) => findUnhealthy(service, docker.tasks)))
     if (!begun)
       plan.faults.push(...findUnrecorded(present), ...present.flatMap((one) => findUnfinishedUpdate(one, docker.tasks)))
     for (const service of plan.translated) checkPlacement(service, placesOf(places, service), swarms.hosts, plan)

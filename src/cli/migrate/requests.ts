@@ -5,6 +5,7 @@ import type { NetworkCreate } from '#client/networks.js'
 import type { Changes } from '#client/plans.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { Config, Secret } from '#model/engine-api/secret.js'
+import { ignoreKeysLabel } from '#model/migration.js'
 import { stackLabel } from '#model/stack.js'
 import { overlaps, parseSubnet } from '#model/subnet.js'
 import { defined } from '../compose/defined.js'
@@ -64,6 +65,7 @@ export function translateSpec(service: Service, networks: readonly Network[]): S
     one.Target = networks.find(({ Id }) => Id === one.Target)?.Name ?? ''
   for (const secret of container?.Secrets ?? []) secret.SecretID = secret.SecretName ?? ''
   for (const config of container?.Configs ?? []) config.ConfigID = config.ConfigName ?? ''
+  if (spec.Labels?.[stackLabel] !== undefined) spec.Labels[ignoreKeysLabel] = 'true'
   // Docker adds this to every spec.
   if (container?.Isolation === 'default') delete container.Isolation
   return spec

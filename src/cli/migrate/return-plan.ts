@@ -3,6 +3,7 @@ import { onEach, type Host, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
 import { digestOf } from './requests.js'
 import { findRestarted } from './selection.js'
+import { findUnmetInDocker } from './service-checks.js'
 import {
   findPlaces,
   isGlobal,
@@ -43,6 +44,8 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   const plan: ReturnPlan = { entry, faults: [...swarms.faults], notes: [] }
   if (entry.Phase !== 'in-skep' && options.data === undefined && !entry.KeepsDockersData)
     plan.faults.push(...findRestarted(await listOwn(swarms, 'docker', entry), entry))
+  if (entry.Outdated && entry.KeepsDockersData)
+    plan.faults.push("volumes have changed hosts, and Docker's may be old copies already: go on with --data skep")
   if (entry.Phase === 'leaving-skep') return plan
   const surveys = await surveyBoth(swarms)
   const { docker, skep } = surveys
@@ -58,12 +61,16 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   entry.Places = places
   for (const { name, host } of volumes.filter(({ isCurrent }) => !isCurrent))
     plan.notes.push(`the volume ${name} on ${host.name} stays in skep: its task uses the one on another host`)
-  for (const [id, names] of Object.entries(stored.Volumes))
-    for (const name of names.filter((one) => !entry.Volumes[id]?.includes(one)))
-      plan.notes.push(
-        `Docker's volume ${name} on ${swarms.hosts.find((host) => host.id === id)?.name} stays as it was before the move: constrain its service to the host with the current data`,
-      )
   const copied = Object.values(entry.Volumes).flat()
+  for (const { id, name: host } of swarms.hosts) {
+    const outdated = stored.Volumes[id]?.filter((name) => copied.includes(name) && !entry.Volumes[id]?.includes(name))
+    if (!outdated?.length) continue
+    entry.Outdated = { ...entry.Outdated, [id]: outdated }
+    for (const name of outdated)
+      plan.notes.push(
+        `the volume ${name} has left ${host}, so Docker's there becomes an old copy. A task there would find it empty: constrain its service to the host with the data`,
+      )
+  }
   for (const name of new Set(Object.values(stored.Volumes).flat()))
     if (!copied.includes(name) && options.data === undefined)
       plan.faults.push(
@@ -140,6 +147,9 @@ function checkServices(
 function checkHosts({ members, hosts }: Swarms, inDocker: readonly Service[], { entry, faults }: ReturnPlan): void {
   const tied = inDocker.filter((service) => needsItsHosts(service) && !isGlobal(service))
   const needed = tied.flatMap((service) => placesOf(entry.Places, service)).filter(({ State }) => State !== 'complete')
+  for (const service of tied)
+    for (const host of hosts.filter(({ id }) => placesOf(needed, service).some(({ Host }) => Host === id)))
+      faults.push(...findUnmetInDocker(service, host))
   for (const id of new Set([...Object.keys(entry.Volumes), ...needed.map(({ Host }) => Host)])) {
     const name = members.find((member) => member.id === id)?.name ?? id
     const availability = hosts.find((host) => host.id === id)?.dockerNode.Spec?.Availability
@@ -164,7 +174,7 @@ async function checkAnonymous(
 
 /** skep's data replaces Docker's only if that is the older one. */
 async function checkTargets(host: Host, docker: Survey, { entry, faults }: ReturnPlan): Promise<void> {
-  const names = (entry.Volumes[host.id] ?? []).filter((name) =>
+  const names = [...(entry.Volumes[host.id] ?? []), ...(entry.Outdated?.[host.id] ?? [])].filter((name) =>
     docker.volumes.get(host.id)?.some(({ Name }) => Name === name),
   )
   for (const { Name, ChangedAtMs } of (await host.run({ Kind: 'examine', Side: 'docker', Volumes: names })).Volumes)

@@ -6,7 +6,7 @@ import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Host, Swarms } from './hosts.js'
 import { finishProgress } from './images.js'
 import { isUp } from './services.js'
-import { waitUntil } from './wait.js'
+import { waitWithProgress } from './wait.js'
 
 /** The name of a service and an image that are in Docker for some seconds. */
 export const readerName = 'skep-migration-reader'
@@ -30,7 +30,7 @@ export async function readSecrets(swarms: Swarms, secrets: readonly Secret[]): P
     const { ProgramFolders: folders } = await host.run({ Kind: 'examine', Side: 'docker', Volumes: [] })
     const { ID: id = '' } = await swarms.docker.services.create(readerSpec(host, folders, secrets, await imageId(host)))
     let container = ''
-    await waitUntil(swarms, startTimeoutMs, async () => {
+    await waitWithProgress(swarms, startTimeoutMs, async () => {
       const [task] = await swarms.docker.tasks.list({ service: [id] })
       container = task?.Status?.ContainerStatus?.ContainerID ?? ''
       return task && isUp(task)
@@ -89,7 +89,7 @@ export async function removeReader(swarms: Swarms): Promise<void> {
   }
   await swarms.docker.services.remove(readerName).catch(ignoreMissing)
   // The image is in use until Docker has removed the container.
-  await waitUntil(swarms, startTimeoutMs, async () => {
+  await waitWithProgress(swarms, startTimeoutMs, async () => {
     for (const { docker } of swarms.hosts) await docker.images.remove(readerName).catch(ignoreMissing)
     return []
   })

@@ -1,6 +1,6 @@
-import { describeRecovery } from '#model/migration.js'
+import { describeRecovery, journalName } from '#model/migration.js'
 import { isStopped, listStarted } from './docker-services.js'
-import { journalName, type Entry, type Journal } from './journal.js'
+import type { Entry, Journal } from './journal.js'
 import { findObjects, type Objects } from './requests.js'
 import { findGroups, unitOf, type Group, type Service } from './services.js'
 import { isUsersNetwork, listShareable, type Survey, type Surveys } from './survey.js'
@@ -49,7 +49,7 @@ export function findUnrecorded(services: readonly Service[]): string[] {
     .filter(isStopped)
     .map(
       ({ Spec }) =>
-        `${Spec.Name} was moved before, but the config ${journalName} has no record of it. If Docker has its current data, deploy it there again`,
+        `${Spec.Name} was moved before, but the config ${journalName} has no record of it. If Docker has its current data, remove the service there and deploy it again`,
     )
 }
 

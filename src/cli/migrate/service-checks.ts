@@ -4,6 +4,8 @@ import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { deepEqual } from '#model/equality.js'
 import { isSameSocket } from '#model/migration.js'
+import { originalSpec } from './docker-services.js'
+import { findShortfall } from './health.js'
 import { movedLabelsOf, type Host } from './hosts.js'
 import {
   hasSpreadSlots,
@@ -34,16 +36,13 @@ export function checkService(
   tasks: readonly SwarmTask[],
   { faults, notes }: Remarks,
 ): void {
-  const { Name: name, EndpointSpec: endpoint, Mode: mode } = service.Spec
-  if (isJob(service)) {
-    const isOpen = (task: SwarmTask): boolean =>
-      mayRun(task) || (task.DesiredState === 'complete' && ['new', 'pending'].includes(task.Status?.State ?? ''))
-    if (tasks.some((task) => task.ServiceID === service.ID && isOpen(task)))
-      faults.push(`the job ${name} has not ended: wait for it, or remove it`)
-    else if (places.some(({ State }) => State === 'down'))
-      notes.push(`the job ${name} has failed, and runs again in skep`)
-  } else if (mode?.Replicated?.Replicas !== 0 && places.every(({ State }) => State === 'down'))
-    notes.push(`${name} is not healthy in Docker, so the move does not wait for it in skep`)
+  const { Name: name, EndpointSpec: endpoint } = service.Spec
+  const own = tasks.filter(({ ServiceID }) => ServiceID === service.ID)
+  const isOpen = (task: SwarmTask): boolean =>
+    mayRun(task) || (task.DesiredState === 'complete' && ['new', 'pending'].includes(task.Status?.State ?? ''))
+  if (isJob(service) && own.some(isOpen)) faults.push(`the job ${name} has not ended: wait for it, or remove it`)
+  else if (isJob(service) && places.some(({ State }) => State === 'down'))
+    notes.push(`the job ${name} has failed, and runs again in skep`)
   if (!isJob(service) && hasSpreadSlots(service, places) && places.some(({ Slot }, at) => Slot !== at + 1))
     faults.push(
       `${name} has data for each slot and a gap in its slots, so it could not return: scale it up to fill the gap`,
@@ -55,11 +54,25 @@ export function checkService(
     if (hasId)
       faults.push(`${name} mounts ${source}, which has another name in skep: use {{.Node.Hostname}}, or a fixed name`)
   }
-  for (const { PublishedPort, TargetPort, PublishMode } of endpoint?.Ports ?? [])
-    if (!PublishedPort && PublishMode === 'host')
-      notes.push(`${name} gets another host port for ${TargetPort}, as with each new task`)
+  // Such a port belongs to one task. In the spec it would hold on all hosts, and allow only one task on each.
+  for (const { PublishedPort: fixed, TargetPort: target, PublishMode: mode } of endpoint?.Ports ?? []) {
+    if (fixed || mode !== 'host') continue
+    const ports = own.filter(isUp).flatMap(({ Status }) => Status?.PortStatus?.Ports ?? [])
+    const chosen = new Set(ports.filter((one) => one.TargetPort === target).map((one) => one.PublishedPort))
+    notes.push(
+      `${name} gets another host port for ${target}${chosen.size > 0 ? ` (now ${[...chosen].join(', ')})` : ''}, as with each new task: publish a fixed one if clients rely on it`,
+    )
+  }
   if (/portainer\/portainer/.test(service.Spec.TaskTemplate?.ContainerSpec?.Image ?? ''))
     notes.push(`${name} ties its stack files to the id of Docker's swarm: save them before the move`)
+}
+
+export function findUnhealthy(service: Service, tasks: readonly SwarmTask[]): string[] {
+  const shortfall = findShortfall(service, tasks)
+  if (shortfall === undefined) return []
+  return [
+    `in Docker, ${shortfall}. If it stays so in skep, the stack returns: mend it, scale it down or remove it first`,
+  ]
 }
 
 /** The move would replace tasks that serve with a version that has failed, and the way back would not restore them. */
@@ -119,20 +132,30 @@ export function checkPlacement(
     if (!places.some(({ Host }) => Host === host.id)) notes.push(`in skep, ${name} runs on ${host.name} too`)
 }
 
+/** The constraints that would keep a returning service from the host that has its data or ports. */
+export function findUnmetInDocker({ Spec }: Service, host: Host): string[] {
+  return (originalSpec(Spec).TaskTemplate?.Placement?.Constraints ?? [])
+    .filter((one) => !isMet(one, host, host.dockerNode))
+    .map(
+      (one) =>
+        `${Spec.Name} has to return on ${host.name}, which in Docker does not meet ${one}: change that with "docker service update --detach" or "docker node update"`,
+    )
+}
+
 export function hasPlugin(plugins: readonly string[] | undefined, name: string): boolean {
   return plugins?.some((one) => one.replace(/:latest$/, '') === name.replace(/:latest$/, '')) ?? false
 }
 
-/** Whether the host's node in skep meets the constraint, once it has Docker's labels. */
-function isMet(constraint: string, host: Host): boolean {
-  const { id, name, node } = host
-  const { Platform: platform, Engine: engine } = node.Description ?? {}
+/** Whether a node of the host meets the constraint. The one in skep will have Docker's labels too. */
+function isMet(constraint: string, host: Host, node: Host['node'] = host.node): boolean {
+  const { id, name } = host
+  const { Hostname: hostname = name, Platform: platform, Engine: engine } = node.Description ?? {}
   const future: ConstrainedNode = {
     id,
     spec: { role: node.Spec?.Role ?? 'worker', labels: { ...node.Spec?.Labels, ...movedLabelsOf(host) } },
     status: { address: node.Status?.Addr ?? '' },
     description: {
-      hostname: name,
+      hostname,
       platform: { os: platform?.OS ?? '', architecture: platform?.Architecture ?? '' },
       engineLabels: engine?.Labels ?? {},
     },

@@ -43,11 +43,11 @@ export function volumeNamesAt(service: Service, slot: number, hostname: string):
   return volumeSourcesOf(service).map((source) => fillIn(source, values))
 }
 
-/** A copy of the spec that also names the published ports which the swarm has chosen. */
+/** A copy of the spec that also names the ports of the routing mesh which the swarm has chosen. */
 export function withChosenPorts(service: Service): Service['Spec'] {
   const spec = structuredClone(service.Spec)
   const ports = spec.EndpointSpec?.Ports ?? []
-  for (const port of ports.filter((one) => !one.PublishedPort)) {
+  for (const port of ports.filter((one) => !one.PublishedPort && one.PublishMode !== 'host')) {
     const chosen = service.Endpoint?.Ports?.find(
       ({ TargetPort, Protocol, PublishedPort }) =>
         TargetPort === port.TargetPort &&
@@ -81,6 +81,9 @@ export function mayRun({ Status }: SwarmTask): boolean {
 
 export const isUp = (task: SwarmTask): boolean => task.Status?.State === 'running' && task.DesiredState === 'running'
 
+export const newestFirst = (tasks: readonly SwarmTask[]): SwarmTask[] =>
+  tasks.toSorted((a, b) => Date.parse(b.CreatedAt ?? '') - Date.parse(a.CreatedAt ?? ''))
+
 /** `hostOf` turns the id of a node into that of its host. Tasks on nodes that it does not know are left out. */
 export function findPlaces(
   service: Service,
@@ -89,10 +92,9 @@ export function findPlaces(
 ): Place[] {
   const { Name: name, Mode: mode, TaskTemplate: template } = service.Spec
   const mayEnd = isJob(service) || (template?.RestartPolicy?.Condition ?? 'any') !== 'any'
-  const tasks = allTasks
+  const tasks = newestFirst(allTasks)
     .filter((task) => task.ServiceID === service.ID && task.DesiredState !== 'remove')
     .filter((task) => (task.JobIteration?.Index ?? 0) === (service.JobStatus?.JobIteration?.Index ?? 0))
-    .sort((a, b) => Date.parse(b.CreatedAt ?? '') - Date.parse(a.CreatedAt ?? ''))
   const slots = groupBy(tasks, (task) => (isGlobal(service) ? task.NodeID : (task.Slot ?? 0)))
   const places = [...slots.values()].flatMap((same): Place[] => {
     const last = same.find(isUp) ?? same.find(hasStarted)

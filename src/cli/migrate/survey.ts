@@ -4,6 +4,7 @@ import type { Network } from '#model/engine-api/network.js'
 import type { Config, Secret } from '#model/engine-api/secret.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { MigrationState, Side } from '#model/migration.js'
+import { withOwnStack } from './docker-services.js'
 import { onEach, type Swarms } from './hosts.js'
 import { readerName } from './secrets.js'
 import { networkIdsOf, unitOf, volumeSourcesOf, type Service } from './services.js'
@@ -32,6 +33,7 @@ export async function listServices(swarms: Swarms, side: Side, names?: readonly 
   const services = (await swarms[side].services.list()) as Service[]
   return services
     .filter(({ Spec }) => names?.includes(Spec.Name) ?? Spec.Name !== readerName)
+    .map((service) => ({ ...service, Spec: withOwnStack(service.Spec) }))
     .sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name))
 }
 

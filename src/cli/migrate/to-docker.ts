@@ -7,26 +7,24 @@ import {
   startInDocker,
   stopInDocker,
 } from './docker-services.js'
+import { waitUntilHealthy } from './health.js'
 import { onEach, type Swarms } from './hosts.js'
 import { returnImages } from './images.js'
 import type { Entry, Journal } from './journal.js'
 import type { ReturnPlan } from './return-plan.js'
 import type { Service } from './services.js'
 import { listOwn } from './survey.js'
-import { copyVolumes, printKept } from './volumes.js'
-import { findRunning, stopTimeoutMs, waitUntil, waitUntilHealthy } from './wait.js'
+import { copyVolumes, setAside } from './volumes.js'
+import { findRunning, stopTimeoutMs, waitWithProgress } from './wait.js'
 
-/** `--timeout` may be short to give up on skep early, but Docker is the last resort. */
-const healthTimeoutMinMs = 60_000
-
-/** Takes a group from its present phase to `in-docker`. */
+/** Takes a group from its present phase to `in-docker`. Returns false if a service is as unhealthy there as it was before. */
 export async function moveToDocker(
   swarms: Swarms,
   journal: Journal,
   plan: ReturnPlan,
   timeoutMs: number,
-): Promise<void> {
-  const { stdout } = swarms.context
+): Promise<boolean> {
+  const { stdout, stderr } = swarms.context
   const { entry } = plan
   const title = entry.Names.join(', ')
   const hasData = entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker'
@@ -38,18 +36,16 @@ export async function moveToDocker(
   await startInDocker(swarms, services, entry.Places)
   stdout.write('Waiting until the services are healthy\n')
   const originals = services.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
-  const waitMs = Math.max(timeoutMs, healthTimeoutMinMs)
-  const healthyAtMs = await waitUntilHealthy(swarms, 'docker', originals, entry.Places, waitMs)
+  const { sinceMs, trouble } = await waitUntilHealthy(swarms, 'docker', originals, entry.Places, timeoutMs)
   await releaseInDocker(swarms, services)
   // Under their own names, the outdated volumes would serve the next deployment to skep.
-  await onEach(swarms.members, async (host) => {
-    const { Kept } = await host.run({ Kind: 'set-aside', Volumes: entry.Volumes[host.id] ?? [] })
-    printKept(swarms, 'skep', host, Kept)
-  }).catch((thrown: unknown) => {
+  await setAside(swarms, 'skep', entry.Volumes).catch((thrown: unknown) => {
     throw conflict(`Docker serves ${title}, but skep's volumes are not set aside yet: ${messageOf(thrown)}`)
   })
   await journal.write(entry, 'in-docker')
-  stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, healthyAtMs)}\n`)
+  if (trouble === undefined) stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, sinceMs)}\n`)
+  else stderr.write(`Docker has ${title} again, but not all services are healthy there: ${trouble}\n`)
+  return trouble === undefined
 }
 
 export function describePause(fromMs: number | undefined, toMs: number): string {
@@ -65,7 +61,7 @@ export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, servic
     )
   await stopInDocker(swarms, started)
   const ids = services.map(({ ID }) => ID)
-  await waitUntil(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'docker', ids, entry.Services))
+  await waitWithProgress(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'docker', ids, entry.Services))
 }
 
 /** Returns when the pause began, if that was in this command. */
@@ -90,10 +86,13 @@ async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan
   const pausedAtMs = clock.monotonicMs()
   stdout.write(`Stopping ${entry.Names.join(', ')} in skep\n`)
   if (ids.length > 0) await swarms.skep.plans.apply({ RemovedServices: ids })
-  await waitUntil(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'skep', entry.Removed, entry.Services))
+  await waitWithProgress(swarms, stopTimeoutMs(services), () =>
+    findRunning(swarms, 'skep', entry.Removed, entry.Services),
+  )
   if (!entry.KeepsDockersData) {
     stdout.write('Copying the last changes\n')
     await copyVolumes(swarms, entry, 'docker', true)
+    await setAside(swarms, 'docker', entry.Outdated ?? {})
   }
   const [again] = await listOwn(swarms, 'skep', entry)
   if (again) throw conflict(`${again.Spec.Name} was deployed to skep again meanwhile`)

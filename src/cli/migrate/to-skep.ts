@@ -4,6 +4,7 @@ import type { Changes } from '#client/plans.js'
 import { deepEqual } from '#model/equality.js'
 import { defined } from '../compose/defined.js'
 import { isStopped, originalSpec } from './docker-services.js'
+import { checkPorts, waitUntilHealthy } from './health.js'
 import type { Swarms } from './hosts.js'
 import { copyImages } from './images.js'
 import type { Journal } from './journal.js'
@@ -24,7 +25,6 @@ import {
 import { listOwn, listServices, type Survey } from './survey.js'
 import { describePause, ensureStoppedInDocker, moveToDocker } from './to-docker.js'
 import { copyVolumes, isPlain } from './volumes.js'
-import { waitUntil, waitUntilHealthy } from './wait.js'
 
 export interface MoveOptions {
   timeoutMs: number
@@ -63,7 +63,9 @@ export async function moveToSkep(
     const started = await listServices(swarms, 'skep', entry.Services)
     entry.Digests = Object.fromEntries(started.map((service) => [service.Spec.Name, digestOf(service)]))
     stdout.write('Waiting until the services are healthy\n')
-    healthyAtMs = await waitUntilHealthy(swarms, 'skep', started, entry.Places, options.timeoutMs)
+    const { sinceMs, trouble } = await waitUntilHealthy(swarms, 'skep', started, entry.Places, options.timeoutMs)
+    if (trouble !== undefined) throw conflict(trouble)
+    healthyAtMs = sinceMs
     await checkPorts(swarms, started)
   } catch (thrown) {
     if (signal.aborted || entry.Phase === 'in-docker') throw thrown
@@ -133,19 +135,4 @@ async function checkUnchanged(swarms: Swarms, plan: Plan, { mustBeStopped = fals
   const changed =
     present.find((service) => !isSame(service)) ?? plan.services.find(({ ID }) => !present.some((one) => one.ID === ID))
   if (changed) throw conflict(`${changed.Spec.Name} has changed in Docker during the copy: repeat the command`)
-}
-
-/** A task is healthy even if another program holds its port of the routing mesh. */
-async function checkPorts(swarms: Swarms, services: readonly Service[]): Promise<void> {
-  const ports = services
-    .flatMap(({ Spec }) => Spec.EndpointSpec?.Ports ?? [])
-    .filter((one) => one.PublishMode !== 'host')
-  if (ports.length === 0) return
-  await waitUntil(swarms, 10_000, async () => {
-    const findings = (await swarms.skep.system.doctor()).Hosts.flatMap(({ Findings }) => Findings)
-    return findings
-      .filter(({ Code }) => Code === 'port-taken')
-      .map(({ Message }) => Message)
-      .filter((message) => services.some(({ Spec }) => message.includes(`service ${Spec.Name}:`)))
-  })
 }

@@ -129,7 +129,15 @@ export async function copyVolumes(
   return Object.fromEntries(times)
 }
 
-export function printKept({ context }: Swarms, side: Side, host: Member, kept: readonly string[]): void {
+/** Turns volumes of one swarm into old copies, so that no task starts on their data. */
+export async function setAside(swarms: Swarms, side: Side, volumes: Entry['Volumes']): Promise<void> {
+  await onEach(swarms.members, async (host) => {
+    const names = volumes[host.id]
+    if (names) printKept(swarms, side, host, (await host.run({ Kind: 'set-aside', Side: side, Volumes: names })).Kept)
+  })
+}
+
+function printKept({ context }: Swarms, side: Side, host: Member, kept: readonly string[]): void {
   for (const name of kept)
     context.stdout.write(`${side === 'docker' ? 'Docker' : 'skep'} keeps the old copy ${name} on ${host.name}\n`)
 }

@@ -1,29 +1,20 @@
-import { delay } from '#base/clock.js'
-import { messageOf, StatusError } from '#base/errors.js'
-import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { serviceNameLabel, type Side } from '#model/migration.js'
-import { inTime, onEach, type Swarms } from './hosts.js'
-import { isGlobal, isUp, mayRun, placesOf, type Place, type Service } from './services.js'
+import { waitUntil } from '../wait-until.js'
+import { onEach, type Swarms } from './hosts.js'
+import { mayRun, type Service } from './services.js'
 
-const pollMs = 150
-/** A task without a health check counts as running at once. This is how long Docker watches one in an update. */
-const stableMs = 5_000
 const stopMarginMs = 60_000
 
-/** Polls until `findObstacles` has none, and throws the last ones after the time. An error counts as one. */
-export async function waitUntil(
-  { context: { clock, signal } }: Pick<Swarms, 'context'>,
+export function printObstacles({ context }: Swarms, obstacles: string): void {
+  context.stderr.write(`  still waiting: ${obstacles}\n`)
+}
+
+export function waitWithProgress(
+  swarms: Swarms,
   timeoutMs: number,
-  findObstacles: () => Promise<string[]>,
+  listObstacles: () => Promise<string[]>,
 ): Promise<void> {
-  const startMs = clock.monotonicMs()
-  for (;;) {
-    const obstacles = await inTime(clock, findObstacles()).catch((thrown: unknown) => [messageOf(thrown)])
-    if (obstacles.length === 0) return
-    const waitedMs = clock.monotonicMs() - startMs
-    if (waitedMs >= timeoutMs) throw new StatusError('deadline', obstacles.join('\n'))
-    await delay(clock, Math.max(pollMs, waitedMs / 50), signal)
-  }
+  return waitUntil(swarms.context, timeoutMs, listObstacles, { onWait: (text) => printObstacles(swarms, text) })
 }
 
 /** Asks the managers for tasks that may yet start, and then each host, which knows best what it runs. */
@@ -42,48 +33,4 @@ export async function findRunning(swarms: Swarms, side: Side, ids: string[], nam
 export function stopTimeoutMs(services: readonly Service[]): number {
   const periods = services.map(({ Spec }) => (Spec.TaskTemplate?.ContainerSpec?.StopGracePeriod ?? 0) / 1e6)
   return stopMarginMs + Math.max(0, ...periods)
-}
-
-/**
- * Waits until as many tasks are healthy as were in the other swarm, and stay so. Returns since when they are, by the
- * monotonic clock. Throws `deadline` with what is wrong.
- */
-export async function waitUntilHealthy(
-  swarms: Swarms,
-  side: Side,
-  services: readonly Service[],
-  places: readonly Place[],
-  timeoutMs: number,
-): Promise<number> {
-  const { clock } = swarms.context
-  const upSinceMs = new Map<string | undefined, number>()
-  let healthyAtMs = clock.monotonicMs()
-  await waitUntil(swarms, timeoutMs + stableMs, async () => {
-    const tasks = await swarms[side].tasks.list({ service: services.map(({ ID }) => ID) })
-    const nowMs = clock.monotonicMs()
-    for (const { ID } of tasks.filter(isUp)) upSinceMs.set(ID, upSinceMs.get(ID) ?? nowMs)
-    return services.flatMap((service) => {
-      const own = tasks.filter(({ ServiceID }) => ServiceID === service.ID)
-      const wanted = countWanted(swarms, side, service, places)
-      const times = own.filter(isUp).map(({ ID }) => upSinceMs.get(ID) ?? nowMs)
-      const stable = times.filter((sinceMs) => nowMs - sinceMs >= stableMs)
-      if (wanted > 0) healthyAtMs = Math.max(healthyAtMs, ...stable)
-      if (stable.length >= wanted) return []
-      return `${service.Spec.Name} has ${stable.length} of ${wanted} healthy tasks${describeTrouble(own)}`
-    })
-  })
-  return healthyAtMs
-}
-
-function countWanted({ hosts }: Swarms, side: Side, service: Service, places: readonly Place[]): number {
-  const running = placesOf(places, service).filter(({ State }) => State === 'running')
-  if (!isGlobal(service)) return Math.min(running.length, service.Spec.Mode?.Replicated?.Replicas ?? 0)
-  const active = hosts.filter((host) => (side === 'skep' ? host.node : host.dockerNode).Spec?.Availability === 'active')
-  return running.filter(({ Host }) => active.some(({ id }) => id === Host)).length
-}
-
-function describeTrouble(tasks: readonly SwarmTask[]): string {
-  const newestFirst = tasks.toSorted((a, b) => Date.parse(b.CreatedAt ?? '') - Date.parse(a.CreatedAt ?? ''))
-  const { Err: error, State: state } = (newestFirst.find(({ Status }) => Status?.Err) ?? newestFirst[0])?.Status ?? {}
-  return state === undefined ? '' : `: ${error || `the newest is ${state}`}`
 }

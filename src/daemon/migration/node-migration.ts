@@ -95,7 +95,8 @@ export class NodeMigration implements MigrationBackend {
       const kept: string[] = []
       for (const name of step.Volumes) {
         signal.throwIfAborted()
-        const work = step.Kind === 'set-aside' ? volumes.setAside(name) : volumes.copy(step.To, name, step.IsLast)
+        const work =
+          step.Kind === 'set-aside' ? volumes.setAside(step.Side, name) : volumes.copy(step.To, name, step.IsLast)
         kept.push(...(await work))
       }
       return { Kept: kept, TimeMs: clock.nowMs() }

@@ -86,8 +86,9 @@ export class VolumeHandover implements AsyncDisposable {
     return kept
   }
 
-  /** Returns the name of the old copy, if skep had the volume. */
-  async setAside(name: string): Promise<string[]> {
+  /** Returns the name of the old copy, if there was something to keep. */
+  async setAside(side: Side, name: string): Promise<string[]> {
+    if (side === 'docker') return this.setAsideInDocker(name)
     const { volumes } = this.deps.parts
     if (!volumes.isPlainFolder(name)) return []
     this.checkUnusedInSkep(name)
@@ -106,7 +107,7 @@ export class VolumeHandover implements AsyncDisposable {
     await mkdir(join(volumes.root, from))
     await moveToDataFolder(copy.folder, join(volumes.root, from, '_data'), this.deps.environment, this.signal)
     await syncFileSystem(volumes.root)
-    const kept = await this.setAside(name)
+    const kept = await this.setAside('skep', name)
     // A volume with this label would go with its first container.
     const { 'com.docker.volume.anonymous': _, ...lasting } = labels ?? {}
     await volumes.adopt(name, from, lasting)
@@ -115,19 +116,37 @@ export class VolumeHandover implements AsyncDisposable {
 
   /** Docker cannot rename a volume, so a new one gets the copy, and the two exchange their directories. */
   private async putInDocker(volume: Volume, copy: LocalCopy): Promise<string[]> {
-    const { Name: name = '' } = volume
     const target = folderOf(volume)
-    const kept = (await isEmptyFolder(target)) ? [] : [asideName(name, this.deps.ids.objectId())]
-    const created = kept.map((Name) => this.docker.volumes.create({ Name, Labels: { [keptAsideLabel]: name } }))
-    const aside = (await Promise.all(created)).map(folderOf)
+    const aside = await this.createAside(volume)
     await syncFileSystem(target)
     let from = copy.folder
-    for (const next of [...aside, target]) {
+    for (const next of [...aside.map(folderOf), target]) {
       exchangePaths(from, next)
       await syncFolder(dirname(next))
       from = next
     }
-    return kept
+    return aside.map(({ Name = '' }) => Name)
+  }
+
+  /** The volume stays, empty: Docker removes none that a stopped container has. */
+  private async setAsideInDocker(name: string): Promise<string[]> {
+    checkVolumeName(name)
+    const volume = await this.docker.findVolume(name)
+    if (!volume) return []
+    await this.checkUnused(name)
+    const [aside] = await this.createAside(volume)
+    if (!aside) return []
+    exchangePaths(folderOf(volume), folderOf(aside))
+    for (const one of [volume, aside]) await syncFolder(dirname(folderOf(one)))
+    return [aside.Name ?? '']
+  }
+
+  /** Creates a volume in Docker for the old copy of this one, unless it is empty. */
+  private async createAside(volume: Volume): Promise<Volume[]> {
+    const { Name: name = '' } = volume
+    if (await isEmptyFolder(folderOf(volume))) return []
+    const Name = asideName(name, this.deps.ids.objectId())
+    return [await this.docker.volumes.create({ Name, Labels: { [keptAsideLabel]: name } })]
   }
 
   private async findFolder(side: Side, name: string): Promise<string> {

@@ -1,7 +1,7 @@
 import type { DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
-import { chosenPortsLabel, dockerNodeIdLabel } from '../migration.js'
+import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../migration.js'
 import { lostContentLabel } from '../data/volume-loss.js'
 import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
 import { rebootLabel, rebootSince } from '../reboot.js'
@@ -40,6 +40,12 @@ export const ownLabels: readonly DeclaredLabel[] = [
   ),
   own(oneOffSharesLabel, 'service', oneOffsSince, 'the task of a one-off command was run with `--share-volumes`'),
   own(chosenPortsLabel, 'service', '0.3.0', 'the ports that Docker chose before a [migration](migration.md)'),
+  own(
+    ignoreKeysLabel,
+    'service',
+    '0.3.0',
+    'deployments leave out the [keys that Docker ignores](migration.md#keys-that-docker-ignores)',
+  ),
   own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),

@@ -7,7 +7,7 @@ import type { Entry } from '#cli/migrate/journal.js'
 import { networkRequest, translateSpec } from '#cli/migrate/requests.js'
 import { findPruned } from '#cli/migrate/return-plan.js'
 import { findLeftBehind } from '#cli/migrate/selection.js'
-import { checkOnHost, checkService, findUnfinishedUpdate } from '#cli/migrate/service-checks.js'
+import { checkOnHost, checkService, findUnfinishedUpdate, findUnmetInDocker } from '#cli/migrate/service-checks.js'
 import { findGroups, findPlaces, networkIdsOf, type Service } from '#cli/migrate/services.js'
 import { listShareable, type Survey } from '#cli/migrate/survey.js'
 import type { Remarks } from '#cli/migrate/volumes.js'
@@ -109,6 +109,27 @@ describe("reading Docker's swarm for a migration", () => {
     const wanted = structuredClone(edited)
     keepEquivalents(edited, spec)
     assert.deepEqual(edited, wanted)
+  })
+
+  it('names a host port that Docker has chosen, and leaves it open', () => {
+    const open = { TargetPort: 80, PublishMode: 'host' } as const
+    const db = {
+      ...service('db', { EndpointSpec: { Ports: [open, { TargetPort: 80 }] } }),
+      Endpoint: { Ports: [{ TargetPort: 80, PublishedPort: 30_000 }] },
+    }
+    const running = task(1, 'n1', 'running', 'running')
+    running.Status = { ...running.Status, PortStatus: { Ports: [{ ...open, PublishedPort: 32_768 }] } }
+    const remarks: Remarks = { faults: [], notes: [] }
+    checkService(db, [], [running], remarks)
+    assert.match(remarks.notes.join('\n'), /^db gets another host port for 80 \(now 32768\).*$/)
+    assert.deepEqual(translateSpec(db, []).EndpointSpec?.Ports, [open, ...db.Endpoint.Ports])
+  })
+
+  it("names a constraint of Docker that excludes the data's new host", () => {
+    const host = { ...worker, dockerNode: { ID: 'docker1', Spec: { Role: 'manager' } } } as Host
+    const Constraints = ['node.role==manager', 'node.id==docker1', 'node.hostname==h2']
+    const faults = findUnmetInDocker(service('db', { TaskTemplate: { Placement: { Constraints } } }), host)
+    assert.match(faults.join('\n'), /^db has to return on h1, which in Docker does not meet node.hostname==h2.*$/)
   })
 
   it('matches a node by its id in either swarm', () => {

@@ -55,10 +55,12 @@ export const back = verb({
     await journal.sendPhasesToNodes()
     await removeReader(swarms)
     for (const name of atHome) context.stdout.write(`${name} is in Docker already\n`)
+    let exitCode = 0
     for (const plan of plans) {
       for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)
-      await journal.withRecoveryAdvice(plan.entry.Names, moveToDocker(swarms, journal, plan, flags.timeout / 1e6))
+      const work = moveToDocker(swarms, journal, plan, flags.timeout / 1e6)
+      if (!(await journal.withRecoveryAdvice(plan.entry.Names, work))) exitCode = 1
     }
-    return 0
+    return exitCode
   },
 })

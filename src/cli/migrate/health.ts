@@ -1,0 +1,130 @@
+/** Judges whether services are healthy, in either swarm. */
+import { groupBy } from '#base/group.js'
+import type { SwarmTask } from '#model/engine-api/extensions.js'
+import { isScheduleLabel } from '#model/job-schedule.js'
+import type { Side } from '#model/migration.js'
+import { waitUntil } from '../wait-until.js'
+import type { Swarms } from './hosts.js'
+import { findPlaces, isGlobal, isJob, isUp, newestFirst, placesOf, type Place, type Service } from './services.js'
+import { printObstacles, waitWithProgress } from './wait.js'
+
+/** A task without a health check counts as running at once. This is how long Docker watches one in an update. */
+const stableMs = 5_000
+/** `--timeout` may be short to give up on skep early. Docker is the last resort, and gets this much longer. */
+const lastResortMs = 60_000
+const portsTimeoutMs = 10_000
+
+export interface Health {
+  /** Since when the tasks are healthy, by the monotonic clock. */
+  sinceMs: number
+  /** What is still wrong after the timeout, if the services are no worse off than at their `places`. */
+  trouble?: string
+}
+
+/**
+ * Waits until the services have all their tasks, and these stay healthy. Throws `deadline` if fewer are healthy than at
+ * their `places` in the other swarm.
+ */
+export async function waitUntilHealthy(
+  swarms: Swarms,
+  side: Side,
+  services: readonly Service[],
+  places: readonly Place[],
+  timeoutMs: number,
+): Promise<Health> {
+  const { context } = swarms
+  const startMs = context.clock.monotonicMs()
+  const upSinceMs = new Map<string | undefined, number>()
+  const health: Health = { sinceMs: startMs }
+  const shown = new Set<string>()
+  let tasks: SwarmTask[] = []
+  const listObstacles = async (): Promise<string[]> => {
+    tasks = await swarms[side].tasks.list({ service: services.map(({ ID }) => ID) })
+    const nowMs = context.clock.monotonicMs()
+    for (const { ID } of tasks.filter(isWorking)) upSinceMs.set(ID, upSinceMs.get(ID) ?? nowMs)
+    // A global service would seem complete before its swarm has created the tasks.
+    if (nowMs - startMs < stableMs) return ['the services have only just started']
+    let isAsBefore = true
+    const obstacles = services.flatMap((service) => {
+      const own = tasks.filter(({ ServiceID }) => ServiceID === service.ID)
+      const before = countHealthyBefore(swarms, side, service, places)
+      const wanted = Math.max(before, countWanted(service, own))
+      const times = own.filter(isWorking).map(({ ID }) => upSinceMs.get(ID) ?? nowMs)
+      const stable = times.filter((timeMs) => nowMs - timeMs >= stableMs)
+      if (before > 0) health.sinceMs = Math.max(health.sinceMs, ...stable)
+      isAsBefore &&= stable.length >= before
+      return stable.length >= wanted ? [] : describeShortfall(service, stable.length, wanted, own)
+    })
+    if (obstacles.length === 0 || !isAsBefore || nowMs - startMs < timeoutMs + stableMs) return obstacles
+    health.trouble = obstacles.join('; ')
+    return []
+  }
+  // Tasks that run and are only being watched are not worth a line.
+  const onWait = (): void => {
+    for (const line of services.flatMap((service) => findShortfall(service, tasks) ?? [])) {
+      if (!shown.has(line)) printObstacles(swarms, line)
+      shown.add(line)
+    }
+  }
+  await waitUntil(context, timeoutMs + stableMs + (side === 'docker' ? lastResortMs : 0), listObstacles, { onWait })
+  return health
+}
+
+/** Says how many healthy tasks the service lacks at the moment, and why. */
+export function findShortfall(service: Service, allTasks: readonly SwarmTask[]): string | undefined {
+  const tasks = allTasks.filter(({ ServiceID }) => ServiceID === service.ID)
+  const [healthy, wanted] = [tasks.filter(isWorking).length, countWanted(service, tasks)]
+  return healthy < wanted ? describeShortfall(service, healthy, wanted, tasks) : undefined
+}
+
+/** A task of skep is healthy even if another program holds its port of the routing mesh. */
+export async function checkPorts(swarms: Swarms, services: readonly Service[]): Promise<void> {
+  const ports = services
+    .flatMap(({ Spec }) => Spec.EndpointSpec?.Ports ?? [])
+    .filter((one) => one.PublishMode !== 'host')
+    .map(({ PublishedPort, Protocol = 'tcp' }) => `${PublishedPort}/${Protocol}`)
+  if (ports.length === 0) return
+  await waitWithProgress(swarms, portsTimeoutMs, async () =>
+    (await swarms.skep.system.doctor()).Hosts.flatMap(({ Hostname, Findings }) =>
+      Findings.filter(({ Code, Key = '' }) => Code === 'port-taken' && ports.includes(Key)).map(
+        ({ Message }) => `${Hostname}: ${Message}`,
+      ),
+    ),
+  )
+}
+
+/** The desired state of a job's task is `complete`. */
+const isWorking = (task: SwarmTask): boolean =>
+  isUp(task) || (task.Status?.State === 'running' && task.DesiredState === 'complete')
+
+/** How many tasks should be running. Those that have done their work need not, and a job needs one until all have. */
+function countWanted(service: Service, tasks: readonly SwarmTask[]): number {
+  const { Labels: labels = {}, Mode: mode, TaskTemplate: template } = service.Spec
+  if (Object.keys(labels).some(isScheduleLabel)) return 0
+  const places = findPlaces(service, tasks, (nodeId) => nodeId)
+  const complete = places.filter(({ State }) => State === 'complete').length
+  if (isJob(service)) return tasks.length > 0 && complete < Math.max(1, places.length) ? 1 : 0
+  if (!isGlobal(service)) return (mode?.Replicated?.Replicas ?? 0) - complete
+  // Only the tasks tell on which nodes the swarm wants a global service.
+  const { Condition: condition = 'any', MaxAttempts: attempts = 0 } = template?.RestartPolicy ?? {}
+  const mayGiveUp = condition === 'none' || attempts > 0
+  return [...groupBy(newestFirst(tasks), ({ NodeID }) => NodeID).values()].filter(
+    ([last]) =>
+      ['running', 'ready'].includes(last?.DesiredState ?? '') ||
+      (mayGiveUp && ['failed', 'rejected'].includes(last?.Status?.State ?? '')),
+  ).length
+}
+
+function countHealthyBefore({ hosts }: Swarms, side: Side, service: Service, places: readonly Place[]): number {
+  const running = placesOf(places, service).filter(({ State }) => State === 'running')
+  if (!isGlobal(service)) return Math.min(running.length, service.Spec.Mode?.Replicated?.Replicas ?? 0)
+  const active = hosts.filter((host) => (side === 'skep' ? host.node : host.dockerNode).Spec?.Availability === 'active')
+  return running.filter(({ Host }) => active.some(({ id }) => id === Host)).length
+}
+
+function describeShortfall(service: Service, healthy: number, wanted: number, tasks: readonly SwarmTask[]): string {
+  const sorted = newestFirst(tasks)
+  const { Err: error, State: state } = (sorted.find(({ Status }) => Status?.Err) ?? sorted[0])?.Status ?? {}
+  const cause = state === undefined ? '' : `: ${error || `the newest is ${state}`}`
+  return `${service.Spec.Name} has ${isJob(service) ? 'not completed' : `${healthy} of ${wanted} healthy tasks`}${cause}`
+}
