@@ -28,6 +28,7 @@ import {
   type FileTable,
 } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
+import { checkUnusedByMigrations } from './migration-journal.js'
 import { volumesWithSecret } from '../data/rules/volume-secrets.js'
 import { checkFileAccess } from '../specs/access/objects.js'
 import { resolveOwn } from '../specs/access/refusal.js'
@@ -188,7 +189,7 @@ export function checkRemovable(tx: ReadTx, table: FileTable, { id, spec }: Table
   if (table === 'secret') {
     checkUnusedByBackups(tx, spec.name)
     checkUnusedByRoutes(tx, spec.name)
-  }
+  } else checkUnusedByMigrations(spec)
 }
 
 function validateFile(table: FileTable, spec: FileSpec): void {
