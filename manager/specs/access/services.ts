@@ -2,7 +2,7 @@ import { notFound, StatusError } from '#base/errors.js'
 import { describeActor, type Actor } from '#model/actor.js'
 import { patternOfTemplate, type Confinement } from '#model/grant.js'
 import { deepEqual } from '#model/equality.js'
-import { chosenPortsLabel } from '#model/migration.js'
+import { chosenPortsLabel, ignoreKeysLabel } from '#model/migration.js'
 import type { PortConfig, Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stack.js'
 import type { Task } from '#model/task.js'
@@ -21,7 +21,10 @@ export function checkServiceAccess(tx: ReadTx, actor: Actor, spec: ServiceSpec, 
   const context = contextOfWrite(tx, actor, 'service', spec, present)
   if (!context) return
   const ofName = present || hasStackPrefix(spec.name, context) ? [] : [`its name must begin with ${context.stack}_`]
-  checkNeeds(context, 'service', [...ofName, ...serviceRule(withOpenPorts(spec, present?.spec), context)])
+  // Only clients read this label, so a deployer may keep it, remove it and roll back to it.
+  const { [ignoreKeysLabel]: _, ...labels } = spec.labels
+  const checked = present ? { ...spec, labels } : spec
+  checkNeeds(context, 'service', [...ofName, ...serviceRule(withOpenPorts(checked, present?.spec), context)])
 }
 
 /** Ports that Docker chose before a migration count as chosen by the swarm, as long as they and their label stay. */

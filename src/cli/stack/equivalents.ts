@@ -1,5 +1,5 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { chosenPortsLabel } from '#model/migration.js'
+import { chosenPortsLabel, ignoreKeysLabel } from '#model/migration.js'
 
 /**
  * Docker's clients sort some lists of a file, and write `restart: always` out. A service that one of them has made keeps
@@ -16,6 +16,8 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
   keepOrder(next.Secrets, before.Secrets, ({ File }) => File?.Name)
   keepOrder(next.Configs, before.Configs, ({ File }) => File?.Name)
   keepChosenPorts(spec, present)
+  const ignoresKeys = present.Labels?.[ignoreKeysLabel]
+  if (ignoresKeys !== undefined) spec.Labels = { ...spec.Labels, [ignoreKeysLabel]: ignoresKeys }
   keepOrder(
     spec.EndpointSpec?.Ports,
     present.EndpointSpec?.Ports,

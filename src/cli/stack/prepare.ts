@@ -8,6 +8,7 @@ import { checkServiceCount } from '#model/stack.js'
 import type { Context } from '../context.js'
 import { buildImages, checkBuilt, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
 import { keepEquivalents } from './equivalents.js'
+import { dropIgnoredByDocker } from './ignored-by-docker.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
@@ -59,25 +60,11 @@ export async function prepareStack(
   const file = withImageNames(written, stack)
   const services = Object.entries(file.services)
   checkServiceCount(services.length)
-  const networks = networksOf(file, stack)
-  const mistakes = new Mistakes(file.locations)
-  const secrets = dataOf(file, 'secrets', stack, mistakes)
-  const configs = dataOf(file, 'configs', stack, mistakes)
-  const scope = {
-    stack,
-    file,
-    implied: impliedNames(file.services),
-    networks: networks.nameOf,
-    secrets: byName(secrets),
-    configs: byName(configs),
-  }
-  const unordered = services.flatMap(
-    ([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [],
-  )
-  mistakes.throwAny()
-  await refuseMissingNetworks(context, networks)
+  const converted = convertFile(file, stack)
+  await refuseMissingNetworks(context, converted.networks)
   const names = services.map(([key]) => scopedName(stack, key))
-  for (const warning of await checkPresentObjects(context, stack, networks.own, names)) context.stderr.write(warning)
+  for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
+    context.stderr.write(warning)
   const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
   if (options.build) {
     // A host that is no manager refuses now, and not after the builds.
@@ -85,6 +72,9 @@ export async function prepareStack(
     await buildImages(context, file, stack, options.build.quiet)
   }
   const present = await listPresent()
+  const kept = dropIgnoredByDocker(file, stack, present)
+  for (const warning of kept.warnings) context.stderr.write(warning)
+  const { unordered, ...objects } = kept.warnings.length > 0 ? convertFile(kept.file, stack) : converted
   const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
   const specs = inStartOrder(
     unordered,
@@ -97,7 +87,30 @@ export async function prepareStack(
   const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
   await settleImages(context, targets, sources, options)
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, secrets, configs, networks, targets, leftOut }
+  return { stack, ...objects, targets, leftOut }
+}
+
+function convertFile(
+  file: StackFile,
+  stack: string,
+): Pick<PreparedStack, 'secrets' | 'configs' | 'networks'> & { unordered: ServiceSpec[] } {
+  const networks = networksOf(file, stack)
+  const mistakes = new Mistakes(file.locations)
+  const secrets = dataOf(file, 'secrets', stack, mistakes)
+  const configs = dataOf(file, 'configs', stack, mistakes)
+  const scope = {
+    stack,
+    file,
+    implied: impliedNames(file.services),
+    networks: networks.nameOf,
+    secrets: byName(secrets),
+    configs: byName(configs),
+  }
+  const unordered = Object.entries(file.services).flatMap(
+    ([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [],
+  )
+  mistakes.throwAny()
+  return { secrets, configs, networks, unordered }
 }
 
 /** References to secrets or configs, by the file's keys. Their ids are known once they exist, so names stand for them. */

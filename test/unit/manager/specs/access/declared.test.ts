@@ -58,6 +58,13 @@ describe('the access of deployers', () => {
     assert.match(await refusalOf(update(withPort(22, '22'), ci)), /only admins may set the label/)
   })
 
+  it('includes the label of a migrated stack', async () => {
+    const { control, update } = await startTeam()
+    const labels = { 'skep.migration.ignore-keys': 'true' }
+    await control.createService(specOf({ labels }), admin)
+    await assert.doesNotReject(update(specOf({ labels }), ci))
+  })
+
   it('is in the manual for each field of --allow', () => {
     const page = readFileSync('docs/reference/grants.md', 'utf8')
     assert.deepEqual(
