@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { existsSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
 import type { Side } from '#model/migration.js'
@@ -60,7 +60,9 @@ describe('moving from a Docker swarm of three hosts', function () {
   async function followGuide(verb: string): Promise<void> {
     const [command = '', ...shown] =
       blocks.find(({ text }) => text.startsWith(`$ skep migrate ${verb}`))?.text.split('\n') ?? []
-    const printed = (await migrate(0, command.split(' ').slice(3))).replace(/\bh(\d)\b/g, 'host$1')
+    const printed = (await migrate(0, command.split(' ').slice(3)))
+      .replace(/\bh(\d)\b/g, 'host$1')
+      .replace(/^ +still waiting.*\n/gm, '')
     assert.ok(matchesPage(printed, shown.join('\n')), printed)
   }
 
@@ -213,12 +215,21 @@ describe('moving from a Docker swarm of three hosts', function () {
   })
 
   it('returns the database on the host to which it has moved, though the command is killed at each step', async () => {
+    const volumesBefore = await shop.hostOf('docker', 2).docker('volume', 'ls', '-q')
     await skep('volume', 'move', 'shop_data', 'h3')
     await shop.checkServedBy('skep')
     for (const step of ['Copying volumes', 'Stopping', 'Copying the last']) await migrate(null, ['back', ...both], step)
     assert.match(await migrate(1, ['stack', ...both]), /return of proxy, shop to Docker was interrupted/)
     for (const step of ['Starting', 'Waiting']) await migrate(null, ['back', ...both], step)
     await followGuide('back')
+    const added = (await shop.hostOf('docker', 2).docker('volume', 'ls', '-q'))
+      .split('\n')
+      .filter((name) => !volumesBefore.includes(name) && name.startsWith('shop_data'))
+    assert.deepEqual(
+      added.flatMap((name) => readdirSync(folderOf('docker', 2, name))),
+      ['postgres'],
+    )
+    assert.deepEqual(readdirSync(folderOf('docker', 2, 'shop_data')), [])
     await shop.checkServedBy('docker')
     assert.equal(await readSpecs(), specsInDocker)
   })
@@ -240,6 +251,7 @@ describe('moving from a Docker swarm of three hosts', function () {
     await eventually('the queue runs', async () => /queue.*4\/4/.test(await swarms.docker('service', 'ls')), waiting)
     await migrate(0, ['stack', '--all'])
     await shop.checkServedBy('skep')
+    await shop.close()
     assert.match(await skep('secret', 'ls'), /spare/)
     await migrate(0, ['back', 'queue'])
     const files = lab.hosts.flatMap(({ n }) =>
@@ -263,8 +275,31 @@ describe('moving from a Docker swarm of three hosts', function () {
     await swarms.docker('service', 'rm', 'queue')
   })
 
-  it("reports an old job's deployment to Docker, stops it again, and lets no data replace newer data unasked", async () => {
-    await shop.close()
+  it('does not call the move or the return of a broken service a success', async () => {
+    await createInDocker('broken', '--restart-condition', 'none', 'tools:1', 'false')
+    await eventually(
+      'it has failed',
+      async () => /Failed/.test(await swarms.docker('service', 'ps', 'broken')),
+      waiting,
+    )
+    const printed = await migrate(1, ['stack', '--timeout', '1ms', 'broken'])
+    assert.match(
+      printed,
+      /Note: in Docker, broken has 0 of 1 healthy.*has failed.*Docker has broken again, but not all/s,
+    )
+    assert.doesNotMatch(printed, /Moved|Returned|unfinished/)
+    await swarms.docker('service', 'rm', 'broken')
+  })
+
+  it("lets an old job's deployment to Docker fail, and keeps the record of the way back", async () => {
+    const stopped = await readSpecs()
+    await assert.rejects(shop.deployToDocker('shop'), /name conflicts with an existing object/)
+    assert.equal(await readSpecs(), stopped)
+    await assert.rejects(skep('config', 'rm', 'skep-migration'), /in use by the migration of proxy, shop,/)
+  })
+
+  it('reports a stack that was created anew in Docker, stops it, and lets no data replace newer data unasked', async () => {
+    await swarms.docker('stack', 'rm', 'shop-moved-to-skep')
     await shop.deployToDocker('shop')
     await eventually('it is a problem', async () => (await findProblems()) === 'runs-in-both-swarms', waiting)
     await eventually('the agents run', async () => /agent.*3\/3/.test(await swarms.docker('service', 'ls')), waiting)

@@ -28,7 +28,7 @@ networks:
   front: { external: true }
 `
 
-/** The database may run on two hosts, and only its volume says on which. */
+/** The database may run on two hosts, and only its volume says on which. Docker ignores its `tmpfs`, which would hide the data. */
 const shopFile = (marks: string): string => `version: "3.8"
 services:
   db:
@@ -37,6 +37,8 @@ services:
     secrets: [db_password]
     cap_add: [SYS_NICE, IPC_LOCK]
     restart: always
+    tmpfs: [/data/postgres]
+    container_name: database
     volumes: ["data:/data"]
     deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.labels.disk==fast one] } }
   web:
@@ -45,6 +47,7 @@ services:
     stop_signal: SIGKILL
     environment: { PGHOST: db, PGCONNECT_TIMEOUT: "2" }
     healthcheck: { disable: true }
+    depends_on: [db]
     configs: [{ source: order, target: /www/cgi-bin/order, mode: 0555 }]
     networks: [default, front]
     deploy:
@@ -61,6 +64,7 @@ services:
     stop_signal: SIGKILL
     environment: { NODE: "{{.Node.ID}}" }
     volumes: ["state:/state", "${marks}:/marks:ro"]
+    networks: [host]
     deploy: { mode: global, endpoint_mode: dnsrr }
   schema:
     image: tools:1
@@ -72,6 +76,7 @@ volumes:
   data:
     labels: { purpose: "orders of the shop's \\"$$customers\\" *" }
 networks:
+  host: { external: true }
   front: { external: true }
 configs:
   order: { file: order.sh }
