@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import type { Http2Server, ServerHttp2Stream } from 'node:http2'
+import type { ServerHttp2Stream } from 'node:http2'
 import { createConnection } from 'node:net'
 import { Readable } from 'node:stream'
 import { once } from 'node:events'
@@ -43,7 +43,6 @@ export interface SessionDeps {
 export class BuildSession implements Disposable {
   private constructor(
     readonly id: string,
-    private readonly server: Http2Server,
     private readonly close: () => void,
   ) {}
 
@@ -57,8 +56,8 @@ export class BuildSession implements Disposable {
       ...(folders.size > 0 ? [readBlob, writeBlob] : []),
     ])
     if (head.length > 0) socket.unshift(head)
-    const { createServer } = process.getBuiltinModule('node:http2')
-    const server = createServer()
+    // A server of `createServer` would drop a TLS connection, because that has not agreed on HTTP/2 by ALPN.
+    const server = process.getBuiltinModule('node:http2').performServerHandshake(socket)
     server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.on('error', () => undefined)
       const path = headers[':path'] ?? ''
@@ -72,15 +71,13 @@ export class BuildSession implements Disposable {
         receive(stream, folder && ((data) => folder.write(data as AsyncIterable<Buffer>)), contentData)
       } else end(stream, Status.unimplemented, `unknown method ${path}`)
     })
-    server.on('sessionError', () => undefined)
+    server.on('error', () => undefined)
     socket.on('error', () => undefined)
-    server.emit('connection', socket)
-    return new BuildSession(id, server, () => socket.destroy())
+    return new BuildSession(id, () => socket.destroy())
   }
 
   [Symbol.dispose](): void {
     this.close()
-    this.server.close()
   }
 }
 
