@@ -45,7 +45,9 @@ export async function extractFiles(source: Readable, folder: string, options: Ex
 }
 
 class EntryWriter {
-  private readonly folderTimes = new Map<string, number>()
+  private readonly folders = new Map<string, { mode: number; mtimeSeconds: number }>()
+  /** The paths of the unpacked files, by the spelling that macOS and Windows compare. */
+  private readonly spellings = new Map<string, string>()
   /**
    * Links from this archive, which no later entry may pass through. They are known by their inodes, because macOS and
    * Windows find a file under several spellings.
@@ -71,14 +73,16 @@ class EntryWriter {
         )
       if (!present) mkdirSync(path)
       this.applyOwner(path, header)
-      chmodSync(path, mode)
-      this.folderTimes.set(path, header.mtimeSeconds)
+      // Only root could fill a read-only directory.
+      chmodSync(path, mode | 0o700)
+      this.folders.set(path, { mode, mtimeSeconds: header.mtimeSeconds })
       return
     }
     if (present?.isDirectory())
       throw invalid(
         `cannot overwrite directory ${JSON.stringify(path)} with non-directory ${JSON.stringify(header.name)}`,
       )
+    this.claimSpelling(path)
     if (present) rmSync(path)
     switch (header.type) {
       case 'file':
@@ -103,6 +107,8 @@ class EntryWriter {
         break
       case 'character':
       case 'block':
+        if (process.getuid?.() !== 0)
+          throw invalid(`only root can create the device ${JSON.stringify(path)}: ask for a tar archive instead`)
         await execOk('mknod', [
           '-m',
           mode.toString(8),
@@ -116,9 +122,24 @@ class EntryWriter {
     lutimesSync(path, header.mtimeSeconds, header.mtimeSeconds)
   }
 
-  /** Times of directories, set at the end because unpacking files changes them. */
+  /** Sets the modes and times of directories. Inner ones come first, while they can still be reached. */
   finish(): void {
-    for (const [path, time] of this.folderTimes) utimesSync(path, time, time)
+    for (const [path, { mode, mtimeSeconds }] of [...this.folders].reverse()) {
+      utimesSync(path, mtimeSeconds, mtimeSeconds)
+      chmodSync(path, mode)
+    }
+  }
+
+  /** Throws `invalid` if the file would replace another of this archive, as `makefile` does `Makefile` on macOS. */
+  private claimSpelling(path: string): void {
+    const spelling = path.normalize().toLowerCase()
+    const other = this.spellings.get(spelling) ?? path
+    const inodeOf = (at: string): bigint | undefined => lstatSync(at, { bigint: true, throwIfNoEntry: false })?.ino
+    if (other !== path && inodeOf(other) === inodeOf(path))
+      throw invalid(
+        `this file system cannot store both ${JSON.stringify(other)} and ${JSON.stringify(path)}: ask for a tar archive instead`,
+      )
+    this.spellings.set(spelling, path)
   }
 
   private applyRename(name: string): string {

@@ -69,6 +69,14 @@ describe('archives of the command line', () => {
     await assert.rejects(extract([{ name: 'content', content: 'x' }]), /cannot overwrite directory/)
   })
 
+  it('lose no file where two spellings of a name are one file, as on macOS', async () => {
+    await extract(['Makefile', 'makefile', 'Makefile', 'doc/a'].map((name) => ({ name, content: name })))
+    assert.equal(readFileSync(to('makefile'), 'utf8'), 'makefile')
+    symlinkSync('doc', to('Doc'))
+    await assert.rejects(extract(['doc/b', 'Doc/b'].map((name) => ({ name, content: name }))), /cannot store both/)
+    assert.equal(readFileSync(to('doc/b'), 'utf8'), 'doc/b')
+  })
+
   it('are extracted only inside of the target directory', async () => {
     for (const name of ['../out', 'a/../../out'])
       await assert.rejects(extract([{ name, content: 'x' }]), /leads outside of the archive/)
