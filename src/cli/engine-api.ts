@@ -1,3 +1,4 @@
+import { invalid } from '#base/errors.js'
 import { Client } from '#client/client.js'
 import type { Endpoint } from '#client/config/contexts/endpoint.js'
 import { createSharedSshDialer } from '#client/config/contexts/shared-ssh.js'
@@ -5,6 +6,7 @@ import { EngineApi } from '#client/engine.js'
 
 /** The API that a command talks to. `node` is the value of `--node`. */
 export function createEngineApi({ host, tls, dial }: Endpoint, node: string | undefined): EngineApi {
+  if (/^[^/]+@/.test(host)) throw invalid(`the host "${host}" has no scheme: write ssh://${host}`)
   const apiVersion = process.env['DOCKER_API_VERSION']
   return new EngineApi(
     new Client({

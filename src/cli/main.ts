@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs'
 import { constants, homedir } from 'node:os'
+import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
+import { defaultHost } from '#client/host.js'
 import { systemClock } from '#sys/system-clock.js'
 import type { Context } from './context.js'
-import { endpointOf, type Endpoint, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
+import { endpointOf, hasSocket, type Endpoint, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 import { isWindows } from '#sys/portable-files.js'
 import { loadCommand } from './command-loaders.js'
 import { createEngineApi } from './engine-api.js'
@@ -71,10 +74,18 @@ const environment: NodeJS.ProcessEnv = Object.assign(Object.create(null) as Node
 // Windows has no HOME, and spells the other one `Path`, which only `process.env` itself forgives.
 if (isWindows()) Object.assign(environment, { HOME: homedir(), PATH: process.env['PATH'] })
 
+/** The usual error asks whether skepd runs, which misleads on a laptop that has only the client's package. */
+function explainMissingDaemon(endpoint: Endpoint): Endpoint {
+  if (endpoint.host !== defaultHost || hasSocket(defaultHost) || existsSync(new URL('skepd', import.meta.url)))
+    return endpoint
+  const message = `Cannot connect to the skep daemon at ${defaultHost}. This is only the client: choose a swarm with "skep context use NAME" or "-H ssh://USER@HOST", or create one with "skep swarm init ssh://USER@HOST".`
+  return { ...endpoint, dial: () => Promise.reject(unavailable(message)) }
+}
+
 function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
   let endpoint: Endpoint | undefined
   let api: EngineApi | undefined
-  const getEndpoint = (): Endpoint => (endpoint ??= endpointOf(flags, process.env))
+  const getEndpoint = (): Endpoint => (endpoint ??= explainMissingDaemon(endpointOf(flags, process.env)))
   return {
     // Looked up on first use, because help, completion and contexts need no daemon.
     get api() {
@@ -107,6 +118,9 @@ function main(): void {
     stream.on('error', ({ code }: NodeJS.ErrnoException) =>
       code === 'EPIPE' ? signals.closeOutput() : process.exit(1),
     )
+  // npm installs the client's package for any version. TLS, for one, needs this function.
+  if (typeof process.getBuiltinModule !== 'function')
+    process.stderr.write(`WARNING: Node.js ${process.versions.node} is too old for skep: install a current release\n`)
   const program: Program = {
     sections: async () => (await import('./tree.js')).sections,
     command: loadCommand,

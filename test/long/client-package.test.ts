@@ -10,6 +10,8 @@ import { eventually } from '../support/eventually.js'
 
 /** The path of a node.exe, with which Wine then runs the command line. */
 const windowsNode = process.env['WINDOWS_NODE']
+/** Runs a program as an ordinary user who owns the test's files. */
+const withoutRoot = ['unshare', '--map-user=1000', '--map-group=1000']
 
 describe(`the client's package, installed with npm${windowsNode ? ' and run by Wine' : ''}`, function () {
   this.timeout(300_000)
@@ -27,7 +29,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
   function command(...args: string[]): string[] {
     const program = windowsNode
       ? ['wine', windowsNode, '--', typed('npm/lib/node_modules/skep-client/skep')]
-      : [at('npm/bin/skep')]
+      : [...withoutRoot, at('npm/bin/skep')]
     write('output', '')
     return ['-c', 'cd "$0" && BROWSER=none exec "$@" <../input >../output 2>&1', at('shop'), ...program, ...args]
   }
@@ -73,6 +75,18 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
     assert.doesNotMatch(readFileSync(at('npm/bin/skep'), 'latin1'), /require\("(koffi|lmdb|node-unix-socket)"\)/)
   })
 
+  it('says what to do without a swarm, with a host that lacks ssh://, and with an old Node.js', async () => {
+    // The empty /run hides the machine's own daemon.
+    const script = 'mount -t tmpfs none /run && exec "$@"'
+    const run = async (...args: string[]): Promise<string> =>
+      (await lab.outside.run('unshare', ['--mount', 'sh', '-c', script, 'sh', process.execPath, ...args])).stderr
+    const program = at('npm/bin/skep')
+    assert.match(await run(program, 'swarm', 'init'), /^Cannot connect.*only the client.*swarm init ssh:/)
+    assert.match(await run(program, '-H', 'root@host1.test', 'ps'), /write ssh:\/\/root@host1.test/)
+    write('old.cjs', 'delete process.getBuiltinModule')
+    assert.match(await run('--require', at('old.cjs'), program, 'context', 'show'), /too old for skep/)
+  })
+
   it('joins as a user, and builds and deploys a stack', async () => {
     const host = lab.host(1)
     await host.skep('swarm', 'update', '--api-port', '2400')
@@ -96,6 +110,25 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
     write('passphrase', 'a long enough passphrase\r\n')
     await skep('swarm', 'backup', '--passphrase-file', typed('passphrase'), typed('backup'))
     assert.ok(statSync(at('backup')).size > 1000)
+  })
+
+  it('gives a build its secret, and takes its files, over TLS', async () => {
+    write('shop/token', 'hidden')
+    write(
+      'shop/export',
+      'FROM web:1 AS a\nRUN --mount=type=secret,id=token cp /run/secrets/token /seen\nFROM scratch\nCOPY --from=a /seen /\n',
+    )
+    await skep('build', '-f', 'export', '--secret', 'id=token,src=token', '-o', 'built', '.')
+    assert.equal(readFileSync(at('shop/built/seen'), 'utf8'), 'hidden')
+  })
+
+  it('copies a read-only directory without root, and explains that a device needs root', async () => {
+    const id = await skep('ps', '-q')
+    await skep('exec', id, 'sh', '-c', 'mkdir -p /ro/in; echo x >/ro/in/file; chmod -R 555 /ro; mknod /null c 1 3')
+    await skep('cp', `${id}:/ro`, typed('ro'))
+    assert.equal(readFileSync(at('ro/in/file'), 'utf8'), 'x\n')
+    if (!windowsNode) assert.equal(statSync(at('ro/in')).mode & 0o777, 0o555)
+    await assert.rejects(skep('cp', `${id}:/null`, typed('null')), /only root can create the device/)
   })
 
   it('serves the dashboard', async () => {

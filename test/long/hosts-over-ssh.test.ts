@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { currentRelease } from '#model/release.js'
 import { converged, printLogs } from '../e2e/support.js'
@@ -77,6 +77,14 @@ describe('bare hosts, managed over ssh', function () {
     assert.equal(await laptop(0, '--context=host1', 'node', 'ls', '-q'), id)
     const stranger = `--config=${join(lab.folder, 'stranger')}`
     assert.match(await laptop(1, stranger, 'swarm', 'init', 'ssh://root@host1'), /host1: it manages another swarm/)
+  })
+
+  it("reaches the host's daemon although a shared home directory gives it the same context", async () => {
+    const shared = ssh.path(lab.host(1), 'root/.skep')
+    cpSync(join(lab.outside.folder, 'skep-config'), shared, { recursive: true })
+    ssh.write(lab.host(1), { 'usr/local/bin/ssh': '#!/bin/sh\necho "a second login" >&2\nexit 1' })
+    assert.equal(await laptop(0, 'info', '--format={{.Name}}'), 'h1\n')
+    rmSync(shared, { recursive: true })
   })
 
   it('ends its login and removes the socket also when it is killed', async () => {

@@ -78,6 +78,8 @@ export function completion(commands: () => readonly (Verb | Noun)[]): Verb {
   return verb({
     name: 'completion',
     summary: 'Generate the completion script for a shell',
+    details:
+      'Add `eval "$(skep completion bash)"` to ~/.bashrc, the same with zsh to ~/.zshrc, or `skep completion fish | source` to config.fish.',
     usage: 'bash|zsh|fish',
     minArgs: 1,
     flags: {},

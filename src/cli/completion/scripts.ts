@@ -69,7 +69,13 @@ ${cases.join('\n')}
     _files
   fi
 }
-if [[ \${funcstack[1]} == _skep ]]; then _skep "$@"; else compdef _skep skep; fi
+if [[ \${funcstack[1]} == _skep ]]; then
+  _skep "$@"
+else
+  # A zsh without a configuration, as on a new Mac, has not loaded its completion system.
+  type compdef >/dev/null 2>&1 || { autoload -Uz compinit && compinit; }
+  compdef _skep skep
+fi
 `
 }
 

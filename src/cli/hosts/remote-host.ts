@@ -82,7 +82,6 @@ function explainFailure(url: string, message: string, output: string): string {
   if (said.includes('Permission denied (')) return `it refuses the login: make "ssh ${url}" work, or name another user`
   const sudo = refusedSudo.exec(said)
   if (sudo) return `the user cannot become root (${sudo[0]}): log in as root, or allow sudo without a password`
-  if (said.startsWith('cannot run ssh')) return `${said}: install OpenSSH's client`
   if (/^Unmatched '/m.test(said)) return 'its login shell is csh or tcsh: name a user with another shell'
   if (!/^ssh ended with exit code \d+$/.test(said)) return said
   // Cloud images print the right user's name in place of root's command, and `LogLevel QUIET` hides ssh's reasons.

@@ -39,6 +39,16 @@ describe('shell completion', () => {
       assert.equal(await completions(bash, ...words, ''), '')
   })
 
+  it("loads zsh's completion system if nothing has", async () => {
+    // bash understands the lines after the function too.
+    const ending = (await script('zsh')).split('\n}\n').at(-1)
+    const { stdout } = await exec('bash', [
+      '-c',
+      `autoload() { :; }; compinit() { compdef() { echo "$*"; }; }\n${ending}`,
+    ])
+    assert.equal(stdout, '_skep skep\n')
+  })
+
   it('offers the same names in zsh and fish', async () => {
     assert.match(
       await script('zsh'),

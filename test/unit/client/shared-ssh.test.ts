@@ -87,6 +87,17 @@ describe('a shared SSH login', () => {
     assert.equal(await isRefused({ FAILURE: 'skep: not found', CODE: '127' }), undefined)
   })
 
+  it('says what to install if ssh is missing here, or skep there', async () => {
+    await assert.rejects(
+      clientWith({ PATH: join(directory, 'none') }).send('GET', '/_ping'),
+      /install OpenSSH's client/,
+    )
+    await assert.rejects(
+      clientWith({ FAILURE: 'sh: 1: skep: not found', CODE: '127' }).send('GET', '/_ping'),
+      /install skep there/,
+    )
+  })
+
   it('is not tried again once the host has refused it', async () => {
     const error = await callThreeTimes(clientWith({ FAILURE: 'me@host1.test: Permission denied (publickey).' }))
     assert.equal(linesOf('logins').length, 1)

@@ -1,8 +1,11 @@
 import { once } from 'node:events'
 import { flag } from '#base/flags.js'
+import type { EngineApi } from '#client/engine.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { noun, verb } from '../../command.js'
-import { contextNameOf } from '#client/config/contexts/endpoint.js'
+import { contextNameOf, environmentHost, hasSocket, localHost } from '#client/config/contexts/endpoint.js'
+import type { Context } from '../../context.js'
+import { createEngineApi } from '../../engine-api.js'
 import { errorText } from '../../errors.js'
 import { inspectFormatHelp, printOne } from '../../formatter.js'
 import { version } from '../../version.js'
@@ -38,6 +41,18 @@ const info = verb({
   },
 })
 
+/**
+ * A client that logs in means this host's daemon. With a shared home directory, the current context here is the client's
+ * own, and following it would log in again without end.
+ */
+function chooseDaemon(context: Context): EngineApi {
+  const { globals, environment } = context
+  const isNamed = globals.context || globals.host[0] || environment['SKEP_CONTEXT'] || environmentHost(environment)
+  if (isNamed || !environment['SSH_CONNECTION'] || !context.host.startsWith('ssh://')) return context.api
+  const host = localHost(environment)
+  return hasSocket(host) ? createEngineApi({ host, tls: undefined }, globals.node) : context.api
+}
+
 /** The other end of `ssh://` hosts: clients start it on the daemon's host. */
 const dialStdio = verb({
   name: 'dial-stdio',
@@ -45,9 +60,9 @@ const dialStdio = verb({
   hidden: true,
   flags: { as: flag.string('Give the client only the rights of this user') },
   async run({ context, flags }) {
-    const { api, environment } = context
+    const api = chooseDaemon(context)
     // The variable begins with the address of the client. See ssh(1).
-    const from = environment['SSH_CONNECTION']?.split(' ')[0]
+    const from = context.environment['SSH_CONNECTION']?.split(' ')[0]
     const connection = await (flags.as === undefined ? api.system.connection() : api.users.connectAs(flags.as, from))
     const ended = once(connection, 'end')
     context.stdin.pipe(connection)

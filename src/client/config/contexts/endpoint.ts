@@ -65,14 +65,17 @@ export function contextNameOf(flags: GlobalFlagValues, environment: NodeJS.Proce
   return contextName(flags, environment, new ContextStore(configFolder(flags, environment)))
 }
 
-function environmentHost(environment: NodeJS.ProcessEnv): string | undefined {
+export function environmentHost(environment: NodeJS.ProcessEnv): string | undefined {
   return environment['SKEP_HOST'] || environment['DOCKER_HOST'] || undefined
 }
+
+/** Whether the socket of a `unix://` address exists. */
+export const hasSocket = (host: string): boolean => existsSync(host.slice('unix://'.length))
 
 /** The host's daemon, or the daemon of an ordinary user on a host without one. */
 export function localHost(environment: NodeJS.ProcessEnv, usual = defaultHost): string {
   const own = join(environment['XDG_RUNTIME_DIR'] || '/nonexistent', userSocketName)
-  return !existsSync(usual.slice('unix://'.length)) && existsSync(own) ? `unix://${own}` : usual
+  return !hasSocket(usual) && existsSync(own) ? `unix://${own}` : usual
 }
 
 /** The daemon to use. Throws `notFound` for an unknown context, and `invalid` for unreadable certificates. */
