@@ -2,10 +2,10 @@
  * Stops and starts services in Docker's swarm. A constraint that no node meets stops them in any mode, outlasts reboots
  * and `docker service scale`, and leaves their containers with the logs.
  */
-import { messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import { stackLabel } from '#model/stack.js'
 import { defined } from '../compose/defined.js'
+import { retryUpdate } from '../retry-update.js'
 import type { Swarms } from './hosts.js'
 import {
   hasEnded,
@@ -34,7 +34,6 @@ const undoLabel = 'skep.migration.undo'
 const allAtOnce = { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' } as const
 /** On a node of Docker that is paused for a moment. */
 const pausedLabel = 'skep.migration.paused'
-const attemptsMax = 5
 
 interface Undo {
   added: string[]
@@ -101,18 +100,13 @@ function restrict(spec: Spec, added: string[], replicas?: number): Spec {
 
 /** `change` gets the original spec. */
 async function update({ docker }: Swarms, { ID: id }: Service, change: (spec: Spec) => Spec): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
+  // Docker itself writes the status of an update into the service.
+  await retryUpdate(async () => {
     const service = (await docker.services.inspect(id)) as Service
     const { Spec: present, Version: version } = service
     const next = change(originalSpec(withChosenPorts(service)))
-    try {
-      if (!deepEqual(next, present)) await docker.services.update(id, version?.Index ?? 0, next)
-      return
-    } catch (thrown) {
-      // Docker itself writes the status of an update into the service.
-      if (attempt === attemptsMax || !messageOf(thrown).includes('out of sequence')) throw thrown
-    }
-  }
+    if (!deepEqual(next, present)) await docker.services.update(id, version?.Index ?? 0, next)
+  })
 }
 
 /** Waits for every request, so that none arrives after what the caller does about an error. */

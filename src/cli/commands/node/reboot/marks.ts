@@ -1,12 +1,12 @@
-import { messageOf, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
 import { formatRebootMark, rebootGraceMs, rebootLabel, rebootMarkOf, type RebootMark } from '#model/reboot.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
+import { retryUpdate } from '../../../retry-update.js'
 
 /** After this time there may be a newer kernel again, so the hosts that an interrupted run has rebooted do not count. */
 const resumeWithinMs = 24 * 3600_000
-const changeAttemptsMax = 5
 
 export const markOf = (node: Node): RebootMark | undefined => rebootMarkOf(node.Spec?.Labels)
 export const hasTurn = (node: Node): boolean =>
@@ -33,15 +33,7 @@ export function findInterruptedRun(nodes: readonly Node[], nowMs: number): numbe
 
 /** Edits the spec of a node, which another run of the command may edit at the same moment. */
 export async function changeNode(api: EngineApi, id: string, edit: (spec: NodeSpec) => void): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      await api.nodes.change(id, edit)
-      return
-    } catch (thrown) {
-      // The Engine API has no status code for this error.
-      if (!messageOf(thrown).includes('out of sequence') || attempt === changeAttemptsMax) throw thrown
-    }
-  }
+  await retryUpdate(() => api.nodes.change(id, edit))
 }
 
 function setMark(spec: NodeSpec, mark: RebootMark): void {
