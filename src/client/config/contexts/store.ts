@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { invalid, notFound } from '#base/errors.js'
+import { errnoOf, invalid, notFound } from '#base/errors.js'
 import { namesIn, readIfPresent } from '#sys/files.js'
 import { tlsParts, type TlsMaterial, type TlsPart } from './tls-material.js'
 
@@ -51,7 +51,7 @@ export class ContextStore {
 
   save(context: StoredContext): void {
     checkName(context.name)
-    mkdirSync(join(this.folder, 'contexts'), { recursive: true, mode: 0o700 })
+    this.checkWritable()
     const kept = { ...context, ...(context.tls && { tls: this.withOwnFiles(context.name, context.tls) }) }
     // Other commands may read the file meanwhile.
     const draft = `${this.file(context.name)}.${process.pid}`
@@ -59,10 +59,9 @@ export class ContextStore {
     renameSync(draft, this.file(context.name))
   }
 
-  /** Throws the system's error if no context can be saved. */
+  /** Throws `invalid` if no context can be saved. */
   checkWritable(): void {
-    mkdirSync(join(this.folder, 'contexts'), { recursive: true, mode: 0o700 })
-    accessSync(join(this.folder, 'contexts'), constants.W_OK)
+    ensureWritable(join(this.folder, 'contexts'))
   }
 
   remove(name: string): void {
@@ -74,6 +73,7 @@ export class ContextStore {
   /** Stores certificates and a key until the context is removed. Returns their paths. */
   keepTls(name: string, tls: TlsMaterial): NonNullable<StoredContext['tls']> {
     checkName(name)
+    this.checkWritable()
     const folder = this.tlsFolder(name)
     rmSync(folder, { recursive: true, force: true })
     const paths: NonNullable<StoredContext['tls']> = {}
@@ -98,8 +98,8 @@ export class ContextStore {
   }
 
   use(name: string): void {
-    mkdirSync(this.folder, { recursive: true, mode: 0o700 })
     const path = join(this.folder, 'config.json')
+    ensureWritable(this.folder, existsSync(path) ? path : this.folder)
     const config = JSON.parse(readIfPresent(path) ?? '{}') as Record<string, unknown>
     if (name === defaultContextName) delete config['currentContext']
     else config['currentContext'] = name
@@ -143,6 +143,19 @@ export function checkName(name: string): void {
   if (!/^[a-zA-Z0-9][a-zA-Z0-9_.+-]+$/.test(name)) {
     throw invalid(
       `context name "${name}" is invalid, names are validated against regexp "^[a-zA-Z0-9][a-zA-Z0-9_.+-]+$"`,
+    )
+  }
+}
+
+/** Creates the directory, and checks it or a file in it. An earlier `sudo skep` may have left them to root. */
+function ensureWritable(folder: string, path = folder): void {
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
+    accessSync(path, constants.W_OK)
+  } catch (cause) {
+    throw invalid(
+      `cannot write to ${path} (${errnoOf(cause)}): make it yours, or name another directory in SKEP_CONFIG`,
+      cause,
     )
   }
 }
