@@ -16,6 +16,7 @@ import type { AuthConfig } from '#model/engine-api/image.js'
 import {
   CredentialStore,
   hubKey,
+  encodeAuth,
   registryAuthOf,
   registryConfig,
   registryOf,
@@ -83,6 +84,10 @@ describe('registry credentials', () => {
       serveraddress: 'reg.test',
     })
     assert.equal(await registryAuthOf({ environment }, 'busybox'), undefined)
+  })
+
+  it("are sent in URL-safe base64 with padding, which Docker's engine requires", () => {
+    assert.equal(encodeAuth({ password: '???>>>x' }), 'eyJwYXNzd29yZCI6Ij8_Pz4-PngifQ==')
   })
 
   it('are written for their owner only, and keep other settings and links', async () => {

@@ -108,9 +108,9 @@ export async function registryAuthOf(
   return Object.keys(auth).length === 0 ? undefined : encodeAuth(auth)
 }
 
-/** Credentials as JSON in URL-safe base64, as the API expects them. */
+/** Credentials as JSON in URL-safe base64, as the API expects them. Docker ignores them without the padding. */
 export function encodeAuth(auth: AuthConfig | Record<string, AuthConfig>): string {
-  return Buffer.from(JSON.stringify(auth)).toString('base64url')
+  return Buffer.from(JSON.stringify(auth)).toString('base64').replaceAll('+', '-').replaceAll('/', '_')
 }
 
 function entryFor(auths: Readonly<Record<string, StoredAuth>>, registry: string): StoredAuth | undefined {
