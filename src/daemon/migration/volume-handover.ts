@@ -1,5 +1,6 @@
 import { mkdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { delay } from '#base/clock.js'
 import { conflict, invalid, messageOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { exchangePaths, syncFileSystem } from '#engine/kernel/files.js'
@@ -9,6 +10,7 @@ import { findLastChange } from '#engine/volume/last-change.js'
 import { checkRoom } from '#engine/volume/room.js'
 import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { isEmptyFolder, measureTree, type TreeSize } from '#engine/volume/tree-size.js'
+import { isCapture } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import type { Volume } from '#model/engine-api/volume.js'
@@ -25,6 +27,7 @@ export interface HandoverDeps extends CaptureDeps {
 
 /** Has unfinished copies: beside skep's volumes, or beside the data of one of Docker's. */
 export const stagingFolder = '.skep-migration'
+const capturePollMs = 100
 
 /**
  * Copies volumes between the two engines of this host, for one session. No volume is written in place: a complete copy
@@ -91,6 +94,7 @@ export class VolumeHandover implements AsyncDisposable {
     if (side === 'docker') return this.setAsideInDocker(name)
     const { volumes } = this.deps.parts
     if (!volumes.isPlainFolder(name)) return []
+    while (volumes.holdersOf(name).some(isCapture)) await delay(this.deps.clock, capturePollMs, this.signal)
     this.checkUnusedInSkep(name)
     const kept = asideName(name, this.deps.ids.objectId())
     await volumes.setAside(name, kept)
@@ -192,7 +196,8 @@ export class VolumeHandover implements AsyncDisposable {
     const { volumes } = this.deps.parts
     const lock = volumes.lockOf(name)
     if (lock) throw conflict(`volume ${name} ${lock.reason}`)
-    const [holder] = volumes.holdersOf(name)
+    // A backup or a standby copy only reads the volume.
+    const holder = volumes.holdersOf(name).find((one) => !isCapture(one))
     if (holder !== undefined) throw conflict(`${holder} uses the volume ${name} in skep: stop it, or wait for its end`)
   }
 }
