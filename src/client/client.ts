@@ -115,7 +115,7 @@ export class Client {
   }
 }
 
-function isBrokenConnection(thrown: unknown): boolean {
+export function isBrokenConnection(thrown: unknown): boolean {
   const code = errnoOf(thrown instanceof StatusError ? thrown.cause : thrown)
   return ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'EHOSTUNREACH'].includes(code ?? '')
 }

@@ -119,6 +119,19 @@ export function stopInDocker(swarms: Swarms, services: readonly Service[]): Prom
   return forAll(services, (service) => update(swarms, service, (spec) => restrict(spec, [nowhere])))
 }
 
+/**
+ * Writes the spec of each stopped service again, so that it is the previous one too. Otherwise `docker service rollback`,
+ * which scripts run after a failed deployment, would start the service.
+ */
+export function preventRollback({ docker }: Swarms, services: readonly Service[]): Promise<void> {
+  return forAll(services, ({ ID: id }) =>
+    retryUpdate(async () => {
+      const service = (await docker.services.inspect(id)) as Service
+      if (isStopped(service)) await docker.services.update(id, service.Version?.Index ?? 0, service.Spec)
+    }),
+  )
+}
+
 /** Scales up the services that have served in skep, and that somebody has scaled to zero in Docker. They stay stopped. */
 export function restoreReplicas(swarms: Swarms, services: readonly Service[], places: readonly Place[]): Promise<void> {
   return forAll(services, async (service) => {

@@ -14,6 +14,7 @@ import {
   type MigrationStep,
 } from '#model/migration.js'
 import type { Context } from '../context.js'
+import { DockerManagers } from './docker-managers.js'
 
 export const usualSocket = '/var/run/docker.sock'
 const answerTimeoutMs = 20_000
@@ -93,9 +94,12 @@ export class Sessions implements Disposable {
       ),
     )
     const engines = asked.filter((one) => one !== undefined)
-    const manager = engines.find(({ dockerInfo }) => dockerInfo.Swarm?.ControlAvailable)
+    const managers = engines.filter(({ dockerInfo }) => dockerInfo.Swarm?.ControlAvailable)
+    const [manager] = managers
     if (!manager) throw refusedChanges(["no node of skep is a working manager of Docker's swarm", ...reasons.sort()])
-    const dockerNodes = await manager.docker.nodes.list()
+    const dials = managers.map((one) => () => one.skep.migration.connectDocker(this.id))
+    const docker = new EngineApi(new DockerManagers(context, manager.socket, dials))
+    const dockerNodes = await docker.nodes.list()
     const hosts: Host[] = []
     const faults: string[] = []
     for (const dockerNode of dockerNodes) {
@@ -114,7 +118,7 @@ export class Sessions implements Disposable {
         faults.push(`${name} is in another Docker swarm than ${manager.name}: move one swarm at a time`)
     if (hosts.length < dockerNodes.length) faults.push(...reasons.sort())
     hosts.sort((a, b) => a.name.localeCompare(b.name))
-    return { context, skep: context.api, docker: manager.docker, members, hosts, faults }
+    return { context, skep: context.api, docker, members, hosts, faults }
   }
 
   [Symbol.dispose](): void {

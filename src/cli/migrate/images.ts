@@ -1,9 +1,11 @@
 import { conflict, internal, kindOf, messageOf } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
 import type { EngineApi } from '#client/engine.js'
 import { splitReference } from '#model/image-reference.js'
 import { serviceNameLabel } from '#model/migration.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
+import type { ImageInspect } from '#model/engine-api/image.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import { placesOf, type Place, type Service } from './services.js'
 
@@ -46,6 +48,44 @@ export async function findImages(
       if (id !== undefined) images.push({ name, id, host })
     }
   return images
+}
+
+/** Why skep would not run the images that Docker runs. An image with a digest is the same everywhere. */
+export async function findImageFaults(images: readonly ImageCopy[]): Promise<string[]> {
+  const faults: string[] = []
+  for (const [name, copies] of groupBy(images, (image) => image.name)) {
+    if (name.includes('@')) continue
+    const contents = new Set<string>()
+    for (const { id, host } of copies) {
+      const image = await findImage(host.docker, id)
+      // With containerd's image store, a build deletes the earlier image of its tag even while containers run it.
+      if (image) contents.add(describeContent(image))
+      else
+        faults.push(
+          `${host.name}: tasks run an earlier ${name}, which Docker no longer has: give them the present one with "docker service update --force"`,
+        )
+      if (/^(sha256:|[0-9a-f]{64}$)/.test(name) && hasContainerdStore(host))
+        faults.push(`the image ${name} has another id in skep: tag it in Docker, and give its services that tag`)
+    }
+    if (contents.size > 1 && new Set(copies.map(({ id }) => id)).size > 1)
+      faults.push(
+        `Docker has several images named ${name} in use on ${copies.map(({ host }) => host.name).join(', ')}, and skep runs one for a name: give the services a digest, or a tag for each`,
+      )
+  }
+  return faults
+}
+
+/** There an id is the digest of a manifest. In Docker's older store and in skep, it is the digest of the configuration. */
+function hasContainerdStore({ dockerInfo }: Host): boolean {
+  return dockerInfo.DriverStatus?.flat().includes('io.containerd.snapshotter.v1') ?? false
+}
+
+/** Unlike the id, this depends neither on the store, nor on whether the image was pulled or loaded. */
+function describeContent({ Created, RootFS, Config }: ImageInspect): string {
+  const { Entrypoint, Cmd, Env, User, WorkingDir, Volumes, Healthcheck, StopSignal } = Config ?? {}
+  // Releases of Docker differ in whether they leave out an empty field.
+  const settings = [Entrypoint, Cmd, Env, User, WorkingDir, Volumes, Healthcheck, StopSignal].map((one) => one || null)
+  return JSON.stringify([Date.parse(Created ?? ''), RootFS?.Layers, settings])
 }
 
 export async function copyImages({ context, hosts, skep }: Swarms, images: readonly ImageCopy[]): Promise<void> {
@@ -103,9 +143,11 @@ async function pull(context: Swarms['context'], { images }: EngineApi, name: str
   await finishProgress(await images.pull(name, auth === undefined ? {} : { auth }))
 }
 
-async function findId({ images }: EngineApi, name: string): Promise<string | undefined> {
+const findId = async (api: EngineApi, name: string): Promise<string | undefined> => (await findImage(api, name))?.Id
+
+export async function findImage({ images }: EngineApi, name: string): Promise<ImageInspect | undefined> {
   try {
-    return (await images.inspect(name)).Id
+    return await images.inspect(name)
   } catch (thrown) {
     if (kindOf(thrown) !== 'notFound') throw thrown
     return undefined

@@ -1,5 +1,6 @@
 import { humanSize } from '#base/byte-size.js'
 import type { Swarms } from './hosts.js'
+import { findImage } from './images.js'
 import type { Plan } from './plan.js'
 import { hasEnded, placesOf, type Service } from './services.js'
 import { isPlain } from './volumes.js'
@@ -57,7 +58,7 @@ async function describePause({ hosts }: Swarms, { services, entry, images, volum
   for (const { Spec } of services.filter((service) => !hasEnded(service, entry.Places))) {
     const { Image: name, Healthcheck: own, StopGracePeriod: grace } = Spec.TaskTemplate?.ContainerSpec ?? {}
     const image = images.find((one) => one.name === name)
-    const check = { ...(await image?.host.docker.images.inspect(image.id))?.Config?.Healthcheck, ...own }
+    const check = { ...(image && (await findImage(image.host.docker, image.id)))?.Config?.Healthcheck, ...own }
     if ((check.Test?.[0] ?? 'NONE') !== 'NONE') healthNs = Math.max(healthNs, check.Interval || usualHealthIntervalNs)
     graceNs = Math.max(graceNs, grace ?? usualGraceNs)
   }

@@ -1,11 +1,10 @@
 import { messageOf } from '#base/errors.js'
-import { groupBy } from '#base/group.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { serviceNameLabel } from '#model/migration.js'
 import { isStopped, originalSpec } from './docker-services.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
-import { findImages, type ImageCopy } from './images.js'
+import { findImageFaults, findImages, type ImageCopy } from './images.js'
 import type { Entry } from './journal.js'
 import { checkObjects, findRefusals, objectRequest } from './objects.js'
 import { findObjects, translateSpec, type Objects } from './requests.js'
@@ -100,11 +99,12 @@ export async function planMove(
   if (hasSwitched) plan.faults.push(...findRestarted(present, begun))
   else {
     for (const service of services) checkService(service, placesOf(places, service), docker.tasks, plan)
-    if (plan.isServing) plan.notes.push(...services.flatMap((service) => findUnhealthy(service, docker.tasks)))
+    if (!begun && plan.isServing)
+      plan.faults.push(...services.flatMap((service) => findUnhealthy(service, docker.tasks)))
     if (!begun)
       plan.faults.push(...findUnrecorded(present), ...present.flatMap((one) => findUnfinishedUpdate(one, docker.tasks)))
     for (const service of plan.translated) checkPlacement(service, placesOf(places, service), swarms.hosts, plan)
-    checkImages(plan)
+    plan.faults.push(...(await findImageFaults(plan.images)))
     checkObjects(swarms, plan.objects, skep, plan)
     await checkWithManagers(swarms, surveys, plan)
   }
@@ -121,14 +121,6 @@ async function checkWithManagers(swarms: Swarms, { skep }: Surveys, plan: Plan):
     `${plan.names.join(', ')}: ${messageOf(thrown)}`,
   ])
   plan.faults.push(...refusals)
-}
-
-function checkImages({ images, faults }: Plan): void {
-  for (const [name, copies] of groupBy(images, (image) => image.name))
-    if (!name.includes('@') && new Set(copies.map(({ id }) => id)).size > 1)
-      faults.push(
-        `Docker has several images named ${name} in use on ${copies.map(({ host }) => host.name).join(', ')}, and skep runs one for a name: give the services a digest, or a tag for each`,
-      )
 }
 
 async function checkVolumes(

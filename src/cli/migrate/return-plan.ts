@@ -1,3 +1,4 @@
+import { protections } from '#model/data/protection.js'
 import type { Side } from '#model/migration.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
@@ -8,6 +9,7 @@ import {
   findPlaces,
   isGlobal,
   mayRun,
+  mountsOf,
   needsItsHosts,
   placesOf,
   unitOf,
@@ -16,7 +18,15 @@ import {
   type Service,
 } from './services.js'
 import { listOwn, listShareable, surveyBoth, type Survey, type Surveys } from './survey.js'
-import { checkSources, findAnonymous, findVolumes, isPlain, listCopied, type Remarks } from './volumes.js'
+import {
+  checkSources,
+  findAnonymous,
+  findVolumes,
+  isPlain,
+  listCopied,
+  type HostVolume,
+  type Remarks,
+} from './volumes.js'
 
 /** How a group returns to Docker. */
 export interface ReturnPlan extends Remarks {
@@ -57,6 +67,7 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   entry.Services = all.map(({ Spec }) => Spec.Name)
   const volumes = findVolumes(swarms.members, skep, [...services, ...inDocker], places)
   entry.Volumes = listCopied(volumes)
+  plan.notes.push(...findLostProtection(services, volumes))
   if (entry.KeepsDockersData) return { ...plan, faults: [...plan.faults, ...findPruned(swarms.hosts, docker, stored)] }
   entry.Places = places
   for (const { name, host } of volumes.filter(({ isCurrent }) => !isCurrent))
@@ -83,6 +94,20 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
     if (options.data === undefined) await checkTargets(host, docker, plan)
   })
   return plan
+}
+
+/** Names the volumes whose backups and standby copies end with the return. */
+function findLostProtection(services: readonly Service[], volumes: readonly HostVolume[]): string[] {
+  const labelled = [
+    ...services.flatMap(mountsOf).map(({ Source, VolumeOptions }) => ({ Name: Source, Labels: VolumeOptions?.Labels })),
+    ...volumes.map(({ volume }) => volume),
+  ]
+  const notes = labelled.flatMap(({ Name, Labels }) =>
+    protections
+      .filter(({ isAskedBy }) => isAskedBy(Labels ?? {}))
+      .map(({ name }) => `the volume ${Name} gets no ${name} in Docker`),
+  )
+  return [...new Set(notes)]
 }
 
 /** The moved volumes that Docker has lost since. It would create empty ones in their place. */

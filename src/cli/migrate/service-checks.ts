@@ -67,11 +67,12 @@ export function checkService(
     notes.push(`${name} ties its stack files to the id of Docker's swarm: save them before the move`)
 }
 
+/** Such a service would fail in skep too, and its stack would pause twice for nothing. */
 export function findUnhealthy(service: Service, tasks: readonly SwarmTask[]): string[] {
   const shortfall = findShortfall(service, tasks)
   if (shortfall === undefined) return []
   return [
-    `in Docker, ${shortfall}. If it stays so in skep, the stack returns: mend it, scale it down or remove it first`,
+    `in Docker, ${shortfall}. Mend it, scale it down or remove it. If it is only starting, wait and repeat the command`,
   ]
 }
 

@@ -2,6 +2,7 @@ import { conflict, messageOf } from '#base/errors.js'
 import {
   listStarted,
   originalSpec,
+  preventRollback,
   releaseInDocker,
   restoreReplicas,
   startInDocker,
@@ -15,7 +16,7 @@ import type { ReturnPlan } from './return-plan.js'
 import type { Service } from './services.js'
 import { listOwn } from './survey.js'
 import { copyVolumes, setAside } from './volumes.js'
-import { findRunning, stopTimeoutMs, waitWithProgress } from './wait.js'
+import { findRunning, findStoppingInDocker, stopTimeoutMs, waitWithProgress } from './wait.js'
 
 /** Takes a group from its present phase to `in-docker`. Returns false if a service is as unhealthy there as it was before. */
 export async function moveToDocker(
@@ -33,6 +34,8 @@ export async function moveToDocker(
   stdout.write(`Starting ${title} in Docker\n`)
   await restoreReplicas(swarms, await listOwn(swarms, 'docker', entry), entry.Places)
   const services = await listOwn(swarms, 'docker', entry)
+  // Docker would start a new task beside one that an interrupted move has told to stop, on the same volume.
+  if (hasData) await waitWithProgress(swarms, stopTimeoutMs(services), () => findStoppingInDocker(swarms, services))
   await startInDocker(swarms, services, entry.Places)
   stdout.write('Waiting until the services are healthy\n')
   const originals = services.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
@@ -62,6 +65,7 @@ export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, servic
   await stopInDocker(swarms, started)
   const ids = services.map(({ ID }) => ID)
   await waitWithProgress(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'docker', ids, entry.Services))
+  await preventRollback(swarms, services)
 }
 
 /** Returns when the pause began, if that was in this command. */

@@ -20,7 +20,7 @@ export function waitWithProgress(
 /** Asks the managers for tasks that may yet start, and then each host, which knows best what it runs. */
 export async function findRunning(swarms: Swarms, side: Side, ids: string[], names: string[]): Promise<string[]> {
   const tasks = (await swarms[side].tasks.list()).filter((task) => ids.includes(task.ServiceID ?? '') && mayRun(task))
-  if (tasks.length > 0) return tasks.map(({ ID }) => `the task ${ID} has not stopped: see "${side} inspect ${ID}"`)
+  if (tasks.length > 0) return tasks.map(({ ID }) => describeRunning(side, ID))
   const found = await onEach(side === 'docker' ? swarms.hosts : swarms.members, async (host) => {
     // skep gives a volume free when it removes the container.
     const containers = await host[side].containers.list({ all: side === 'skep' })
@@ -29,6 +29,19 @@ export async function findRunning(swarms: Swarms, side: Side, ids: string[], nam
   })
   return found.flat()
 }
+
+/** Leaves out nodes that are down, because they never report the end of a task. */
+export async function findStoppingInDocker({ docker }: Swarms, services: readonly Service[]): Promise<string[]> {
+  const [tasks, nodes] = await Promise.all([docker.tasks.list(), docker.nodes.list()])
+  return tasks
+    .filter((task) => mayRun(task) && ['shutdown', 'remove'].includes(task.DesiredState ?? ''))
+    .filter(({ ServiceID }) => services.some(({ ID }) => ID === ServiceID))
+    .filter(({ NodeID }) => nodes.some(({ ID, Status }) => ID === NodeID && Status?.State !== 'down'))
+    .map(({ ID }) => describeRunning('docker', ID))
+}
+
+const describeRunning = (side: Side, id?: string): string =>
+  `the task ${id} has not stopped: see "${side} inspect ${id}"`
 
 export function stopTimeoutMs(services: readonly Service[]): number {
   const periods = services.map(({ Spec }) => (Spec.TaskTemplate?.ContainerSpec?.StopGracePeriod ?? 0) / 1e6)
