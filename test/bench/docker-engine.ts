@@ -2,12 +2,12 @@ import type { ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { processesOf, signal } from '../lab/lab-paths.js'
-import type { LabHost } from '../lab/lab-host.js'
+import { environment, type LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
 import type { MeasuredEngine } from './measured-engine.js'
 
 /** Paths that dockerd and containerd use whatever folders they are given. */
-const foldersOutside = ['/run/containerd', '/run/docker', '/etc/docker', '/opt/containerd']
+const foldersOutside = ['/run/containerd', '/run/docker', '/etc/docker', '/opt/containerd', '/run/nri']
 
 /**
  * The dockerd on the PATH with its own containerd, on a host of the lab, whose clean-up includes its processes,
@@ -21,6 +21,7 @@ export class DockerEngine implements MeasuredEngine {
   constructor(
     readonly host: LabHost,
     private readonly furtherArgs: readonly string[] = [],
+    private readonly furtherEnv: NodeJS.ProcessEnv = {},
   ) {}
 
   async start(): Promise<void> {
@@ -31,7 +32,8 @@ export class DockerEngine implements MeasuredEngine {
       ...['--pidfile', join(host.folder, 'dockerd.pid'), '--cgroup-parent', host.cgroupParent, '--log-level', 'warn'],
       ...this.furtherArgs,
     ]
-    const child = host.spawn('dockerd', args, { stdio: ['ignore', log, log], cwd: host.folder, detached: true })
+    const env = { ...environment(host.folder), ...this.furtherEnv }
+    const child = host.spawn('dockerd', args, { env, stdio: ['ignore', log, log], cwd: host.folder, detached: true })
     this.child = child
     closeSync(log)
     child.unref()

@@ -89,7 +89,8 @@ async function timeRound(swarms: TwoSwarms, name: string, scale: number) {
 
   const command = [join(programsFolder, 'skep'), '-H', `unix://${swarms.lab.host(1).socketPath}`, 'migrate', 'stack']
   await swarms.lab.host(1).runOk(process.execPath, [...command, name, ...swarms.from], patiently)
-  const stoppedAt = (await docker.services.inspect(name)).UpdateStatus?.StartedAt ?? ''
+  // Docker creates the task that fits no node in the transaction that stops the old one.
+  const stoppedAt = (await docker.tasks.list({ service: [name] })).find(({ NodeID }) => !NodeID)?.CreatedAt ?? ''
   const pauseMs = Date.parse((await findRunning(skep))?.Status?.Timestamp ?? '') - Date.parse(stoppedAt)
 
   await scaleTo(skep, 0)

@@ -1,13 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
 import type { Side } from '#model/migration.js'
 import { printLogs } from '../e2e/support.js'
 import { Lab } from '../lab/lab.js'
-import type { Outcome } from '../lab/lab-host.js'
-import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
+import { repositoryRoot } from '../lab/lab-paths.js'
 import { matchesPage, readBlocks } from '../support/console-page.js'
 import { TwoSwarms } from '../support/docker-swarm.js'
 import { eventually } from '../support/eventually.js'
@@ -36,25 +34,13 @@ describe('moving from a Docker swarm of three hosts', function () {
   const createInDocker = (name: string, ...args: string[]): Promise<string> =>
     swarms.docker('service', 'create', '-d', '--no-resolve-image', '--stop-signal', 'KILL', '--name', name, ...args)
 
-  /** Runs the command, and sends it a signal when it prints the step. Both streams are in `stdout`. */
-  function start(args: string[], step?: string, signal: NodeJS.Signals = 'SIGKILL') {
-    const command = [join(programsFolder, 'skep'), '-H', `unix://${lab.host(1).socketPath}`, 'migrate']
-    const child = lab
-      .host(1)
-      .spawn('sh', ['-c', 'exec "$@" 2>&1', 'sh', process.execPath, ...command, ...args, ...swarms.from])
-    let stdout = ''
-    child.stdout?.on('data', (chunk: Buffer) => {
-      stdout += chunk.toString()
-      if (step !== undefined && !child.killed && stdout.includes(step)) child.kill(signal)
-    })
-    const ended = once(child, 'close').then((): Pick<Outcome, 'code' | 'stdout'> => ({ code: child.exitCode, stdout }))
-    return { child, ended }
-  }
-
+  /** Kills the command when it prints the step. */
   async function migrate(wantedCode: number | null, args: string[], step?: string): Promise<string> {
-    const { code, stdout } = await start(args, step).ended
-    assert.equal(code, wantedCode, stdout)
-    return stdout
+    const command = swarms.startMigrate(args)
+    if (step !== undefined) await command.reached(step).then(() => command.child.kill('SIGKILL'))
+    const { code, output } = await command.ended
+    assert.equal(code, wantedCode, output)
+    return output
   }
 
   async function followGuide(verb: string): Promise<void> {
@@ -135,9 +121,10 @@ describe('moving from a Docker swarm of three hosts', function () {
   })
 
   it('refuses a second command while one runs', async () => {
-    const { child, ended } = start(['stack', ...both], 'Copying networks', 'SIGSTOP')
+    const { child, ended, reached } = swarms.startMigrate(['stack', ...both])
     try {
-      await eventually('the first command has begun', () => child.killed, waiting)
+      await reached('Copying networks')
+      child.kill('SIGSTOP')
       assert.match(await migrate(1, ['back', ...both]), /another "skep migrate" is running/)
     } finally {
       child.kill('SIGKILL')
@@ -275,25 +262,27 @@ describe('moving from a Docker swarm of three hosts', function () {
     await swarms.docker('service', 'rm', 'queue')
   })
 
-  it('does not call the move or the return of a broken service a success', async () => {
+  it('refuses to move a broken service, and does not call its return a success', async () => {
     await createInDocker('broken', '--restart-condition', 'none', 'tools:1', 'false')
     await eventually(
       'it has failed',
       async () => /Failed/.test(await swarms.docker('service', 'ps', 'broken')),
       waiting,
     )
-    const printed = await migrate(1, ['stack', '--timeout', '1ms', 'broken'])
-    assert.match(
-      printed,
-      /Note: in Docker, broken has 0 of 1 healthy.*has failed.*Docker has broken again, but not all/s,
-    )
+    assert.match(await migrate(1, ['stack', 'broken']), /^in Docker, broken has 0 of 1 healthy.*Nothing was changed/s)
+    await swarms.docker('service', 'scale', '-d', 'broken=0')
+    await migrate(0, ['stack', 'broken'])
+    await swarms.docker('service', 'scale', '-d', 'broken=1')
+    const printed = await migrate(1, ['back', '--timeout', '1ms', 'broken'])
+    assert.match(printed, /Docker has broken again, but not all/)
     assert.doesNotMatch(printed, /Moved|Returned|unfinished/)
     await swarms.docker('service', 'rm', 'broken')
   })
 
-  it("lets an old job's deployment to Docker fail, and keeps the record of the way back", async () => {
+  it("lets an old job's deployment to Docker fail and its rollback do nothing, and keeps the record of the way back", async () => {
     const stopped = await readSpecs()
     await assert.rejects(shop.deployToDocker('shop'), /name conflicts with an existing object/)
+    await swarms.docker('service', 'rollback', '-d', 'shop_db')
     assert.equal(await readSpecs(), stopped)
     await assert.rejects(skep('config', 'rm', 'skep-migration'), /in use by the migration of proxy, shop,/)
   })

@@ -23,7 +23,9 @@ services:
     ports: [{ target: 80, published: 80, mode: host }]
     volumes: ["${socket}:/var/run/docker.sock:ro", "${traefikProgram}:/traefik:ro"]
     networks: [front]
-    deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.role==manager] } }
+    deploy:
+      endpoint_mode: dnsrr
+      placement: { constraints: [node.role==manager, node.labels.web!=yes, node.labels.disk!=fast one] }
 networks:
   front: { external: true }
 `
@@ -131,6 +133,7 @@ export class Shop {
     for (const stack of ['proxy', 'shop']) await this.deployToDocker(stack)
     await eventually('the table exists', () => this.query('docker', 'create table orders (n int)'), waiting)
     await this.labelNode(3, 'disk=fast one')
+    await eventually('all services are ready to move', () => swarms.migrate(0, 'plan', 'shop'), waiting)
     this.customer = this.keepOrdering()
     await this.checkServedBy('docker')
   }
