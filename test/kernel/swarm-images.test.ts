@@ -223,6 +223,20 @@ describe('images between the nodes of a swarm', function () {
       assert.equal(c.host.store.find(web.id).manifest.digest, plain.manifest.digest)
     })
 
+    it('wait for the only node that has them while its daemon restarts', async () => {
+      swarm.dead.add('a')
+      const fetched = b.fetch(web.id)
+      await Promise.race([fetched, eventually('the node is asked again', () => swarm.streams.length > 2)])
+      swarm.dead.clear()
+      await fetched
+      assert.equal(b.host.store.find(web.id).id, web.id)
+    })
+
+    it('fail and name that node if it stays out of reach', async () => {
+      swarm.dead.add('a')
+      await assert.rejects(withTime(b.fetch(web.id)), { kind: 'notFound', message: /node a / })
+    })
+
     it('leave out and name a node that sends wrong bytes', async () => {
       await b.fetch(web.id)
       damage(a, web.large)

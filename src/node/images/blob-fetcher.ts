@@ -1,5 +1,5 @@
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Peers } from '#wire/peer/peers.js'
 import type { Client } from '#wire/service-table.js'
@@ -60,7 +60,8 @@ export class BlobFetcher {
 
   /**
    * Stores a verified blob, taken whole from one source: other nodes, then the registry, then nodes that were slow or
-   * reported. Throws the registry's error, `notFound` with each node's failure, or `TemporaryError`.
+   * reported. Throws the registry's error, `TemporaryError`, or each node's failure: as `unavailable` if another
+   * attempt may reach one, and otherwise as `notFound`.
    */
   async fetch(blob: BlobToFetch, signal: AbortSignal): Promise<Ingested> {
     let registryFailure: { thrown: unknown } | undefined
@@ -216,6 +217,8 @@ export class BlobFetcher {
     if (!registryFailure && this.trackerFailure) return explainTrackerFailure(this.trackerFailure.thrown)
     if (!isComplete) return new TemporaryError(`waiting for nodes to report their images${reasons && `: ${reasons}`}`)
     if (registryFailure && failures.size === 0) return registryFailure.thrown
+    const faults = [...this.failures.values()].map(({ fault }) => fault)
+    if (!registryFailure && faults.includes('unreachable') && !faults.includes('wrong')) return unavailable(reasons)
     return notFound(reasons || `no node that is up has its blob ${digest}`)
   }
 }

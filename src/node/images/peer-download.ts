@@ -7,8 +7,8 @@ import { blobService, type BlobRequest } from './blob-request.js'
 export class PeerError extends Error {
   override readonly name = 'PeerError'
   constructor(
-    /** `slow`: it may still be the best source. `wrong`: what it sent is not the blob. */
-    readonly fault: 'failed' | 'slow' | 'wrong',
+    /** `unreachable`: it may be back soon. `slow`: it may still be the best source. `wrong`: what it sent is not the blob. */
+    readonly fault: 'failed' | 'unreachable' | 'slow' | 'wrong',
     message: string,
   ) {
     super(message)
@@ -66,7 +66,8 @@ export async function* downloadFromPeer(
       if (thrown instanceof PeerError) throw thrown
       // A partial download gets more tries, above all if no other source is left.
       const mayRetry = ++emptyAttempts < emptyAttemptsMax + Math.sign(offset) || (offset > 0 && pace === anyPace)
-      if (kindOf(thrown) !== 'unavailable' || !mayRetry) throw new PeerError('failed', `failed: ${messageOf(thrown)}`)
+      const fault = kindOf(thrown) === 'unavailable' ? 'unreachable' : 'failed'
+      if (fault === 'failed' || !mayRetry) throw new PeerError(fault, `failed: ${messageOf(thrown)}`)
       await delay(clock, resumeAfterMs * Math.min(4, emptyAttempts), signal)
     }
   }

@@ -21,6 +21,7 @@ import { explainTrackerFailure, isDiskFull, trackerTimeoutMs } from './blob-fetc
 import { blobService } from './blob-request.js'
 import { serveBlob } from './blob-server.js'
 import { ImageReporter } from './image-reporter.js'
+import { anyPace } from './peer-download.js'
 import { SavedSignatures } from './saved-signatures.js'
 import { SwarmSource, type ImageRegistry } from './swarm-source.js'
 
@@ -37,6 +38,7 @@ interface SwarmImagesDeps {
 /** The report of a node that has just built an image may arrive after the tasks. */
 const reportWaitMs = 3_000
 const reportPollMs = 100
+const unreachableRetryMs = 500
 
 /** This node's part in sharing images: it pulls those of its tasks through the swarm, and serves what it has. */
 export class SwarmImages {
@@ -94,19 +96,37 @@ export class SwarmImages {
    * signatures. Throws `notFound` with the reason, `forbidden`, and `TemporaryError`.
    */
   async fetch(id: Digest, reference: Reference, progress: Progress, signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps
+    const deadlineMs = clock.monotonicMs() + anyPace.seconds * 1000
+    for (;;) {
+      try {
+        return await this.fetchOnce(id, reference, progress, signal)
+      } catch (thrown) {
+        if (signal.aborted || thrown instanceof TemporaryError || kindOf(thrown) !== 'unavailable') throw thrown
+        if (clock.monotonicMs() >= deadlineMs) throw notFound(messageOf(thrown))
+      }
+      // The only node with the image may be busy, or restart its daemon. A failed task would pause the service's update.
+      await delay(clock, unreachableRetryMs, signal)
+    }
+  }
+
+  /** Throws `unavailable` if a node that has the image is out of reach. */
+  private async fetchOnce(id: Digest, reference: Reference, progress: Progress, signal: AbortSignal): Promise<void> {
     const failures = new Set<string>()
+    let isUnreachable = false
     for (const { digest: manifest, nodeName } of await this.findManifests(id, signal)) {
       try {
         return await this.pullFromSwarm({ reference, byId: { id, manifest } }, undefined, progress, signal)
       } catch (thrown) {
         signal.throwIfAborted()
         if (thrown instanceof TemporaryError || kindOf(thrown) === 'forbidden' || isDiskFull(thrown)) throw thrown
+        isUnreachable ||= kindOf(thrown) === 'unavailable'
         const isWrong = kindOf(thrown) === 'invalid'
         if (isWrong) this.deps.log.warn('the image of a node is damaged', { node: nodeName, image: id, err: thrown })
         failures.add(isWrong ? `the image of node ${nodeName} is damaged: ${messageOf(thrown)}` : messageOf(thrown))
       }
     }
-    throw notFound([...failures].join('; '))
+    throw (isUnreachable ? unavailable : notFound)([...failures].join('; '))
   }
 
   /** Throws if there is none. */
