@@ -31,7 +31,8 @@ export class DrainWatch {
   private readonly waiting = new Set<() => void>()
   /** The shared wait that has not begun yet. */
   private shared: { nodeIds: Set<string>; done: Promise<void> } | undefined
-  private stopped = new AbortController()
+  /** Each ends one of the waits that are under way. */
+  private readonly running = new Set<AbortController>()
 
   constructor(private readonly deps: DrainWatchDeps) {}
 
@@ -55,8 +56,7 @@ export class DrainWatch {
   clear(): void {
     this.lastContactMs.clear()
     this.shared = undefined
-    this.stopped.abort(unavailable('this manager is no longer the leader'))
-    this.stopped = new AbortController()
+    for (const stop of this.running) stop.abort(unavailable('this manager is no longer the leader'))
   }
 
   /**
@@ -77,24 +77,26 @@ export class DrainWatch {
         await delay(this.deps.clock, shareWithinMs, ended)
         this.shared = undefined
         await this.waitForNodes([...all], ended)
-      }, this.stopped.signal)
+      })
       this.shared = { nodeIds: all, done }
     }
     for (const id of nodeIds) this.shared.nodeIds.add(id)
     return this.shared.done
   }
 
-  private async runWithLimit(wait: (ended: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
+  private async runWithLimit(wait: (ended: AbortSignal) => Promise<void>, signal?: AbortSignal): Promise<void> {
     const over = new AbortController()
-    const stopped = this.stopped.signal
-    const ended = AbortSignal.any([signal, over.signal, stopped])
+    const stop = new AbortController()
+    this.running.add(stop)
+    const ended = AbortSignal.any([over.signal, stop.signal, ...(signal ? [signal] : [])])
     const bound = delay(this.deps.clock, drainMaxMs, ended).catch(() => undefined)
     try {
       await Promise.race([bound, wait(ended)])
     } finally {
+      this.running.delete(stop)
       over.abort(new Error('the wait is over'))
     }
-    stopped.throwIfAborted()
+    stop.signal.throwIfAborted()
   }
 
   private async waitForNodes(nodeIds: readonly string[], ended: AbortSignal): Promise<void> {

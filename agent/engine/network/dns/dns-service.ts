@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import { Backoff } from '#base/backoff.js'
 import { delay, withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
@@ -114,6 +115,8 @@ export class DnsService implements SandboxWatcher, Disposable {
       forwarding: 0,
       gone: new AbortController(),
     }
+    // Each forwarded query listens to it.
+    setMaxListeners(0, client.gone.signal)
     this.clients.set(containerId, client)
     this.listen(client)
   }

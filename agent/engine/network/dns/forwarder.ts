@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { Socket } from 'node:net'
-import { delay, type Clock } from '#base/clock.js'
+import { onAbort } from '#base/abort.js'
+import type { Clock } from '#base/clock.js'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { anyAddress } from '../../kernel/address-bytes.js'
 import { familyOf } from '#base/ip-family.js'
@@ -40,10 +41,11 @@ export async function forward(
   let wake: () => void = () => undefined
   /** Resolves with the answer, after a delay, or when `over` resolves. */
   const wait = async (over: Promise<unknown>): Promise<void> => {
-    const done = new AbortController()
-    const limit = delay(clock, retryAfterMs, AbortSignal.any([signal, done.signal])).catch(() => undefined)
-    await Promise.race([new Promise<void>((resolve) => (wake = resolve)), limit, over])
-    done.abort()
+    const woken = new Promise<void>((resolve) => (wake = resolve))
+    const timer = clock.setTimer(retryAfterMs, wake)
+    using _aborted = onAbort(signal, wake)
+    await Promise.race([woken, over])
+    timer.cancel()
   }
   /** Resolves when the server will send nothing more. */
   const ask = async (upstream: Upstream): Promise<void> => {
