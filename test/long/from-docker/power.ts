@@ -51,6 +51,8 @@ export async function boot(swarms: TwoSwarms, hosts: readonly number[], first: S
     hosts.map(async (n) => {
       const host = swarms.lab.host(n)
       writeFileSync(join(host.folder, 'boot_id'), `${randomUUID()}\n`)
+      // A client would wait for ever for the answer to a request from before the cut.
+      await swarms.lab.outside.runOk('ss', ['-K', '-t', 'dst', host.ipv4])
       host.heal()
       if (first === 'docker') await swarms.engine(n).start()
       await host.startDaemon(swarms.flags)
