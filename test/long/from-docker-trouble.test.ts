@@ -114,7 +114,9 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     )
     assert.match((await back.ended).output, /files gets no standby copies in Docker.*Returned files/s)
     assert.equal(readdirSync(folderInDocker('files')).length, 10_000)
-    assert.match((await backup).stdout, /Backed up files/)
+    // The return waits for the capture, but not for the rest of the backup. One that loses its volume has to say so.
+    const { code, stdout, stderr } = await backup
+    assert.match(stdout + stderr, code === 0 ? /Backed up files/ : /files: no such volume/)
   })
 
   it('returns a service while Docker elects another leader', async () => {
