@@ -287,7 +287,7 @@ describe('moving from a Docker swarm of three hosts', function () {
     await assert.rejects(skep('config', 'rm', 'skep-migration'), /in use by the migration of proxy, shop,/)
   })
 
-  it('reports a stack that was created anew in Docker, stops it, and lets no data replace newer data unasked', async () => {
+  it('reports and stops a moved stack that is deployed to Docker again, and makes the user choose which data to keep', async () => {
     await swarms.docker('stack', 'rm', 'shop-moved-to-skep')
     await shop.deployToDocker('shop')
     await eventually('it is a problem', async () => (await findProblems()) === 'runs-in-both-swarms', waiting)

@@ -17,7 +17,7 @@ const portsTimeoutMs = 10_000
 export interface Health {
   /** Since when the tasks are healthy, by the monotonic clock. */
   sinceMs: number
-  /** What is still wrong after the timeout, if the services are no worse off than at their `places`. */
+  /** Names the services that still lack healthy tasks after the timeout, but have as many as before the move. */
   trouble?: string
 }
 
