@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { stoppedOnDisconnect } from '#model/stop-on-disconnect.js'
+import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
 import type { Task } from '#model/task.js'
 import type { ManagerContact } from './manager-contact.js'
 import { type Controller, type Observed, TaskError, TemporaryError } from './executor/controller.js'

@@ -3,7 +3,7 @@ import { onAbort } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
-import { firstContactMs } from '#model/stop-on-disconnect.js'
+import { firstContactMs } from '#model/services/stop-on-disconnect.js'
 
 const recordKey = 'overdueAtMs'
 

@@ -1,6 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
-import { deepEqual, reportsEqual } from '#model/equality.js'
+import { deepEqual, reportsEqual } from '#model/schema/equality.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'

@@ -1,5 +1,5 @@
 import { isTerminal, TaskState } from '#model/task-state.js'
-import { storageOf } from '#model/task-storage.js'
+import { storageOf } from '#model/services/task-storage.js'
 import { taskName, type Task } from '#model/task.js'
 
 /** A task that has not ended, with the things that it must not have together with a task that stops. */

@@ -2,7 +2,7 @@ import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import {

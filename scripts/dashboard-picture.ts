@@ -4,10 +4,10 @@
  *     node --import tsx scripts/dashboard-picture.ts
  */
 import { join } from 'node:path'
-import { stackLabel } from '#model/stack.js'
-import { startSwarm } from '#test/e2e/support.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { startSwarm } from '#test/lab/swarm.js'
 import { repositoryRoot } from '#test/lab/lab-paths.js'
-import { openDashboard } from '#test/support/dashboard.js'
+import { openDashboard } from '#test/support/dashboard/dashboard.js'
 
 const idle = 'exec sleep 1d'
 const services: readonly [name: string, flags: string[], script: string][] = [

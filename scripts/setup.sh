@@ -40,7 +40,7 @@ done
 node -e 'const [a,b]=process.versions.node.split(".").map(Number); process.exit(a>20||(a===20&&b>=19)?0:1)' ||
   fail "Node.js 20.19 or later is needed; this is $(node --version)"
 
-# Defines has_file and each_missing_program, from the list in src/model/host-programs.json.
+# Defines has_file and each_missing_program, from the list in src/model/hosts/host-programs.json.
 checks=$(node scripts/host-programs.mjs checks)
 eval "$checks"
 

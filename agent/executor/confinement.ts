@@ -1,9 +1,9 @@
 import { messageOf } from '#base/errors.js'
-import { grantCommand, imageRepositoryOf, patternOfTemplate, type Grant } from '#model/grant.js'
-import { parseReference, type Reference } from '#model/image-reference.js'
-import { stackLabel } from '#model/stack.js'
+import { grantCommand, imageRepositoryOf, patternOfTemplate, type Grant } from '#model/access/grant.js'
+import { parseReference, type Reference } from '#model/images/image-reference.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
-import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
+import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import { containerSpec } from './container-spec.js'
 import { TaskError } from './controller.js'
 

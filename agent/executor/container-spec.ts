@@ -1,10 +1,13 @@
-import { isAddress } from '#model/address-text.js'
-import { parseCdiDeviceName } from '#model/cdi-device-name.js'
-import { blockLimits as blockLimitsKind, deviceRequest as deviceRequestKind } from '#model/container-extensions.js'
-import type { ContainerSpec, HealthCheck, MountSpec } from '#model/container-spec.js'
+import { isAddress } from '#model/networks/address-text.js'
+import { parseCdiDeviceName } from '#model/containers/cdi-device-name.js'
+import {
+  blockLimits as blockLimitsKind,
+  deviceRequest as deviceRequestKind,
+} from '#model/containers/container-extensions.js'
+import type { ContainerSpec, HealthCheck, MountSpec } from '#model/containers/container-spec.js'
 import { withoutBackupLabels } from '#model/data/backup-labels.js'
 import { withoutCopyLabels } from '#model/data/copy-labels.js'
-import { deviceResource, isPartOf } from '#model/device-resource.js'
+import { deviceResource, isPartOf } from '#model/containers/device-resource.js'
 import type {
   ContainerConfig,
   HealthConfig,
@@ -15,15 +18,15 @@ import type {
   PortMap,
 } from '#model/engine-api/container.js'
 import type { Driver } from '#model/object.js'
-import { isOneOff } from '#model/one-off.js'
-import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/resources.js'
-import { awaitedLabel, mayBeAwaited } from '#model/sleep.js'
+import { isOneOff } from '#model/jobs/one-off.js'
+import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/services/resources.js'
+import { awaitedLabel, mayBeAwaited } from '#model/services/sleep.js'
 import { taskName, type Task } from '#model/task.js'
-import type { TaskTemplateValues } from '#model/task-template.js'
+import type { TaskTemplateValues } from '#model/services/task-template.js'
 import type { MountedSource } from './cluster-volumes.js'
 import { TaskError } from './controller.js'
 import type { AttachmentPlan } from './network-attachment.js'
-import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
+import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 
 /** The body of a container's creation. */
 export type ContainerRequest = ContainerConfig & { HostConfig: HostConfig; NetworkingConfig: NetworkingConfig }

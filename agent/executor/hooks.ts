@@ -1,5 +1,5 @@
 import { unlessAborted } from '#base/abort.js'
-import type { ContainerHook } from '#model/container-extensions.js'
+import type { ContainerHook } from '#model/containers/container-extensions.js'
 import type { AttachSession } from '#model/engine-api/attach.js'
 import type { ExecConfig, ExecInspect } from '#model/engine-api/exec.js'
 import { TaskError } from './controller.js'

@@ -1,7 +1,7 @@
 import type { EndpointSettings } from '#model/engine-api/network.js'
-import { isHttpNetwork } from '#model/http-network.js'
+import { isHttpNetwork } from '#model/http/http-network.js'
 import type { Network } from '#model/network.js'
-import { isOneOff } from '#model/one-off.js'
+import { isOneOff } from '#model/jobs/one-off.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
 import { TaskError } from './controller.js'
 

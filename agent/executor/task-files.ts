@@ -1,11 +1,11 @@
 import { posix } from 'node:path'
 import { invalid } from '#base/errors.js'
 import type { TemplateFunction } from '#base/template/functions.js'
-import type { FileReference } from '#model/container-spec.js'
+import type { FileReference } from '#model/containers/container-spec.js'
 import type { Config, Secret } from '#model/secret.js'
-import type { fileTemplateFunctions, TaskTemplateValues } from '#model/task-template.js'
+import type { fileTemplateFunctions, TaskTemplateValues } from '#model/services/task-template.js'
 import { TemporaryError } from './controller.js'
-import { fillIn } from '#model/task-template-values.js'
+import { fillIn } from '#model/services/task-template-values.js'
 
 /** The secrets and configs from the node's assignments. */
 export interface FileSource {

@@ -1,5 +1,5 @@
 import { rfc3339 } from '#base/clock.js'
-import type { HttpLogEntry } from '#model/http-log.js'
+import type { HttpLogEntry } from '#model/http/http-log.js'
 import { openRetries } from './proxy-attempts.js'
 import { routeField } from './proxy-maps.js'
 

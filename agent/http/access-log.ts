@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { rfc3339 } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import { freeRange } from '#engine/kernel/files.js'
-import type { HttpLogEntry, HttpLogPage, HttpLogQuery } from '#model/http-log.js'
+import type { HttpLogEntry, HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { completeEntry, gapLine, parseGap, parseRequest } from './access-log-format.js'
 

@@ -1,4 +1,4 @@
-import { idleTimeoutDefaultMs } from '#model/http-route.js'
+import { idleTimeoutDefaultMs } from '#model/http/http-route.js'
 import { relayServers, relaySocket } from './proxy-backends.js'
 import { mapFiles } from './proxy-maps.js'
 import { noAnswerRules, withUploadFilter } from './proxy-no-answer.js'

@@ -1,6 +1,6 @@
-import { familyOf } from '#model/address-text.js'
-import type { HttpRoute } from '#model/http-route.js'
-import { portOfTask } from '#model/task-routes.js'
+import { familyOf } from '#model/networks/address-text.js'
+import type { HttpRoute } from '#model/http/http-route.js'
+import { portOfTask } from '#model/http/task-routes.js'
 import type { ProxyRoute, ProxyTask } from './proxy-state.js'
 
 /**

@@ -2,7 +2,7 @@ import { X509Certificate, createPrivateKey } from 'node:crypto'
 import { invalid, messageOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
-import { wildcardOf } from '#model/http-certificate.js'
+import { wildcardOf } from '#model/http/http-certificate.js'
 import { idOf } from './proxy-maps.js'
 import type { ProxyKeyPair, ProxyState } from './proxy-state.js'
 

@@ -1,4 +1,4 @@
-import { challengePath } from '#model/http-route.js'
+import { challengePath } from '#model/http/http-route.js'
 import { mapFiles } from './proxy-maps.js'
 import type { ProxyState } from './proxy-state.js'
 

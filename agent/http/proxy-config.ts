@@ -1,6 +1,6 @@
-import { headersLengthMax } from '#model/http-headers.js'
-import { idleTimeoutDefaultMs } from '#model/http-route.js'
-import { headerBytesDefault } from '#model/http-settings.js'
+import { headersLengthMax } from '#model/http/http-headers.js'
+import { idleTimeoutDefaultMs } from '#model/http/http-route.js'
+import { headerBytesDefault } from '#model/http/http-settings.js'
 import {
   attemptScript,
   attemptScriptFile,

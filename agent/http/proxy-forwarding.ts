@@ -1,4 +1,4 @@
-import { parseSubnet, prefixText } from '#model/subnet.js'
+import { parseSubnet, prefixText } from '#model/networks/subnet.js'
 import type { ProxySettings } from './proxy-state.js'
 
 // The frontend finds out a request's client, scheme, host and port once, and writes all forwarding headers from these four.

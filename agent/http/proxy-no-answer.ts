@@ -1,4 +1,4 @@
-import { idleTimeoutDefaultMs } from '#model/http-route.js'
+import { idleTimeoutDefaultMs } from '#model/http/http-route.js'
 import { pages } from './proxy-syntax.js'
 
 // If a task closes without an answer, HAProxy 2.6 closes the client's stream too, unless the request is the first of an

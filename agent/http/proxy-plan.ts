@@ -1,4 +1,4 @@
-import { headerNamesOf, idleTimeoutDefaultMs, routeAddress } from '#model/http-route.js'
+import { headerNamesOf, idleTimeoutDefaultMs, routeAddress } from '#model/http/http-route.js'
 import { assignPools, serversOf, type Pool, type Servers } from './proxy-backends.js'
 import { buildCertificateFiles, defaultCertificateFile, type CertificateFiles } from './proxy-certificates.js'
 import { orderedEntries } from './proxy-challenge.js'

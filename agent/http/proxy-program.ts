@@ -1,6 +1,6 @@
 import { unavailable } from '#base/errors.js'
 import { findProgram } from '#engine/runtime/programs.js'
-import { hostPrograms } from '#model/host-programs.js'
+import { hostPrograms } from '#model/hosts/host-programs.js'
 import { isAtLeast } from '#model/release.js'
 import { execOk } from '#sys/exec.js'
 

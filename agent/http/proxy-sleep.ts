@@ -1,4 +1,4 @@
-import { heldForMs } from '#model/sleep.js'
+import { heldForMs } from '#model/services/sleep.js'
 import { mapFiles, routeField, routeFlags } from './proxy-maps.js'
 import type { ProxyState } from './proxy-state.js'
 

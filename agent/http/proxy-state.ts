@@ -1,5 +1,5 @@
-import type { HttpRoute } from '#model/http-route.js'
-import type { OwnPorts, SleepState } from '#model/network-table.js'
+import type { HttpRoute } from '#model/http/http-route.js'
+import type { OwnPorts, SleepState } from '#model/networks/network-table.js'
 
 /**
  * Everything that a node's proxy serves. No part of it is changed in place. A list or map that is the same object as in

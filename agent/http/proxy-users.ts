@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import { parseHtpasswd } from '#model/htpasswd.js'
+import { parseHtpasswd } from '#model/http/htpasswd.js'
 import { idOf } from './proxy-maps.js'
 
 /** The lines of a `userlist` section, by the ID of its secret's name. */

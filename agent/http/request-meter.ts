@@ -12,8 +12,8 @@ import {
   type ProxyReport,
   type RouteCounts,
   type TaskLoad,
-} from '#model/request-figures.js'
-import { usagePeriodMinMs } from '#model/usage.js'
+} from '#model/monitoring/request-figures.js'
+import { usagePeriodMinMs } from '#model/monitoring/usage.js'
 import { clientLeftStatus, parseRequest, splitTarget, type LoggedRequest } from './access-log-format.js'
 import { accessLogBytesMax, type AccessLog } from './access-log.js'
 import { sampleWorkers, type WorkerSample } from './worker-samples.js'

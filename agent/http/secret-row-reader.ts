@@ -1,5 +1,5 @@
-import { deepEqual } from '#model/equality.js'
-import { isAddressName, isWildcardName, namesOf } from '#model/http-route.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { isAddressName, isWildcardName, namesOf } from '#model/http/http-route.js'
 import {
   acmeThumbprintKey,
   certificateKeyPrefix,
@@ -7,7 +7,7 @@ import {
   notOrderedKeyPrefix,
   usersKeyPrefix,
   type CertificateRow,
-} from '#model/http-secret-rows.js'
+} from '#model/http/http-secret-rows.js'
 import type { ProxyCertificate, ProxyRoute, ProxyState } from './proxy-state.js'
 
 export type ProxySecrets = Pick<

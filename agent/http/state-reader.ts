@@ -1,13 +1,13 @@
 import { must } from '#base/assert.js'
-import { canaryRowKey, type CanaryRow } from '#model/canary.js'
-import { httpLabel, httpRoutesOf } from '#model/http-route.js'
+import { canaryRowKey, type CanaryRow } from '#model/services/canary.js'
+import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import {
   drainedRowKey,
   httpSettingsKey,
   type NetworkEndpoint,
   type NetworkService,
   type SleepState,
-} from '#model/network-table.js'
+} from '#model/networks/network-table.js'
 import { preferReachable, type ClusterNetwork } from '#agent/network/tables/cluster-tables.js'
 import type { ProxyRoute, ProxySettings, ProxyState, ProxyTask } from './proxy-state.js'
 import { SecretRowReader } from './secret-row-reader.js'

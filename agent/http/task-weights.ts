@@ -1,4 +1,4 @@
-import type { CanaryRow } from '#model/canary.js'
+import type { CanaryRow } from '#model/services/canary.js'
 import type { ProxyTask } from './proxy-state.js'
 
 /** Each unit of a weight is an entry in the proxy's map of turns, so the search ends at the first good ones. */

@@ -13,7 +13,7 @@ import { rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { logTimeMs } from '#engine/log-drivers/log-line.js'
 import { headOf, LogSegments } from '#engine/log-drivers/segments.js'
-import { complete, count, fraction, maybe, text } from '#model/json-check.js'
+import { complete, count, fraction, maybe, text } from '#model/schema/json-check.js'
 import type { RetainedLog } from './retention.js'
 import type { LogOrigin } from './task-log.js'
 

@@ -4,7 +4,7 @@ import type { Logger } from '#base/log.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { rememberedTasksMax } from '#model/log-positions.js'
+import { rememberedTasksMax } from '#model/monitoring/log-positions.js'
 import type { Task } from '#model/task.js'
 import { isTerminal } from '#model/task-state.js'
 import {

@@ -1,5 +1,5 @@
 import { logMessageBytesMax, type LogMessage, type LogOptions } from '#model/control.js'
-import type { LogPosition } from '#model/log-positions.js'
+import type { LogPosition } from '#model/monitoring/log-positions.js'
 import { shownSlot, type Task } from '#model/task.js'
 import type { TaskEngine } from '../executor/task-engine.js'
 import type { LineSearch } from './line-search.js'

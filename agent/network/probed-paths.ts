@@ -7,8 +7,8 @@ import type { NetworkController } from '#engine/network/controller.js'
 import type { Encryption } from '#engine/network/drivers/wireguard/encryption.js'
 import { ingressDevice, ingressMark } from '#engine/network/firewall/ingress-marks.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
-import { isEncrypted } from '#model/encrypted-option.js'
-import { httpSettingsKey, type NetworkPeer } from '#model/network-table.js'
+import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { httpSettingsKey, type NetworkPeer } from '#model/networks/network-table.js'
 import type { ClusterTables, Path } from './tables/cluster-tables.js'
 
 interface PathsDeps {

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises'
 import { freemem, loadavg, totalmem } from 'node:os'
-import type { HostUsage } from '#model/usage.js'
+import type { HostUsage } from '#model/monitoring/usage.js'
 import { readCpuTicks, type CpuTicks } from '#sys/cpu-ticks.js'
 
 /** Returns a function that measures the whole host. Its CPU figure is the mean since the previous call. */

@@ -1,8 +1,14 @@
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import type { ProxyReport } from '#model/request-figures.js'
+import type { ProxyReport } from '#model/monitoring/request-figures.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { idleReportPeriods, reportedTasksMax, usagePeriodMinMs, type HostUsage, type TaskUsage } from '#model/usage.js'
+import {
+  idleReportPeriods,
+  reportedTasksMax,
+  usagePeriodMinMs,
+  type HostUsage,
+  type TaskUsage,
+} from '#model/monitoring/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageReport, UsageReportResponse } from '#wire/services/usage-service.js'
 import type { UsageCounters } from '#engine/containers/view/usage-counters.js'

@@ -6,9 +6,9 @@ import { messageOf } from '#base/errors.js'
 import { findProgram } from '#engine/runtime/programs.js'
 import { Lab } from '#test/lab/lab.js'
 import type { LabHost } from '#test/lab/lab-host.js'
-import { busyboxArchive } from '#test/support/busybox-image.js'
+import { busyboxArchive } from '#test/support/images/busybox-image.js'
 import { eventually } from '#test/support/eventually.js'
-import { waitForRoute } from '#test/support/http-lab.js'
+import { waitForRoute } from '#test/support/http/http-lab.js'
 
 /** Where the name of the running demo is kept. */
 const stateFile = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), '.cache/demo.json')

@@ -1,5 +1,5 @@
-import { familyOf } from '#model/address-text.js'
-import { addressNumber, addressText } from '#model/subnet.js'
+import { familyOf } from '#model/networks/address-text.js'
+import { addressNumber, addressText } from '#model/networks/subnet.js'
 
 /**
  * Sets of addresses in a short form for the store: single addresses and runs, as in

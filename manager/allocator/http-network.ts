@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
-import { httpNetworkName, internalLabel } from '#model/http-network.js'
-import { httpRoutesOf, httpRoutesSince } from '#model/http-route.js'
+import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
+import { httpRoutesOf, httpRoutesSince } from '#model/http/http-route.js'
 import type { NetworkId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'

@@ -1,6 +1,6 @@
 import { assert } from '#base/assert.js'
 import { conflict, invalid, StatusError } from '#base/errors.js'
-import { AddressRange } from '#model/address-range.js'
+import { AddressRange } from '#model/networks/address-range.js'
 import type { IpamConfig } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import {
@@ -15,8 +15,8 @@ import {
   parseSubnet,
   prefixText,
   type Prefix,
-} from '#model/subnet.js'
-import { familyOf } from '#model/address-text.js'
+} from '#model/networks/subnet.js'
+import { familyOf } from '#model/networks/address-text.js'
 import { noFreeAddressIn } from '#model/task.js'
 
 /** A released address rests for this long, until entries that point to it have expired. */

@@ -1,5 +1,5 @@
 import { internal, kindOf, notFound } from '#base/errors.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import {
   askedIpam,
   type GivenPool,
@@ -8,7 +8,7 @@ import {
   type Network,
   type PoolRequest,
 } from '#model/network.js'
-import { addressNumber, containsAddress, lastAddress, parseSubnet } from '#model/subnet.js'
+import { addressNumber, containsAddress, lastAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { LoopDeps } from '../store/store-loop.js'
 import { addressesIn, hasAddress, withAddress, withoutAddress } from './address-list.js'
 

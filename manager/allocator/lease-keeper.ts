@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { Network } from '#model/network.js'
-import { parseSubnet } from '#model/subnet.js'
+import { parseSubnet } from '#model/networks/subnet.js'
 import { TaskState } from '#model/task-state.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'

@@ -1,6 +1,6 @@
 import { internal } from '#base/errors.js'
 import type { IpamConfig, LeasedPool, Leases, NetworkSpec } from '#model/network.js'
-import { addressNumber, addressText, parseSubnet, prefixText } from '#model/subnet.js'
+import { addressNumber, addressText, parseSubnet, prefixText } from '#model/networks/subnet.js'
 import { hasAddress } from './address-list.js'
 import type { LeaseBook } from './lease-book.js'
 

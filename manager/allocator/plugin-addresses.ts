@@ -1,6 +1,6 @@
 import { backoffMs } from '#base/backoff.js'
 import { ipamPluginOf, type Network } from '#model/network.js'
-import { parseSubnet } from '#model/subnet.js'
+import { parseSubnet } from '#model/networks/subnet.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import type { LoopDeps } from '../store/store-loop.js'

@@ -1,5 +1,5 @@
 import { NodeState } from '#model/node.js'
-import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
 import type { ReadTx } from '../store/store.js'

@@ -5,8 +5,8 @@ import {
   type AlertChannel,
   type AlertChannelSpec,
   type AlertOverview,
-} from '#model/alert.js'
-import { swarmSubject } from '#model/problem.js'
+} from '#model/monitoring/alert.js'
+import { swarmSubject } from '#model/monitoring/problem.js'
 import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
 import { isPending } from '../monitoring/alerts/lifecycle.js'
 import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
-import { apiPortFeature, isRedeemable, usersSince } from '#model/user.js'
+import { apiPortFeature, isRedeemable, usersSince } from '#model/access/user.js'
 import { createApiCa } from '#pki/user-certificate.js'
 import { publisherOf } from '../specs/route-conflicts.js'
 import { useRelease } from '../store/releases.js'

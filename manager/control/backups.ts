@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { autoscaleOf } from '#model/autoscale.js'
+import { autoscaleOf } from '#model/services/autoscale.js'
 import { backupSchedulesSince } from '#model/data/backup-labels.js'
 import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'

@@ -1,4 +1,4 @@
-import { unknownActor } from '#model/actor.js'
+import { unknownActor } from '#model/access/actor.js'
 import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { AlertControl } from './alerts.js'

@@ -1,4 +1,4 @@
-import { withScaledReplicas } from '#model/autoscale.js'
+import { withScaledReplicas } from '#model/services/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'

@@ -1,11 +1,11 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid } from '#base/errors.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
-import { unknownActor, type Actor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { NewContent } from '#model/control.js'
 import { describeKeptSecret } from '#model/data/volume-backup.js'
-import { deepEqual } from '#model/equality.js'
-import { isEarlierVersion } from '#model/file-version.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { isEarlierVersion } from '#model/services/file-version.js'
 import {
   configBytesMax,
   secretBytesMax,
@@ -14,7 +14,7 @@ import {
   type Secret,
   type SecretSpec,
 } from '#model/secret.js'
-import { stackLabel } from '#model/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { checkUnusedByBackups, findBackupOpenedBy } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import {

@@ -1,7 +1,14 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
-import { grantFlags, grantsFeature, grantsSince, parseGrant, type GrantChange, type StackGrants } from '#model/grant.js'
-import { isStackName } from '#model/stack.js'
+import type { Actor } from '#model/access/actor.js'
+import {
+  grantFlags,
+  grantsFeature,
+  grantsSince,
+  parseGrant,
+  type GrantChange,
+  type StackGrants,
+} from '#model/access/grant.js'
+import { isStackName } from '#model/stacks/stack.js'
 import { isRecordFor } from '../specs/access/owners.js'
 import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'

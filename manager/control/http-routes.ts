@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
-import { httpOptionsSince, httpRoutesOf } from '#model/http-route.js'
-import { httpSettingsOf, newerSettingOf, type HttpConfig } from '#model/http-settings.js'
+import { httpOptionsSince, httpRoutesOf } from '#model/http/http-route.js'
+import { httpSettingsOf, newerSettingOf, type HttpConfig } from '#model/http/http-settings.js'
 import type { SecretSpec } from '#model/secret.js'
 import { checkProxiesHave } from '../http/rules/older-proxies.js'
 import { checkSecrets, checkValidNow } from '../specs/http-routes.js'

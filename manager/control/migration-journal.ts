@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { journalName, migrationStates, type MigrationState } from '#model/migration.js'
+import { journalName, migrationStates, type MigrationState } from '#model/hosts/migration.js'
 import type { ConfigSpec } from '#model/secret.js'
 
 /** Throws `invalid` for the config in which `skep migrate` records stacks, unless all of them are back in Docker. */

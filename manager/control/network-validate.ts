@@ -1,5 +1,5 @@
 import { conflict, invalid, StatusError, unavailable } from '#base/errors.js'
-import { httpNetworkName, internalLabel } from '#model/http-network.js'
+import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import {
   ipamDriverType,
   ipamPluginOf,
@@ -14,8 +14,8 @@ import {
   type NetworkSpec,
 } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
-import { isAddress, isSubnet } from '#model/address-text.js'
-import { containsAddress, containsPrefix, isSizeRequest, overlaps, parseSubnet } from '#model/subnet.js'
+import { isAddress, isSubnet } from '#model/networks/address-text.js'
+import { containsAddress, containsPrefix, isSizeRequest, overlaps, parseSubnet } from '#model/networks/subnet.js'
 import type { ReadTx } from '../store/store.js'
 import { validateAnnotations } from '../specs/annotations-validate.js'
 

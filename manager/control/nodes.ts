@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { invalid, StatusError } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { Cluster } from '#model/cluster.js'
 import { defaults } from '#model/defaults.js'
 import { Availability, NodeRole, NodeState, type Node, type NodeSpec } from '#model/node.js'

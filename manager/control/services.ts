@@ -1,4 +1,4 @@
-import { unknownActor, type Actor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { ServiceTaskCounts, WrittenService } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'

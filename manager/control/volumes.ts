@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, unavailable } from '#base/errors.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { VolumeId } from '#model/ids.js'
 import { nodeName } from '#model/node.js'
 import { taskName } from '#model/task.js'

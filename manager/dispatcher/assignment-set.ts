@@ -1,4 +1,4 @@
-import { tasksEqualStable } from '#model/equality.js'
+import { tasksEqualStable } from '#model/schema/equality.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'

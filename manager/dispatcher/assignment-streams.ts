@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { TurnBudget } from '#base/turn-budget.js'
-import { tasksEqualStable } from '#model/equality.js'
+import { tasksEqualStable } from '#model/schema/equality.js'
 import { TaskState } from '#model/task-state.js'
 import type { Assignment, AssignmentsMessage } from '#wire/services/dispatcher-service.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'

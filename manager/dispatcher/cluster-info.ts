@@ -1,5 +1,5 @@
 import type { Node } from '#model/node.js'
-import { reconnectingAtOnce, reconnectSpreadMsOf } from '#model/reconnect-spread.js'
+import { reconnectingAtOnce, reconnectSpreadMsOf } from '#model/hosts/reconnect-spread.js'
 import { runsAtLeast } from '#model/release.js'
 import type { HeartbeatResponse, WeightedPeer } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'

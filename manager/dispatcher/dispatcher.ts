@@ -6,7 +6,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { Node } from '#model/node.js'
-import { isUnreachable, type ProbeHost } from '#model/unreachable-host.js'
+import { isUnreachable, type ProbeHost } from '#model/hosts/unreachable-host.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type {
   AcknowledgeNetworksRequest,

@@ -1,5 +1,5 @@
 import { listSome } from '#base/list-some.js'
-import { hostUnreachable } from '#model/unreachable-host.js'
+import { hostUnreachable } from '#model/hosts/unreachable-host.js'
 
 /**
  * With 20 % loss in each direction, a probe fails with a chance of 0.36. These 15 and the 10 of one witness all fail with

@@ -1,4 +1,4 @@
-import { canaryRowKey, canarySettingsOf, isCanaryTask, type CanaryRow } from '#model/canary.js'
+import { canaryRowKey, canarySettingsOf, isCanaryTask, type CanaryRow } from '#model/services/canary.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'

@@ -1,13 +1,13 @@
-import { dnsChallengeKeyPrefix, swarmMarkerOf, type DnsChallengeRow } from '#model/dns-challenge.js'
-import type { HttpCertificate } from '#model/http-certificate.js'
-import { httpRoutesOf } from '#model/http-route.js'
+import { dnsChallengeKeyPrefix, swarmMarkerOf, type DnsChallengeRow } from '#model/http/dns-challenge.js'
+import type { HttpCertificate } from '#model/http/http-certificate.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
 import {
   acmeThumbprintKey,
   certificateKeyPrefix,
   notOrderedKeyPrefix,
   usersKeyPrefix,
   type CertificateRow,
-} from '#model/http-secret-rows.js'
+} from '#model/http/http-secret-rows.js'
 import type { Service } from '#model/service.js'
 import type { HttpRowSource } from './http-rows.js'
 import { httpSettingsIn } from '../http/rules/http-settings.js'

@@ -1,6 +1,6 @@
 import { onAbort } from '#base/abort.js'
-import { isEncrypted } from '#model/encrypted-option.js'
-import { isHttpNetwork } from '#model/http-network.js'
+import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { isHttpNetwork } from '#model/http/http-network.js'
 import { isPlaced, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'

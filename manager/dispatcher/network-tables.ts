@@ -1,6 +1,6 @@
-import { deepEqual } from '#model/equality.js'
-import { isHttpNetwork } from '#model/http-network.js'
-import { httpLabel } from '#model/http-route.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { isHttpNetwork } from '#model/http/http-network.js'
+import { httpLabel } from '#model/http/http-route.js'
 import type { NetworkId, NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import {
@@ -8,14 +8,14 @@ import {
   type NetworkEndpoint,
   type NetworkPeer,
   type NetworkService,
-} from '#model/network-table.js'
+} from '#model/networks/network-table.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
-import { isOneOff } from '#model/one-off.js'
+import { isOneOff } from '#model/jobs/one-off.js'
 import { EndpointMode, type Service } from '#model/service.js'
-import { sleepStateOf } from '#model/sleep.js'
-import { ownPortsOf } from '#model/task-routes.js'
+import { sleepStateOf } from '#model/services/sleep.js'
+import { ownPortsOf } from '#model/http/task-routes.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'

@@ -1,5 +1,5 @@
 import { nodeName, type Node } from '#model/node.js'
-import { isRebooting, rebootGraceMs, rebootLabel, rebootMarkOf, rebootRecoveryMs } from '#model/reboot.js'
+import { isRebooting, rebootGraceMs, rebootLabel, rebootMarkOf, rebootRecoveryMs } from '#model/hosts/reboot.js'
 import type { WriteTx } from '../store/store.js'
 
 /**

@@ -1,6 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import type { NetworkPeer } from '#model/network-table.js'
+import type { NetworkPeer } from '#model/networks/network-table.js'
 import { restartGraceMs } from '#model/node.js'
 
 /** Asks a node on its data path whether its tasks run. False if it has not answered when the signal is aborted. */

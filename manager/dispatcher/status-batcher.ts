@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import { reportsEqual } from '#model/equality.js'
+import { reportsEqual } from '#model/schema/equality.js'
 import type { TaskStatus } from '#model/task.js'
 import { BatchWriter } from './batch-writer.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'

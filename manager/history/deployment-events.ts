@@ -1,7 +1,7 @@
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { ClusterEvent } from '#model/control.js'
-import { withoutPrivateText } from '#model/problem-text.js'
-import type { Stack } from '#model/stack-record.js'
+import { withoutPrivateText } from '#model/monitoring/problem-text.js'
+import type { Stack } from '#model/stacks/stack-record.js'
 
 /** The attribute `actor`: `user:NAME`, `socket`, `tls:NAME` or `loop:NAME`. It is absent if the actor is not known. */
 export function actorAttribute(actor: Actor | undefined): Record<string, string> {

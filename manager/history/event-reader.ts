@@ -1,7 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import type { ClusterEvent } from '#model/control.js'
-import { historyAgeMaxMs, type StoredEvent } from '#model/history.js'
+import { historyAgeMaxMs, type StoredEvent } from '#model/monitoring/history.js'
 import { eventsOf, hasEvents } from './events.js'
 import type { Store, StoreEvent } from '../store/store.js'
 

@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '#model/control.js'
-import type { Problem } from '#model/problem.js'
+import type { Problem } from '#model/monitoring/problem.js'
 
 /** The event of a problem that has started, has got another level, or has ended. A new message alone is no event. */
 export function problemEvents(old: Problem | undefined, next: Problem | undefined, timeMs: number): ClusterEvent[] {

@@ -1,6 +1,6 @@
 import { groupBy } from '#base/group.js'
 import type { ClusterEvent } from '#model/control.js'
-import { categoryOf, historyAgeMaxMs, type EventCategory } from '#model/history.js'
+import { categoryOf, historyAgeMaxMs, type EventCategory } from '#model/monitoring/history.js'
 import { batch } from '../store/batch.js'
 import { runSteps, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'

@@ -1,13 +1,13 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import {
   httpAuthorityId,
   httpCertificatesSince,
   type HttpCertificate,
   type IssuedCertificate,
-} from '#model/http-certificate.js'
-import { httpLabel, httpRoutesOf, type HttpRoute } from '#model/http-route.js'
+} from '#model/http/http-certificate.js'
+import { httpLabel, httpRoutesOf, type HttpRoute } from '#model/http/http-route.js'
 import type { Service } from '#model/service.js'
 import { httpSigner, type HttpSigner } from '#pki/http-authority.js'
 import { checkCoversName } from '#pki/own-certificate.js'

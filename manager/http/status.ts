@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import { keptUntilMs, wildcardOf, type AcmeAccount, type HttpCertificate } from '#model/http-certificate.js'
+import { keptUntilMs, wildcardOf, type AcmeAccount, type HttpCertificate } from '#model/http/http-certificate.js'
 import {
   httpRoutesOf,
   httpRoutesSince,
@@ -8,19 +8,19 @@ import {
   namesOf,
   routeAddress,
   type HttpRoute,
-} from '#model/http-route.js'
-import { fallbackCertificateName } from '#model/http-secret-rows.js'
-import { letsEncryptStagingUrl, routeUrl } from '#model/http-settings.js'
+} from '#model/http/http-route.js'
+import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
+import { letsEncryptStagingUrl, routeUrl } from '#model/http/http-settings.js'
 import {
   certificateStatusOf,
   type HttpCertificateStatus,
   type HttpProxyProblem,
   type HttpRouteStatus,
-} from '#model/http-status.js'
+} from '#model/http/http-status.js'
 import { nodeName, NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
-import { isAsleep } from '#model/sleep.js'
+import { isAsleep } from '#model/services/sleep.js'
 import { httpSettingsIn } from './rules/http-settings.js'
 import { olderProxyProblem } from './rules/older-proxies.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'

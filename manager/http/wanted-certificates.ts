@@ -1,7 +1,7 @@
-import type { IssuedCertificate } from '#model/http-certificate.js'
-import { isAddressName, isWildcardName, namesOf, type HttpRoute } from '#model/http-route.js'
-import { fallbackCertificateName } from '#model/http-secret-rows.js'
-import { isPrivateName, isSwarmName } from '#model/private-names.js'
+import type { IssuedCertificate } from '#model/http/http-certificate.js'
+import { isAddressName, isWildcardName, namesOf, type HttpRoute } from '#model/http/http-route.js'
+import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
+import { isPrivateName, isSwarmName } from '#model/http/private-names.js'
 
 /** Where the certificate for a name has to come from. */
 export type WantedCertificate =

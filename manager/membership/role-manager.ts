@@ -1,6 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import { StatusError } from '#base/errors.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { CertificateState, NodeRole, Reachability, type ManagerStatus, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { smallSwarmMax } from '../dispatcher/network-feed.js'

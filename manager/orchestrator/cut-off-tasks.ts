@@ -1,6 +1,6 @@
 import { defaults } from '#model/defaults.js'
 import { NodeState, type Node } from '#model/node.js'
-import { firstContactMs, stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { firstContactMs, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task, type TaskStatus } from '#model/task.js'
 import { batch } from '../store/batch.js'

@@ -1,4 +1,4 @@
-import { isEarlierVersion } from '#model/file-version.js'
+import { isEarlierVersion } from '#model/services/file-version.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import { isOver } from './slots.js'
 import { listBackupSecretIds } from '../data/rules/former-passwords.js'

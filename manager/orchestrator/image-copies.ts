@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import { Availability, NodeRole, type Node } from '#model/node.js'
-import { pinnedIdsOf, type KeepImageRequest } from '#model/pinned-image.js'
+import { pinnedIdsOf, type KeepImageRequest } from '#model/images/pinned-image.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'

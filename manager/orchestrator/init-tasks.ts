@@ -1,5 +1,5 @@
 import { TaskState } from '#model/task-state.js'
-import { restartDelayMs } from '#model/restart-policy.js'
+import { restartDelayMs } from '#model/services/restart-policy.js'
 import { mayStart, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { attemptsOfNode } from './restart/policy.js'

@@ -1,5 +1,5 @@
-import { matches, parseConstraints } from '#model/constraint.js'
-import { deepEqual } from '#model/equality.js'
+import { matches, parseConstraints } from '#model/services/constraint.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { Node } from '#model/node.js'
 import type { Placement } from '#model/service.js'
 

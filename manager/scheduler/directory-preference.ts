@@ -1,5 +1,5 @@
 import { Availability, NodeState } from '#model/node.js'
-import { isRebooting } from '#model/reboot.js'
+import { isRebooting } from '#model/hosts/reboot.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { readyFilter } from './filters/ready.js'

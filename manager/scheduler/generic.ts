@@ -1,5 +1,5 @@
-import { deviceResource, isPartOf } from '#model/device-resource.js'
-import type { GenericResource } from '#model/resources.js'
+import { deviceResource, isPartOf } from '#model/containers/device-resource.js'
+import type { GenericResource } from '#model/services/resources.js'
 
 /** Free generic resources of a node: counts, and named units. */
 export class GenericPool {

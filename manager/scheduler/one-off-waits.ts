@@ -1,8 +1,8 @@
 import { NodeState } from '#model/node.js'
-import { isOneOff, oneOffSharesLabel } from '#model/one-off.js'
-import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { isOneOff, oneOffSharesLabel } from '#model/jobs/one-off.js'
+import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
-import { writtenStorageOf } from '#model/task-storage.js'
+import { writtenStorageOf } from '#model/services/task-storage.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import type { ReadTx } from '../store/store.js'
 

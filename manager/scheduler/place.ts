@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { seededRng, shuffled, type Rng } from '#base/rng.js'
 import type { NodeId } from '#model/ids.js'
-import type { GenericResource } from '#model/resources.js'
+import type { GenericResource } from '#model/services/resources.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { VolumeAttachment } from '#model/volume.js'

@@ -1,5 +1,5 @@
 import { dataOf } from '#model/data/task-data.js'
-import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
+import { reconnectSpreadMsOf } from '#model/hosts/reconnect-spread.js'
 import { isAbandoned, mayStart } from '#model/service.js'
 import {
   clusterMounts,

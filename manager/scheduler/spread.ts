@@ -1,4 +1,4 @@
-import { labelOf } from '#model/spread-preference.js'
+import { labelOf } from '#model/services/spread-preference.js'
 import type { NodeHeap } from './node-heap.js'
 import type { NodeInfo } from './node-info.js'
 

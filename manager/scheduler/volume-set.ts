@@ -1,4 +1,4 @@
-import type { MountSpec } from '#model/container-spec.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
 import { isSameDriver, type CsiDriver } from '#model/data/csi.js'
 import { NodeState, nodeName, storageDriverOn, type Node } from '#model/node.js'
 import { clusterMounts, isPlaced, type Task } from '#model/task.js'

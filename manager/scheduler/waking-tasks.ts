@@ -1,4 +1,4 @@
-import { pinnedIdsOf } from '#model/pinned-image.js'
+import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'

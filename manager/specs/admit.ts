@@ -1,5 +1,5 @@
 import type { StatusError } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'

@@ -1,6 +1,6 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { atLargestScale } from '#model/autoscale.js'
-import type { MountSpec } from '#model/container-spec.js'
+import { atLargestScale } from '#model/services/autoscale.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
 import { mountsWithBackups } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { slotCountOf } from '#model/data/local-volumes.js'

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { autoscaleOf, withReplicas } from '#model/autoscale.js'
+import { autoscaleOf, withReplicas } from '#model/services/autoscale.js'
 import {
   canaryLabel,
   canarySettingsOf,
@@ -7,9 +7,9 @@ import {
   parseCanary,
   replicasBesideCanary,
   type Canary,
-} from '#model/canary.js'
-import { deepEqual } from '#model/equality.js'
-import { httpRoutesOf } from '#model/http-route.js'
+} from '#model/services/canary.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'

@@ -1,13 +1,13 @@
 import { invalid } from '#base/errors.js'
-import { requireSingleLines } from '#model/file-lines.js'
+import { requireSingleLines } from '#model/containers/file-lines.js'
 import {
   containerSpec,
   type ContainerSpec,
   type FileReference,
   type HealthCheck,
   type MountSpec,
-} from '#model/container-spec.js'
-import { isImageReference } from '#model/image-reference.js'
+} from '#model/containers/container-spec.js'
+import { isImageReference } from '#model/images/image-reference.js'
 import { forEach, once, type FormCheck } from './check.js'
 import { validateTemplates } from './template-validate.js'
 

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { atLargestScale } from '#model/autoscale.js'
+import { atLargestScale } from '#model/services/autoscale.js'
 import { parseCopyLabels } from '#model/data/copy-labels.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'

@@ -1,5 +1,5 @@
 import type { ServiceSpec } from '#model/service.js'
-import { stackLabel } from '#model/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 
 /** The spec without the labels of its stack's external volumes, whose mounts lack the stack's label. */
 export function withoutExternalVolumeLabels(spec: ServiceSpec): ServiceSpec {

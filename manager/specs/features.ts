@@ -1,5 +1,5 @@
-import { httpOptionsSince, newerOptionOf } from '#model/http-route.js'
-import { pinnedIdsOf, pinnedImagesSince } from '#model/pinned-image.js'
+import { httpOptionsSince, newerOptionOf } from '#model/http/http-route.js'
+import { pinnedIdsOf, pinnedImagesSince } from '#model/images/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
 import { forEach, type Check } from './check.js'

@@ -1,5 +1,5 @@
-import { wildcardOf } from '#model/http-certificate.js'
-import { httpRoutesOf, namesOf, type HttpRoute } from '#model/http-route.js'
+import { wildcardOf } from '#model/http/http-certificate.js'
+import { httpRoutesOf, namesOf, type HttpRoute } from '#model/http/http-route.js'
 import { finalSpecOf, listing, type Check } from './check.js'
 
 /** Browsers give up after 20 redirects ("HTTP-redirect fetch" in the Fetch standard). */

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import type { GenericResource, ResourceRequirements } from '#model/resources.js'
+import type { GenericResource, ResourceRequirements } from '#model/services/resources.js'
 
 const nanoCpusMin = 1_000_000
 const memoryBytesMin = 4 * 1024 * 1024

@@ -1,5 +1,5 @@
-import { addressesOf, httpRoutesOf, newerOptionOf, secretsOf, type HttpRoute } from '#model/http-route.js'
-import type { HttpSettings } from '#model/http-settings.js'
+import { addressesOf, httpRoutesOf, newerOptionOf, secretsOf, type HttpRoute } from '#model/http/http-route.js'
+import type { HttpSettings } from '#model/http/http-settings.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
 import { finalSpecOf, listing, once, type Check, type CheckContext } from './check.js'

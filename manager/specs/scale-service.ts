@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
-import { withReplicas } from '#model/autoscale.js'
-import type { Decision } from '#model/decision.js'
+import { withReplicas } from '#model/services/autoscale.js'
+import type { Decision } from '#model/services/decision.js'
 import { tryWriteSpec } from './write-spec.js'
 import { recordDecision } from '../activities/rules/decisions.js'
 import type { WriteTx } from '../store/store.js'

@@ -1,5 +1,5 @@
 import { invalid, StatusError } from '#base/errors.js'
-import { parseConstraints } from '#model/constraint.js'
+import { parseConstraints } from '#model/services/constraint.js'
 import {
   EndpointMode,
   FailureAction,

@@ -1,5 +1,5 @@
 import { invalid, StatusError } from '#base/errors.js'
-import { httpRoutesOf, routeAddress } from '#model/http-route.js'
+import { httpRoutesOf, routeAddress } from '#model/http/http-route.js'
 import type { ServiceId } from '#model/ids.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'

@@ -1,5 +1,5 @@
 import type { ServiceSpec } from '#model/service.js'
-import { ownVolumesOf, stackLabel } from '#model/stack.js'
+import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
 import type { ReadTx } from '../store/store.js'
 
 /**

@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
-import { autoscaleOf, awakeReplicasMin } from '#model/autoscale.js'
+import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import type { SleepPhase } from '#model/service.js'
-import { isAsleep, sleepStateOf } from '#model/sleep.js'
+import { isAsleep, sleepStateOf } from '#model/services/sleep.js'
 import { scaleService } from './scale-service.js'
 import type { WriteTx } from '../store/store.js'
 

@@ -1,7 +1,7 @@
 import { own } from '#base/own.js'
-import { deepEqual } from '#model/equality.js'
-import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
-import { pinnedIdsOf, withPinnedImage } from '#model/pinned-image.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '#model/http/http-route.js'
+import { pinnedIdsOf, withPinnedImage } from '#model/images/pinned-image.js'
 import { serviceSpec, type PortConfig, type ServiceSpec } from '#model/service.js'
 
 type Fields = Record<string, unknown>

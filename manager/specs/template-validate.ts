@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
-import type { ContainerSpec } from '#model/container-spec.js'
+import type { ContainerSpec } from '#model/containers/container-spec.js'
 import type { Driver } from '#model/object.js'
-import { checkFileTemplate, checkTaskTemplate } from '#model/task-template.js'
+import { checkFileTemplate, checkTaskTemplate } from '#model/services/task-template.js'
 
 /** Checks the templates of a container's hostname, environment and mounts. Throws `invalid` naming the field. */
 export function validateTemplates(spec: ContainerSpec): void {

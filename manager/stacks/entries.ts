@@ -1,5 +1,5 @@
 import type { Service, ServiceSpec } from '#model/service.js'
-import type { StackEntry } from '#model/stack-record.js'
+import type { StackEntry } from '#model/stacks/stack-record.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
 import { entryId, objectsAt } from './rules/stack-entries.js'
 import { routeDifferences, specDifferences } from '../specs/spec-differences.js'

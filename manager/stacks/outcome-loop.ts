@@ -1,4 +1,4 @@
-import { stackLabel } from '#model/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Loop } from '../store/loop-scope.js'
 import { runSteps, type Steps } from '../store/steps.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'

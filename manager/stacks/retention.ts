@@ -1,5 +1,5 @@
 import { defaults } from '#model/defaults.js'
-import type { Stack, StoredRevision } from '#model/stack-record.js'
+import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import { entriesOf } from './rules/stack-entries.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 

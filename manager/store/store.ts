@@ -1,5 +1,5 @@
 import type { Subscription } from '#base/watch-queue.js'
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { Node } from '#model/node.js'

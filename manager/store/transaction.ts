@@ -1,5 +1,5 @@
 import { conflict, notFound, StatusError } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import { eventOf, idOf, type StoreAction } from './change.js'
 import { Draft, type State } from './state.js'
 import type { ReadTx, StoreEvent, TableName, Tables, WriteTx } from './store.js'

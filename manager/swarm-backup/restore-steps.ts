@@ -1,6 +1,6 @@
 import type { IdSource } from '#base/id.js'
 import { NodeRole, NodeState, type Node } from '#model/node.js'
-import { conditionAllows } from '#model/restart-policy.js'
+import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import { prepareRestoredSwarm } from '../data/restore/restore-step.js'

@@ -1,6 +1,6 @@
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
-import { rightsLeaseMs } from '#model/user.js'
+import { rightsLeaseMs } from '#model/access/user.js'
 
 /** As long as other calls wait for an election. */
 const quorumTimeoutMs = 10_000

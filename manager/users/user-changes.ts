@@ -1,6 +1,6 @@
 import { invalid, notFound } from '#base/errors.js'
-import { isStackName } from '#model/stack.js'
-import type { Rights, User, UserChange } from '#model/user.js'
+import { isStackName } from '#model/stacks/stack.js'
+import type { Rights, User, UserChange } from '#model/access/user.js'
 
 const stacksMax = 100
 const patternLengthMax = 128

@@ -2,8 +2,8 @@ import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import type { Actor } from '#model/actor.js'
-import { formatInvitation } from '#model/invitation.js'
+import type { Actor } from '#model/access/actor.js'
+import { formatInvitation } from '#model/access/invitation.js'
 import {
   hasExpired,
   isRedeemable,
@@ -16,7 +16,7 @@ import {
   type StoredInvitation,
   type User,
   type UserChange,
-} from '#model/user.js'
+} from '#model/access/user.js'
 import { parseCertificate, type SigningCa } from '#pki/root-ca.js'
 import { fingerprintOf, issueUserCertificate, sha256 } from '#pki/user-certificate.js'
 import { useRelease } from '../store/releases.js'

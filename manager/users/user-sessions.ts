@@ -1,6 +1,13 @@
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
-import { hasExpired, keepsRights, rightsLeaseMs, type Credential, type User, type UserSession } from '#model/user.js'
+import {
+  hasExpired,
+  keepsRights,
+  rightsLeaseMs,
+  type Credential,
+  type User,
+  type UserSession,
+} from '#model/access/user.js'
 import type { Store } from '../store/store.js'
 import { ReadLease } from './read-lease.js'
 

@@ -1,9 +1,9 @@
 // The list of programs that skep needs, in the forms that the packages and set-up use. It needs no npm package.
 import { readFileSync } from 'node:fs'
 
-/** src/model/host-programs.ts describes the fields. */
+/** src/model/hosts/host-programs.ts describes the fields. */
 const programs = Object.values(
-  JSON.parse(readFileSync(new URL('../../src/model/host-programs.json', import.meta.url), 'utf8')),
+  JSON.parse(readFileSync(new URL('../../src/model/hosts/host-programs.json', import.meta.url), 'utf8')),
 )
 const withNeed = (...needs) => programs.filter(({ need }) => needs.includes(need))
 const usual = withNeed('required', 'feature')

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream'
 import { invalid, messageOf } from '#base/errors.js'
 import { requireShallow } from '#base/json-depth.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
-import type { Check } from '#model/json-check.js'
+import type { Check } from '#model/schema/json-check.js'
 import { jsonFault } from './json-fault.js'
 import { checkReviewedJson } from './unambiguous-request.js'
 

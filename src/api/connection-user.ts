@@ -2,9 +2,9 @@ import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { StatusError } from '#base/errors.js'
-import { unknownActor, type Actor } from '#model/actor.js'
-import type { ApiUser } from '#model/api-user.js'
-import { adminRights, type Rights } from '#model/user.js'
+import { unknownActor, type Actor } from '#model/access/actor.js'
+import type { ApiUser } from '#model/access/api-user.js'
+import { adminRights, type Rights } from '#model/access/user.js'
 
 /** The connections that managers have opened to this node, with the user for whom each acts. */
 export const usersOfManagers = new WeakMap<Duplex, ApiUser>()

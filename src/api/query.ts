@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { Filters, type Pattern } from './filters.js'
-import type { Check } from '#model/json-check.js'
+import type { Check } from '#model/schema/json-check.js'
 import { checkReviewedJson, notWithPlugins } from './unambiguous-request.js'
 
 /** Reads the query string of a request by Docker's rules. Each method throws `invalid` with the parameter's name. */

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { decodeBase64 } from '#base/base64.js'
-import { shape, text } from '#model/json-check.js'
+import { shape, text } from '#model/schema/json-check.js'
 import type { ServiceSpec } from '#model/service.js'
 
 const headerBytesMax = 64 * 1024

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { checkUnambiguous, type Check } from '#model/json-check.js'
+import { checkUnambiguous, type Check } from '#model/schema/json-check.js'
 
 /**
  * An authorization plugin parses a request by itself, mostly with Go's library or with patterns. While one is active,

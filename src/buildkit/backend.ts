@@ -1,9 +1,9 @@
 import type { ClientHttp2Stream } from 'node:http2'
 import type { Duplex } from 'node:stream'
-import type { BuildGraph, GraphClient } from '#model/build-graph.js'
+import type { BuildGraph, GraphClient } from '#model/builds/build-graph.js'
 import type { BuildMessage, BuildOptions, ResultAdditions } from '#model/engine-api/build.js'
 import type { AuthConfig, BuildCache } from '#model/engine-api/image.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 
 /** The client's services during its build: gRPC from the daemon to the client. */
 export interface ClientSession {

@@ -8,7 +8,7 @@ import type {
   GraphMount,
   GraphOperation,
   GraphStep,
-} from '#model/build-graph.js'
+} from '#model/builds/build-graph.js'
 import { digestOf } from '#sys/digest.js'
 import type { buildkit } from './gen/buildkit.js'
 import { platformText } from './oci-layout.js'

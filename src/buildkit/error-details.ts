@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs/minimal.js'
-import { DockerfileError } from '#model/dockerfile-error.js'
+import { DockerfileError } from '#model/builds/dockerfile-error.js'
 
 /** The details go into a header, whose size clients limit. */
 const detailsBytesMax = 6000

@@ -1,7 +1,7 @@
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import type { BuildMessage, ResultAdditions } from '#model/engine-api/build.js'
-import { readCompression } from '#model/layer-compression.js'
+import { readCompression } from '#model/images/layer-compression.js'
 import type { BuildKitBackend, PushedImage } from './backend.js'
 import { additionsOf, type Attestations } from './additions.js'
 import { clientCredentials } from './credentials.js'

@@ -1,5 +1,5 @@
 import { invalid, kindOf } from '#base/errors.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 import type { BuiltFiles, ClientSession } from './backend.js'
 import { modeOf, PacketType } from './file-mode.js'
 import { buildkit } from './gen/buildkit.js'

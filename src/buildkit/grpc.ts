@@ -13,7 +13,7 @@ import { invalid, kindOf, messageOf, StatusError, type ErrorKind } from '#base/e
 import { grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
 import type { Logger } from '#base/log.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
-import { solveMessageOf } from '#model/dockerfile-error.js'
+import { solveMessageOf } from '#model/builds/dockerfile-error.js'
 import { sourceDetails } from './error-details.js'
 
 /** A caller who is no admin. */

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js'
 import type { Clock } from '#base/clock.js'
-import { shortWarning, type BuildWarnings } from '#model/build-warning.js'
+import { shortWarning, type BuildWarnings } from '#model/builds/build-warning.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import type { Span } from './build-spans.js'
 import { digestOf } from '#sys/digest.js'

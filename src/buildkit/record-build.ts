@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
-import { solveMessageOf } from '#model/dockerfile-error.js'
+import { solveMessageOf } from '#model/builds/dockerfile-error.js'
 import type { BuildMessage, BuildOptions } from '#model/engine-api/build.js'
 import type { BuildKitBackend } from './backend.js'
 import type { Export } from './exporter.js'

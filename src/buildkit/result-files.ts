@@ -1,5 +1,5 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 import type { BuiltFiles } from './backend.js'
 
 const linksMax = 40

@@ -6,7 +6,7 @@ import { entryPath, TarReader } from '#base/tar/reader.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
 import { parseHost } from '#client/host.js'
 import { tlsParts, type TlsMaterial } from '#client/config/contexts/tls-material.js'
-import * as json from '#model/json-check.js'
+import * as json from '#model/schema/json-check.js'
 
 /** An exported context, without paths on this host, and with its certificates as PEM. */
 export interface PortableContext {

@@ -1,7 +1,7 @@
 import type { EngineApi } from '#client/engine.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { httpRoutesOf } from '#model/http-route.js'
-import { routeUrl } from '#model/http-settings.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
+import { routeUrl } from '#model/http/http-settings.js'
 
 /** The URL of each HTTP route of a service, with the port of the tasks. */
 export type RouteUrls = (spec: ServiceSpec | undefined) => { url: string; port: number }[]

@@ -1,5 +1,5 @@
 import { invalid, messageOf, StatusError } from '#base/errors.js'
-import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/alert-json.js'
+import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/monitoring/alert-json.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: alert channels and silences. Each call throws `unsupported` if the daemon or the leader is too old. */

@@ -1,11 +1,11 @@
-import type { HttpLogPage, HttpLogQuery } from '#model/http-log.js'
+import type { HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
 import type {
   HttpProxyProblem,
   HttpRoot,
   HttpRouteStatus,
   HttpRouteWithoutTasks,
   HttpTrace,
-} from '#model/http-status.js'
+} from '#model/http/http-status.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: the HTTP routes of the swarm. Needs a manager of 0.2.0 or later. */

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import type { MigrationAnswers, MigrationStep } from '#model/migration.js'
+import type { MigrationAnswers, MigrationStep } from '#model/hosts/migration.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: a node's part in `skep migrate`. The caller chooses the id of its session. */

@@ -1,5 +1,5 @@
 import type { EndpointSettings, Network, NetworkCreateResponse } from '#model/engine-api/network.js'
-import type { ServiceTrace, TraceRequest } from '#model/service-trace.js'
+import type { ServiceTrace, TraceRequest } from '#model/networks/service-trace.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 

@@ -1,10 +1,10 @@
 import { StatusError } from '#base/errors.js'
-import { cleanupSetting, cleanupSince } from '#model/cleanup.js'
+import { cleanupSetting, cleanupSince } from '#model/images/cleanup.js'
 import type { ServiceSpec, SwarmSpec } from '#model/engine-api/swarm.js'
 import type { SystemVersion } from '#model/engine-api/system.js'
 import { firstRelease, isAtLeast } from '#model/release.js'
 import { featuresIn, labelSetsOfJson, type Feature } from '#model/settings/settings.js'
-import { apiPortFeature, usersSince } from '#model/user.js'
+import { apiPortFeature, usersSince } from '#model/access/user.js'
 import type { Client } from './client.js'
 
 /** Throws `unsupported` if the daemon would store one of the service's labels without acting on it. */

@@ -1,5 +1,5 @@
 import { kindOf, StatusError } from '#base/errors.js'
-import type { AppliedChangesJson, ChangePlanJson } from '#model/change-plan.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Client } from './client.js'

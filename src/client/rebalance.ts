@@ -1,4 +1,4 @@
-import type { RebalancePlanJson, RebalanceProgressJson } from '#model/rebalance.js'
+import type { RebalancePlanJson, RebalanceProgressJson } from '#model/services/rebalance.js'
 import type { Client } from './client.js'
 
 /** Moves of tasks from full nodes to empty ones. Not in Docker's API. */

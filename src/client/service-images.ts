@@ -1,9 +1,9 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { DistributionInspect } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { withLatestTag, splitReference } from '#model/image-reference.js'
-import { isSameImageName } from '#model/pinned-image.js'
-import { isPinnedForm, keptDigestWarning } from '#model/pinned-digest.js'
+import { withLatestTag, splitReference } from '#model/images/image-reference.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
+import { isPinnedForm, keptDigestWarning } from '#model/images/pinned-digest.js'
 import { registryAuthOf } from './config/credentials/store.js'
 import type { EngineApi } from './engine.js'
 

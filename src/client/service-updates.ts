@@ -1,6 +1,6 @@
 /** The updates of a service that both the commands and the dashboard make. */
 import { invalid } from '#base/errors.js'
-import { autoscaleLabel, explainOwnReplicas, tryParseAutoscale, type Autoscale } from '#model/autoscale.js'
+import { autoscaleLabel, explainOwnReplicas, tryParseAutoscale, type Autoscale } from '#model/services/autoscale.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { EngineApi } from './engine.js'

@@ -1,6 +1,6 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
-import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/grant.js'
-import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stack-history.js'
+import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/access/grant.js'
+import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 import type { Client } from './client.js'
 import type { Changes } from './plans.js'
 

@@ -5,7 +5,7 @@ import {
   type SwarmBackupSummary,
   type SwarmRestoreRequest,
   type SwarmRestoreResult,
-} from '#model/swarm-backup.js'
+} from '#model/data/swarm-backup.js'
 import type { Client } from './client.js'
 
 /** Backups of the swarm's state. Each method throws `unsupported` if the daemon is older than 0.2.0. */

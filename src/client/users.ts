@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
-import { usersSince } from '#model/user.js'
+import { usersSince } from '#model/access/user.js'
 import {
   connectionUserPath,
   whoamiPath,
@@ -10,7 +10,7 @@ import {
   type UserJson,
   type UserSpecJson,
   type WhoamiJson,
-} from '#model/user-json.js'
+} from '#model/access/user-json.js'
 import type { Client } from './client.js'
 
 const usersPath = '/skep/v1/users'

@@ -1,6 +1,6 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { isAddress } from '#model/address-text.js'
-import { parsePublish, portRange } from '#model/publication.js'
+import { isAddress } from '#model/networks/address-text.js'
+import { parsePublish, portRange } from '#model/networks/publication.js'
 import { mapping, text, type Read, type Shape } from './shapes.js'
 import type { KeyPath } from './reader.js'
 import type { YamlNode } from './yaml-nodes.js'

@@ -1,7 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import { flagHelp } from '#base/flag-help.js'
 import { parseFlags, UsageError } from '#base/flags.js'
-import { checkHostCommand } from '#model/doctor-report.js'
+import { checkHostCommand } from '#model/monitoring/doctor-report.js'
 import { createLogger, type LogFormat } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'

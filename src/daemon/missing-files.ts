@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises'
 import { findProgram } from '#engine/runtime/programs.js'
-import type { HostProgram } from '#model/host-programs.js'
+import type { HostProgram } from '#model/hosts/host-programs.js'
 
 /** The entries of `files` for which this host has none of the choices. */
 export async function findMissingFiles({ files }: HostProgram, environment: NodeJS.ProcessEnv): Promise<string[][]> {

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net'
 import { invalid, messageOf } from '#base/errors.js'
-import { requireSingleLines } from '#model/file-lines.js'
+import { requireSingleLines } from '#model/containers/file-lines.js'
 import { defaultAddressPools, planSubnets } from '#engine/network/ipam.js'
 import { defaultBridgeSpec } from '#engine/network/predefined.js'
-import { parseSubnet } from '#model/subnet.js'
-import { isSubnet } from '#model/address-text.js'
+import { parseSubnet } from '#model/networks/subnet.js'
+import { isSubnet } from '#model/networks/address-text.js'
 import type { NetworkOptions } from '#engine/network/options.js'
 import type { DaemonConfig } from './config.js'
 

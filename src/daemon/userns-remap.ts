@@ -3,8 +3,14 @@ import { errnoOf, invalid } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { createUserNamespace } from '#engine/containers/user-namespaces.js'
 import type { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
-import type { IdMapping, IdRange } from '#model/id-mapping.js'
-import { freeIds, idMax, idRangesOf, parseSubordinateIds, type SubordinateIds } from '#model/subordinate-ids.js'
+import type { IdMapping, IdRange } from '#model/containers/id-mapping.js'
+import {
+  freeIds,
+  idMax,
+  idRangesOf,
+  parseSubordinateIds,
+  type SubordinateIds,
+} from '#model/containers/subordinate-ids.js'
 
 /** Docker's user for `--userns-remap default`. Only its name is used, so it needs no account. */
 const defaultUser = 'dockremap'

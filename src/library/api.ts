@@ -6,8 +6,8 @@ import type { Readable, Writable } from 'node:stream'
 import type { FilterValues } from '#client/filters.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Output } from '#client/streams.js'
-import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/alert-json.js'
-import type { AppliedChangesJson, ChangePlanJson } from '#model/change-plan.js'
+import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/monitoring/alert-json.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
 import type {
   ContainerCreateResponse,
   ContainerInspectResponse,
@@ -28,7 +28,7 @@ import type {
 } from '#model/engine-api/swarm.js'
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
-import type { RevisionDetailsJson, StackJson } from '#model/stack-history.js'
+import type { RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 
 /** Without `host` and `context`, the daemon that the command line would use: `SKEP_HOST`, `DOCKER_HOST`, the context. */
 export interface ConnectOptions {

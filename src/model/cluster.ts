@@ -1,11 +1,11 @@
 import { invalid } from '#base/errors.js'
-import { httpConfig } from './http-settings.js'
+import { httpConfig } from './http/http-settings.js'
 import type { ClusterId, NodeId } from './ids.js'
 import { annotations, driver, type Meta } from './object.js'
-import type { RebalanceRequest } from './rebalance.js'
+import type { RebalanceRequest } from './services/rebalance.js'
 import { count, flag, int64, listOf, oneOf, options, positive, text, texts, wordOf, type Kind } from './schema/kinds.js'
 import { field, message, optional, type ModelOf } from './schema/message.js'
-import { stackHistoryLimitMax } from './stack-record.js'
+import { stackHistoryLimitMax } from './stacks/stack-record.js'
 
 /** Clients may leave the name empty. */
 const clusterName: Kind<string> = {

@@ -1,6 +1,6 @@
 import type { Annotations, Driver, Meta } from './object.js'
 import type { NetworkId } from './ids.js'
-import { overlaps, parseSubnet } from './subnet.js'
+import { overlaps, parseSubnet } from './networks/subnet.js'
 
 /** A subnet of a network. The allocator chooses values for empty texts. */
 export interface IpamConfig {

@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import { restoredVolumesMax, type CopiedVolume, type RestoredVolume } from '#model/data/volume-standby.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { NodeDescription } from '#model/node.js'
 import type { AgentHost } from './agent-host.js'
 

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { builtInIpam, ipamDriverType } from '#model/network.js'
 import type { NodeDescription } from '#model/node.js'
-import { gpuResource, type GenericResource } from '#model/resources.js'
+import { gpuResource, type GenericResource } from '#model/services/resources.js'
 import type { AgentHost, AgentSettings } from './agent-host.js'
 import { gpuDevices, otherDevices } from '#engine/containers/cdi/requests.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'

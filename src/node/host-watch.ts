@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { hostSubnetsMax, type NodeDescription } from '#model/node.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Subscription } from '#base/watch-queue.js'

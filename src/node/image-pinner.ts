@@ -5,8 +5,8 @@ import { withNetworkIds } from '#manager/specs/networks.js'
 import { listWithReleases, managersBefore } from '#manager/store/releases.js'
 import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/equality.js'
-import { splitReference } from '#model/image-reference.js'
+import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
+import { splitReference } from '#model/images/image-reference.js'
 import { nodeName, NodeRole, type Node } from '#model/node.js'
 import {
   buildFor,
@@ -15,7 +15,7 @@ import {
   withPinnedImage,
   type PinnedImage,
   type NamedImage,
-} from '#model/pinned-image.js'
+} from '#model/images/pinned-image.js'
 import { ask, canAnswer, type AskNode } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service, ServiceSpec } from '#model/service.js'

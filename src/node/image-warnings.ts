@@ -2,7 +2,7 @@ import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
 import { matchesPlacement } from '#manager/orchestrator/placement.js'
 import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
-import { buildFor, pinnedImagesSince, type PinnedImage } from '#model/pinned-image.js'
+import { buildFor, pinnedImagesSince, type PinnedImage } from '#model/images/pinned-image.js'
 import { runsAtLeast } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 

@@ -1,6 +1,6 @@
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
-import type { KeepImageRequest } from '#model/pinned-image.js'
-import type { PruneLimits } from '#model/service-needs.js'
+import type { KeepImageRequest } from '#model/images/pinned-image.js'
+import type { PruneLimits } from '#model/services/service-needs.js'
 import type { ListNeedsRequest } from '#wire/services/dispatcher-service.js'
 
 interface KeptImagesDeps {

@@ -1,6 +1,6 @@
 import type { KeyValueStore } from '#base/key-value.js'
-import { isSameSocket, type MigrationState } from '#model/migration.js'
-import { stackLabel } from '#model/stack.js'
+import { isSameSocket, type MigrationState } from '#model/hosts/migration.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 
 /** The state that the last `skep migrate` sent to this node. */

@@ -3,7 +3,7 @@ import type { ImagePuller, TaskImages } from '#agent/executor/task-engine.js'
 import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { MoveImage } from '#model/data/volume-move-steps.js'
 import type { Platform } from '#model/node.js'
-import { buildFor } from '#model/pinned-image.js'
+import { buildFor } from '#model/images/pinned-image.js'
 
 interface MoveImagesDeps {
   images: TaskImages

@@ -2,7 +2,7 @@ import { formatPlatform } from '#engine/image/descriptor.js'
 import type { ImageRecord } from '#engine/image/image-record.js'
 import type { ImageStore } from '#engine/image/image-store.js'
 import { isLocalImage } from '#engine/image/local-image.js'
-import type { NamedImage } from '#model/pinned-image.js'
+import type { NamedImage } from '#model/images/pinned-image.js'
 
 /** Undefined if this host has no such image, or the name is malformed. */
 export function findNamedImage(store: ImageStore, name: string): NamedImage | undefined {

@@ -1,8 +1,8 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
-import type { PruneLimits } from '#model/service-needs.js'
-import { stackLabel, type VolumeRemoval } from '#model/stack.js'
+import type { PruneLimits } from '#model/services/service-needs.js'
+import { stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
 import type { AgentHost } from './agent-host.js'
 
 /** The containers of a removed service are deleted a moment after its tasks have ended. */

@@ -1,7 +1,7 @@
 import { createHash, createPublicKey, type webcrypto } from 'node:crypto'
 import type { Extension, JsonName, Name } from '@peculiar/x509'
-import { isAddressName } from '#model/http-route.js'
-import { privateDomains, privateSubnets } from '#model/private-names.js'
+import { isAddressName } from '#model/http/http-route.js'
+import { privateDomains, privateSubnets } from '#model/http/private-names.js'
 import { backdateMs, parseCertificate, pemOf, rootValidity, wholeSeconds, type SigningCa } from './root-ca.js'
 import { generateKeyPair, privateKeyPem, readPrivateKey, signingAlgorithm, x509 } from './x509.js'
 

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto'
 import { invalid } from '#base/errors.js'
 import { decodeText } from '#base/text-file.js'
-import { isAddressName, isWildcardName } from '#model/http-route.js'
+import { isAddressName, isWildcardName } from '#model/http/http-route.js'
 
 /** A user's certificate with its key, as the proxy needs them. */
 export interface OwnCertificate {

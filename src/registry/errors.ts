@@ -1,5 +1,5 @@
 import { errnoOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
-import { familiarName, familiarRepository, type Reference } from '#model/image-reference.js'
+import { familiarName, familiarRepository, type Reference } from '#model/images/image-reference.js'
 
 /** One entry of a registry's error document (distribution specification, "Error Codes"). */
 export interface RegistryProblem {

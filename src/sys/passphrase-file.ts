@@ -1,6 +1,6 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
-import { parsePassphrase, passphraseBytesMax } from '#model/swarm-backup.js'
+import { parsePassphrase, passphraseBytesMax } from '#model/data/swarm-backup.js'
 import { readFileWith } from './verified-file.js'
 
 /** Throws `invalid` with the path. */

@@ -1,4 +1,4 @@
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { NodeRole } from '#model/node.js'
 import { codec, type Codec } from './encoding/codec.js'
 import { skep } from './gen/skep.js'

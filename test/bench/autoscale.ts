@@ -1,5 +1,5 @@
-import { startSwarm } from '../e2e/support.js'
-import { raiseAndLowerLoad, type LoadRates } from '../support/rising-load.js'
+import { startSwarm } from '../lab/swarm.js'
+import { raiseAndLowerLoad, type LoadRates } from '../support/http/rising-load.js'
 import type { BenchContext } from './bench.js'
 import type { Figure } from './report.js'
 import { rounded } from './statistics.js'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { earlierSource, type EarlierRelease } from '../support/earlier-release.js'
+import { earlierSource, type EarlierRelease } from '../support/releases/earlier-release.js'
 import type { BenchContext } from './bench.js'
 import type { Figure, Report } from './report.js'
 

@@ -1,5 +1,5 @@
-import { startSwarm } from '../e2e/support.js'
-import { sendRequestsThroughChanges } from '../support/requests-through-changes.js'
+import { startSwarm } from '../lab/swarm.js'
+import { sendRequestsThroughChanges } from '../support/http/requests-through-changes.js'
 import { repetitions, type BenchContext } from './bench.js'
 import type { Figure } from './report.js'
 import { rounded } from './statistics.js'

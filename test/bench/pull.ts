@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { eventually } from '../support/eventually.js'
-import { registryProgram } from '../support/registry-process.js'
+import { registryProgram } from '../support/registries/registry-process.js'
 import { paired, repetitions, type Bench, type BenchContext } from './bench.js'
 import { layeredImage, uploadImage, type LayeredImage } from './layered-image.js'
 import {

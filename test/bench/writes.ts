@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { allWell } from '../e2e/faults.js'
+import { allWell } from '../lab/faults.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { repetitions, type Bench } from './bench.js'

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import Docker from 'dockerode'
-import { FakeDaemon } from '../support/fake-backends.js'
+import { FakeDaemon } from '../support/api/fake-backends.js'
 
 /** The client library most Node.js programs use. */
 describe('dockerode', () => {

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { Agent, request } from 'node:http'
 import { seededRng, shuffled } from '#base/rng.js'
-import { EngineDefinition, definitionPath, type BodyField } from '../support/engine-definition.js'
-import { FakeDaemon } from '../support/fake-backends.js'
+import { EngineDefinition, definitionPath, type BodyField } from '../support/api/engine-definition.js'
+import { FakeDaemon } from '../support/api/fake-backends.js'
 import { skipBecause } from '../support/skip.js'
 
 const definition = EngineDefinition.load()

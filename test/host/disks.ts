@@ -2,8 +2,8 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSyn
 import { join } from 'node:path'
 import { execOk } from '#sys/exec.js'
 import { readIfPresent } from '#sys/files.js'
-import { busyboxArchive } from '../support/busybox-image.js'
-import { earlierSource, type EarlierRelease } from '../support/earlier-release.js'
+import { busyboxArchive } from '../support/images/busybox-image.js'
+import { earlierSource, type EarlierRelease } from '../support/releases/earlier-release.js'
 import { diskFolder, writeFilesDisk, type Guest } from './guest.js'
 
 const root = join(import.meta.dirname, '../..')

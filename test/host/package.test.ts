@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { DoctorReport } from '#model/doctor-report.js'
+import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import { waitFor } from './guest.js'
 import { fetchPublished, waitForRoute } from './requests.js'
 import { apt, first, second, startFrom } from './states.js'

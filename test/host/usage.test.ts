@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { UsageItemJson, UsageJson } from '#model/usage.js'
+import type { UsageItemJson, UsageJson } from '#model/monitoring/usage.js'
 import { waitFor } from './guest.js'
 import { routeRequest } from './requests.js'
 import { first, second, startFrom, waitForTask } from './states.js'

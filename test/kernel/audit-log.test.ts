@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import type { AuditSeries } from '#api/audit/backend.js'
 import { nullLogger } from '#base/log.js'
 import { AuditLog } from '#daemon/audit/audit-log.js'
-import type { AuditEntry, AuditQuery } from '#model/audit-json.js'
-import { ManualClock } from '../support/manual-clock.js'
+import type { AuditEntry, AuditQuery } from '#model/access/audit-json.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
 
 function entryAt(second: number, fields: Partial<AuditEntry> = {}): AuditEntry {
   const time = new Date(second * 1000).toISOString()

@@ -17,9 +17,9 @@ import { RemoteCopy } from '#engine/volume/capture/remote-copy.js'
 import { Snapshots } from '#engine/volume/capture/snapshots.js'
 import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
 import { mountDisk } from '../lab/lab-disk.js'
-import { anyFileEdit, FileChanger, type FileEdit } from '../support/file-changer.js'
-import { hastyClock, settleFiles } from '../support/settled-files.js'
-import { runShell } from '../support/tree-facts.js'
+import { anyFileEdit, FileChanger, type FileEdit } from '../support/data/file-changer.js'
+import { hastyClock, settleFiles } from '../support/data/settled-files.js'
+import { runShell } from '../support/data/tree-facts.js'
 
 const signal = new AbortController().signal
 const deps = { environment: process.env, clock: hastyClock, log: nullLogger }

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { join } from 'node:path'
-import { RegistryProcess } from '#test/support/registry-process.js'
+import { RegistryProcess } from '#test/support/registries/registry-process.js'
 import { runLine } from '#test/unit/cli/support/run-line.js'
 import { ProjectFolder } from '#test/unit/compose/support.js'
 

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { ContainerDataKeeper } from '#agent/executor/container-data.js'
 import { nullLogger } from '#base/log.js'
 import { userFilesHere } from '#engine/containers/files/user-files.js'
-import type { MountSpec } from '#model/container-spec.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../support/eventually.js'
-import { MoveNode } from '../support/move-node.js'
-import { containerSpec, task, taskSpec } from '../support/objects.js'
+import { MoveNode } from '../support/data/move-node.js'
+import { containerSpec, task, taskSpec } from '../support/cluster/objects.js'
 
 describe("the data of a task's container", () => {
   let root: string

@@ -8,9 +8,9 @@ import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { StandbyReport } from '#model/data/volume-standby-steps.js'
 import { mountDisk, type LabDisk } from '../lab/lab-disk.js'
-import { MoveNode } from '../support/move-node.js'
-import { hastyClock, settleFiles } from '../support/settled-files.js'
-import { describeTree, runShell, writeVariedTree } from '../support/tree-facts.js'
+import { MoveNode } from '../support/data/move-node.js'
+import { hastyClock, settleFiles } from '../support/data/settled-files.js'
+import { describeTree, runShell, writeVariedTree } from '../support/data/tree-facts.js'
 
 /** Most distributions mount a subvolume of btrfs, and have the data directory somewhere in it. */
 type Disk = LabDisk['fileSystem'] | 'a mounted subvolume'

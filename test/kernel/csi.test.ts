@@ -12,10 +12,10 @@ import type { ManagedPlugin } from '#engine/plugin-protocol/plugins.js'
 import type { CsiAnswer } from '#model/data/csi.js'
 import type { VolumeId } from '#model/ids.js'
 import type { VolumeAssignment } from '#model/volume.js'
-import { Code, CsiDriverServer, SharedStorage } from '../support/csi-driver.js'
+import { Code, CsiDriverServer, SharedStorage } from '../support/data/csi-driver.js'
 import { eventually } from '../support/eventually.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 
 const accessMode = { scope: 'single', sharing: 'none', mount: true, fsType: '', mountFlags: [] } as const
 

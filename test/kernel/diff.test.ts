@@ -24,7 +24,7 @@ import { TarReader } from '#base/tar/reader.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 describe('changes of a container', () => {

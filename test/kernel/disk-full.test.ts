@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { StateDb } from '#engine/containers/state-db.js'
-import { legacyArchive, ociLayout } from '../support/image-archive.js'
-import { QuickClock } from '../support/quick-clock.js'
-import { RegistryHost } from '../support/registry-host.js'
+import { legacyArchive, ociLayout } from '../support/images/image-archive.js'
+import { QuickClock } from '../support/clocks/quick-clock.js'
+import { RegistryHost } from '../support/registries/registry-host.js'
 import { tarOf } from '#base/tar/writer.js'
 
 const megabyte = 1024 * 1024

@@ -13,8 +13,8 @@ import { DnsListener } from '#engine/network/dns/dns-listener.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { nullLogger } from '#base/log.js'
 import { eventually } from '../support/eventually.js'
-import { NetworkHost } from '../support/network-host.js'
-import { clusterNetwork, endpointRow, serviceRow } from '../support/network-rows.js'
+import { NetworkHost } from '../support/networks/network-host.js'
+import { clusterNetwork, endpointRow, serviceRow } from '../support/networks/network-rows.js'
 
 const [one, two, nobody] = ['192.0.2.2', '192.0.2.3', '192.0.2.4']
 const truncated = 1 << 9

@@ -3,7 +3,13 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cgroupPath } from '#engine/containers/life/set-up.js'
-import { endEngine, engineForSuite, makeEngineFolder, openEngine, type EngineHost } from '../support/engine-host.js'
+import {
+  endEngine,
+  engineForSuite,
+  makeEngineFolder,
+  openEngine,
+  type EngineHost,
+} from '../support/engine/engine-host.js'
 import { eventually } from '../support/eventually.js'
 
 describe('the cgroups of containers that end on a host with many', function () {

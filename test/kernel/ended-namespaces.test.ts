@@ -9,7 +9,7 @@ import { openSocket } from '#engine/kernel/socket.js'
 import { manySandboxes } from '#engine/network/container-sandboxes.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { eventually } from '../support/eventually.js'
-import { NetworkHost } from '../support/network-host.js'
+import { NetworkHost } from '../support/networks/network-host.js'
 
 const idOf = (n: number): string => String(n).padStart(64, '0')
 

@@ -5,7 +5,7 @@ import { execProcess } from '#engine/containers/io/exec.js'
 import { isAlive } from '#engine/kernel/process.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import { eventually } from '../support/eventually.js'
-import { endEngine, makeEngineFolder, openEngine, type EngineHost } from '../support/engine-host.js'
+import { endEngine, makeEngineFolder, openEngine, type EngineHost } from '../support/engine/engine-host.js'
 
 /** Every test that closes an engine checks that no timer is left. */
 describe('an engine that is closed', function () {

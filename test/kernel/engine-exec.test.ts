@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { readFileSync } from 'node:fs'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { eventually } from '../support/eventually.js'
-import { collect, engineForSuite, type EngineHost } from '../support/engine-host.js'
+import { collect, engineForSuite, type EngineHost } from '../support/engine/engine-host.js'
 
 describe('execs on the real kernel', function () {
   this.timeout(60_000)

@@ -7,7 +7,7 @@ import { identify, isAlive, sendSignal } from '#engine/kernel/process.js'
 import { signalNumber } from '#engine/containers/signals.js'
 import { mountsBelow } from '#engine/kernel/mount.js'
 import { eventually } from '../support/eventually.js'
-import { untilHandled } from '../support/signal-handler.js'
+import { untilHandled } from '../support/engine/signal-handler.js'
 import {
   collect,
   endEngine,
@@ -16,9 +16,9 @@ import {
   type EngineHost,
   dataName,
   runName,
-} from '../support/engine-host.js'
+} from '../support/engine/engine-host.js'
 
-const childScript = join(import.meta.dirname, '../support/engine-child.ts')
+const childScript = join(import.meta.dirname, '../support/engine/engine-child.ts')
 
 describe('an engine after the death of its process', function () {
   this.timeout(60_000)

@@ -12,7 +12,7 @@ import { mount, mountsBelow, unmount } from '#engine/kernel/mount.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { eventually } from '../support/eventually.js'
-import { collect, engineForSuite, runToEnd, type EngineHost, dataName, runName } from '../support/engine-host.js'
+import { collect, engineForSuite, runToEnd, type EngineHost, dataName, runName } from '../support/engine/engine-host.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 
 describe('settings of containers on the real kernel', function () {

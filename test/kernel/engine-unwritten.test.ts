@@ -3,8 +3,8 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { eventually } from '../support/eventually.js'
-import { untilHandled } from '../support/signal-handler.js'
-import { endEngine, makeEngineFolder, openEngine, type EngineHost, runName } from '../support/engine-host.js'
+import { untilHandled } from '../support/engine/signal-handler.js'
+import { endEngine, makeEngineFolder, openEngine, type EngineHost, runName } from '../support/engine/engine-host.js'
 
 /** A state database that cannot store records of containers, as on a full disk. */
 describe('containers whose records cannot be written', function () {

@@ -6,7 +6,14 @@ import type { Engine } from '#engine/containers/engine.js'
 import { mountsBelow } from '#engine/kernel/mount.js'
 import { Filters } from '#api/filters.js'
 import { eventually } from '../support/eventually.js'
-import { collect, engineForSuite, runToEnd, type Ended, type EngineHost, dataName } from '../support/engine-host.js'
+import {
+  collect,
+  engineForSuite,
+  runToEnd,
+  type Ended,
+  type EngineHost,
+  dataName,
+} from '../support/engine/engine-host.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 
 describe('engine on the real kernel', function () {

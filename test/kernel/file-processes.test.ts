@@ -11,7 +11,7 @@ import type { SpawnedProcess } from '#engine/kernel/spawn.js'
 import { TarError } from '#base/tar/header.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../support/eventually.js'
-import { SilentDisk } from '../support/silent-disk.js'
+import { SilentDisk } from '../support/data/silent-disk.js'
 import { tarOf } from '#base/tar/writer.js'
 
 describe('the processes that work on files', function () {

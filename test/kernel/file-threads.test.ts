@@ -10,7 +10,7 @@ import { FileThreads } from '#engine/file-threads/pool.js'
 import { fileThreadOptions } from '#engine/file-threads/program.js'
 import { TarError } from '#base/tar/header.js'
 import { systemClock } from '#sys/system-clock.js'
-import { ManualClock } from '../support/manual-clock.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
 import { tarOf } from '#base/tar/writer.js'
 
 const program = new URL('../../agent/engine/file-threads/program.ts', import.meta.url).href

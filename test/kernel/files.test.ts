@@ -16,7 +16,7 @@ import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writ
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { TarReader } from '#base/tar/reader.js'
 import { eventually } from '../support/eventually.js'
-import { engineForSuite, type EngineHost, dataName } from '../support/engine-host.js'
+import { engineForSuite, type EngineHost, dataName } from '../support/engine/engine-host.js'
 
 describe('files of containers on the real kernel', function () {
   this.timeout(60_000)

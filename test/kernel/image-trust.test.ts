@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ImageTrust, type Proof } from '#engine/image/trust/image-trust.js'
 import { readPolicy, requirementsFor, type ImagePolicy } from '#engine/image/trust/policy.js'
-import { parseReference } from '#model/image-reference.js'
+import { parseReference } from '#model/images/image-reference.js'
 import { systemClock } from '#sys/system-clock.js'
-import { FakeRegistry } from '../support/fake-registry.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
-import { RegistryHost } from '../support/registry-host.js'
+import { FakeRegistry } from '../support/registries/fake-registry.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
+import { RegistryHost } from '../support/registries/registry-host.js'
 
 const team = generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const stranger = generateKeyPairSync('ec', { namedCurve: 'P-256' })

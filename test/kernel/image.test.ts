@@ -22,9 +22,9 @@ import { kindOf } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/image-archive.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/images/image-archive.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 const base: TarFile[] = [

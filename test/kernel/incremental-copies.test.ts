@@ -15,9 +15,9 @@ import type { Clock } from '#base/clock.js'
 import { isSubvolume } from '#engine/kernel/btrfs.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { mountDisk, type LabDisk } from '../lab/lab-disk.js'
-import { MoveNode } from '../support/move-node.js'
-import { hastyClock, settleFiles } from '../support/settled-files.js'
-import { describeTree, runShell, writeVariedTree } from '../support/tree-facts.js'
+import { MoveNode } from '../support/data/move-node.js'
+import { hastyClock, settleFiles } from '../support/data/settled-files.js'
+import { describeTree, runShell, writeVariedTree } from '../support/data/tree-facts.js'
 
 type FileSystem = LabDisk['fileSystem']
 const largeBytes = 16 * 2 ** 20

@@ -7,8 +7,8 @@ import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import type { TableRow } from '#agent/network/tables/cluster-tables.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { nullLogger } from '#base/log.js'
-import { NetworkHost } from '../support/network-host.js'
-import { clusterNetwork, endpointRow, serviceRow } from '../support/network-rows.js'
+import { NetworkHost } from '../support/networks/network-host.js'
+import { clusterNetwork, endpointRow, serviceRow } from '../support/networks/network-rows.js'
 
 const services = 200
 const tasks = 10

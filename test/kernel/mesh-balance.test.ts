@@ -10,10 +10,10 @@ import { openSocket } from '#engine/kernel/socket.js'
 import { ingressTables } from '#agent/network/ingress/ingress-ruleset.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
 import { vipTables } from '#agent/network/vip/vip-ruleset.js'
-import { ask } from '../e2e/network-support.js'
+import { ask } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { Mesh, port } from '../support/mesh.js'
-import { serviceRow } from '../support/network-rows.js'
+import { Mesh, port } from '../support/networks/mesh.js'
+import { serviceRow } from '../support/networks/network-rows.js'
 
 /** The number of flows for checking the distribution. */
 const flows = 1_200

@@ -6,9 +6,9 @@ import { Socket } from 'node:net'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
-import { ask } from '../e2e/network-support.js'
+import { ask } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { Mesh } from '../support/mesh.js'
+import { Mesh } from '../support/networks/mesh.js'
 
 const run = (netns: string, command: string): string =>
   execFileSync('nsenter', [`--net=${netns}`, ...command.split(' ')], { encoding: 'utf8' })

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { gatewayNetworkName } from '#engine/network/predefined.js'
-import { ask, askUdp } from '../e2e/network-support.js'
-import { Mesh } from '../support/mesh.js'
+import { ask, askUdp } from '../e2e/networks/network-support.js'
+import { Mesh } from '../support/networks/mesh.js'
 
 describe('published ports of a task without a default route', function () {
   this.timeout(60_000)

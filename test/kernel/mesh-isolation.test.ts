@@ -4,8 +4,8 @@ import { ClusterNames } from '#agent/network/tables/cluster-names.js'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import { macOfIpv4 } from '#engine/network/endpoint.js'
-import { ask, askUdp } from '../e2e/network-support.js'
-import { Mesh } from '../support/mesh.js'
+import { ask, askUdp } from '../e2e/networks/network-support.js'
+import { Mesh } from '../support/networks/mesh.js'
 
 describe('the isolation of tasks on the ingress network', function () {
   this.timeout(60_000)

@@ -7,8 +7,8 @@ import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { localRouteMark } from '#agent/network/ingress/ingress-ruleset.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
-import { ask } from '../e2e/network-support.js'
-import { Mesh } from '../support/mesh.js'
+import { ask } from '../e2e/networks/network-support.js'
+import { Mesh } from '../support/networks/mesh.js'
 
 /** This many requests with several packets each are more than devices send by themselves. */
 const asked = 12

@@ -5,11 +5,11 @@ import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { readSysctl } from '#engine/kernel/sysctl.js'
 import { markOfNode } from '#engine/network/drivers/overlay/data-path.js'
-import { ask } from '../e2e/network-support.js'
+import { ask } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { Mesh, port } from '../support/mesh.js'
-import { serviceRow } from '../support/network-rows.js'
-import { ChunkType, RawSctp } from '../support/sctp.js'
+import { Mesh, port } from '../support/networks/mesh.js'
+import { serviceRow } from '../support/networks/network-rows.js'
+import { ChunkType, RawSctp } from '../support/networks/sctp.js'
 
 describe('ports of the routing mesh in the kernel', function () {
   this.timeout(60_000)

@@ -11,10 +11,10 @@ import { macOfIpv4 } from '#engine/network/endpoint.js'
 import { linkLocalAddressOfNode } from '#agent/network/ingress/node-address.js'
 import { taskTables } from '#agent/network/ingress/task-ruleset.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
-import { ask } from '../e2e/network-support.js'
+import { ask } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { ingress, Mesh, port } from '../support/mesh.js'
-import { serviceRow } from '../support/network-rows.js'
+import { ingress, Mesh, port } from '../support/networks/mesh.js'
+import { serviceRow } from '../support/networks/network-rows.js'
 
 describe('flows of the routing mesh by several nodes in the kernel', function () {
   this.timeout(60_000)

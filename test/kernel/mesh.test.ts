@@ -4,10 +4,10 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
-import { ask, askUdp } from '../e2e/network-support.js'
+import { ask, askUdp } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { Mesh, port } from '../support/mesh.js'
-import { serviceRow } from '../support/network-rows.js'
+import { Mesh, port } from '../support/networks/mesh.js'
+import { serviceRow } from '../support/networks/network-rows.js'
 
 describe('the routing mesh in the kernel', function () {
   this.timeout(60_000)

@@ -18,7 +18,7 @@ import type { ImageRecord } from '#engine/image/image-record.js'
 import { topChain } from '#engine/image/image-store.js'
 import { layerOf, type PackedLayer } from '#engine/snapshot/layer-archive.js'
 import { systemClock } from '#sys/system-clock.js'
-import { RegistryHost } from '../support/registry-host.js'
+import { RegistryHost } from '../support/registries/registry-host.js'
 import { tarOf } from '#base/tar/writer.js'
 
 const platform = { os: 'linux', architecture: 'amd64' }

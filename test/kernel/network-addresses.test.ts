@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { networksBackend } from '#daemon/backends/networks.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { EndpointSettings } from '#engine/network/types.js'
-import { NetworkHost } from '../support/network-host.js'
+import { NetworkHost } from '../support/networks/network-host.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
 const ip = (netns: string, command: string): string =>

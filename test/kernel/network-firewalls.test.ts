@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { nullLogger } from '#base/log.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { eventually } from '#test/support/eventually.js'
-import { NetworkHost } from '#test/support/network-host.js'
+import { NetworkHost } from '#test/support/networks/network-host.js'
 import { skipWithout } from '../support/skip.js'
 
 const id = '1'.repeat(64)

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { createNetns, deleteNetns } from '#engine/kernel/netns.js'
 import type { NetworkOptions } from '#engine/network/options.js'
-import { NetworkHost } from '#test/support/network-host.js'
+import { NetworkHost } from '#test/support/networks/network-host.js'
 
 /** Runs `ip` and similar programs in a namespace. */
 function tool(netns: string, ...command: string[]): string {

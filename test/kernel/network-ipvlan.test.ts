@@ -4,7 +4,7 @@ import { LinkBatch, Links } from '#engine/kernel/link.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { EndpointInfo, NetworkSpec } from '#engine/network/types.js'
-import { NetworkHost } from '../support/network-host.js'
+import { NetworkHost } from '../support/networks/network-host.js'
 import { skipBecause } from '../support/skip.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }

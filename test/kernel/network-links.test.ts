@@ -6,9 +6,9 @@ import { readSysctl } from '#engine/kernel/sysctl.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { EndpointInfo, EndpointSettings } from '#engine/network/types.js'
 import type { NetworkOptions } from '#engine/network/options.js'
-import { endEngine, makeEngineFolder, openEngine, type EngineHost } from '../support/engine-host.js'
+import { endEngine, makeEngineFolder, openEngine, type EngineHost } from '../support/engine/engine-host.js'
 import { eventually } from '../support/eventually.js'
-import { NetworkHost } from '../support/network-host.js'
+import { NetworkHost } from '../support/networks/network-host.js'
 
 const ids = { app: '1'.repeat(64), db: '2'.repeat(64), other: '3'.repeat(64) }
 const withoutIcc = { 'com.docker.network.bridge.enable_icc': 'false' }

@@ -7,8 +7,8 @@ import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { EndpointInfo, NetworkSpec } from '#engine/network/types.js'
 import { systemClock } from '#sys/system-clock.js'
-import { NetworkHost } from '../support/network-host.js'
-import { clusterNetwork } from '../support/network-rows.js'
+import { NetworkHost } from '../support/networks/network-host.js'
+import { clusterNetwork } from '../support/networks/network-rows.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
 

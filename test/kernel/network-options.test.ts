@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { NetworkSpec, PortBinding } from '#engine/network/types.js'
 import type { NetworkOptions } from '#engine/network/options.js'
-import { NetworkHost } from '../support/network-host.js'
+import { NetworkHost } from '../support/networks/network-host.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
 const tool = (netns: string, ...command: string[]): string =>

@@ -9,11 +9,11 @@ import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { eventually } from '../support/eventually.js'
-import { clusterNetwork, endpointRow } from '../support/network-rows.js'
-import { NetworkHost } from '../support/network-host.js'
-import { PluginServer } from '../support/plugin-server.js'
+import { clusterNetwork, endpointRow } from '../support/networks/network-rows.js'
+import { NetworkHost } from '../support/networks/network-host.js'
+import { PluginServer } from '../support/engine/plugin-server.js'
 import { systemClock } from '#sys/system-clock.js'
-import { ManualClock } from '../support/manual-clock.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
 type Fields = Record<string, unknown>

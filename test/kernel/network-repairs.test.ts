@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { nullLogger } from '#base/log.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { PortSocket } from '#engine/kernel/socket.js'
-import { ask } from '../e2e/network-support.js'
+import { ask } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { Mesh, port } from '../support/mesh.js'
-import { serviceRow } from '../support/network-rows.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { Mesh, port } from '../support/networks/mesh.js'
+import { serviceRow } from '../support/networks/network-rows.js'
 
 const eachVeth = (command: string): string => `for d in $(ip -o link | grep -o 'skv[0-9a-f]*'); do ${command}; done`
 const ingressTable = "inet $(nft list tables | grep -o 'skep-ingress.*')"

@@ -7,15 +7,15 @@ import { ClusterTables, type TableRow } from '#agent/network/tables/cluster-tabl
 import { nullLogger } from '#base/log.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { PortSocket } from '#engine/kernel/socket.js'
-import { httpNetworkName, internalLabel } from '#model/http-network.js'
-import { httpSettingsKey } from '#model/network-table.js'
+import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
+import { httpSettingsKey } from '#model/networks/network-table.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { askProxy, proxyPids } from '../support/http-lab.js'
-import { clusterNetwork, serviceRow } from '../support/network-rows.js'
+import { askProxy, proxyPids } from '../support/http/http-lab.js'
+import { clusterNetwork, serviceRow } from '../support/networks/network-rows.js'
 
 const network = clusterNetwork('net', { name: httpNetworkName, labels: { [internalLabel]: 'true' } })
 

@@ -8,8 +8,8 @@ import { supersededLabel } from '#model/data/kept-volume.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
 import { systemClock } from '#sys/system-clock.js'
-import { BackupHost } from '../support/backup-host.js'
-import { resticScript } from '../support/backup-tools.js'
+import { BackupHost } from '../support/data/backup-host.js'
+import { resticScript } from '../support/data/backup-tools.js'
 
 // Creating a repository takes seconds, so each test goes on with the hosts of the one before.
 describe('a node that is asked for the volumes of a restored swarm', function () {

@@ -9,11 +9,11 @@ import type { TableRow } from '#agent/network/tables/cluster-tables.js'
 import { traceService } from '#agent/network/trace/trace.js'
 import { vipTables } from '#agent/network/vip/vip-ruleset.js'
 import { systemClock } from '#sys/system-clock.js'
-import { ask } from '../e2e/network-support.js'
+import { ask } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
-import { ClusterNode } from '../support/cluster-node.js'
-import { NetworkHost } from '../support/network-host.js'
-import { clusterNetwork, endpointRow, serviceRow } from '../support/network-rows.js'
+import { ClusterNode } from '../support/networks/cluster-node.js'
+import { NetworkHost } from '../support/networks/network-host.js'
+import { clusterNetwork, endpointRow, serviceRow } from '../support/networks/network-rows.js'
 
 describe('overlay networks in the kernel', function () {
   this.timeout(30_000)

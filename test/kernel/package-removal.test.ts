@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { NetworkHost } from '#test/support/network-host.js'
+import { NetworkHost } from '#test/support/networks/network-host.js'
 
 const steps = join(import.meta.dirname, '../../scripts/package/service.sh')
 const id = '1'.repeat(64)

@@ -26,7 +26,7 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { mountsOf, processesOf } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import { copyHaproxy, haproxyDirectory } from '../support/haproxy.js'
+import { copyHaproxy, haproxyDirectory } from '../support/http/haproxy.js'
 import { skipBecause, skipWithout } from '../support/skip.js'
 
 const ports = { httpPort: 80, httpsPort: 443 }

@@ -4,10 +4,10 @@ import { createServer, request, type Server } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { FakeRegistry } from '../support/fake-registry.js'
-import { QuickClock } from '../support/quick-clock.js'
-import { RegistryHost } from '../support/registry-host.js'
-import { RegistryProcess } from '../support/registry-process.js'
+import { FakeRegistry } from '../support/registries/fake-registry.js'
+import { QuickClock } from '../support/clocks/quick-clock.js'
+import { RegistryHost } from '../support/registries/registry-host.js'
+import { RegistryProcess } from '../support/registries/registry-process.js'
 
 /** A proxy on loopback that knows one host by name. It forwards all requests for it to this port. */
 class TestProxy implements AsyncDisposable {

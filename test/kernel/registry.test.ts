@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { kindOf } from '#base/errors.js'
-import { FakeRegistry, json, refuse, type RegistryImage } from '../support/fake-registry.js'
-import { QuickClock } from '../support/quick-clock.js'
-import { RegistryHost } from '../support/registry-host.js'
+import { FakeRegistry, json, refuse, type RegistryImage } from '../support/registries/fake-registry.js'
+import { QuickClock } from '../support/clocks/quick-clock.js'
+import { RegistryHost } from '../support/registries/registry-host.js'
 
 const base = [{ name: 'bin/sh', content: 'shell', mode: 0o755 }]
 const app: RegistryImage = {

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { delimiter, join } from 'node:path'
 import { unmountAll } from '#engine/kernel/mount.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
-import { BackupHost } from '../support/backup-host.js'
+import { BackupHost } from '../support/data/backup-host.js'
 import { eventually } from '../support/eventually.js'
 
 const shell = (script: string): string => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim()

@@ -6,8 +6,8 @@ import { delimiter, join } from 'node:path'
 import { checkLinkTargets } from '#agent/data/backups/link-targets.js'
 import type { BackupCall, VolumeBackup } from '#model/data/volume-backup.js'
 import { systemClock } from '#sys/system-clock.js'
-import { BackupHost } from '../support/backup-host.js'
-import { resticScript } from '../support/backup-tools.js'
+import { BackupHost } from '../support/data/backup-host.js'
+import { resticScript } from '../support/data/backup-tools.js'
 
 const shell = (script: string): string => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim()
 const dayMs = 24 * 3_600_000

@@ -25,7 +25,7 @@ import { TarType } from '#base/tar/header.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 async function* whole(data: Uint8Array): AsyncGenerator<Uint8Array> {

@@ -20,9 +20,9 @@ import type { StandbyReport } from '#model/data/volume-standby-steps.js'
 import { systemClock } from '#sys/system-clock.js'
 import { mountDisk } from '../lab/lab-disk.js'
 import { eventually } from '../support/eventually.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { MoveNode } from '../support/move-node.js'
-import { describeTree, writeVariedTree } from '../support/tree-facts.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { MoveNode } from '../support/data/move-node.js'
+import { describeTree, writeVariedTree } from '../support/data/tree-facts.js'
 
 /** xfs shows ACLs under these names too. */
 const aclAliases = /^trusted\.SGI_ACL_.*\n/gm

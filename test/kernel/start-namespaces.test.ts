@@ -7,7 +7,7 @@ import { listMounts, mount, MountFlag, unmountAll } from '#engine/kernel/mount.j
 import { StartNamespaces } from '#engine/runtime/start-namespaces.js'
 import type { HostConfig } from '#model/engine-api/container.js'
 import { systemClock } from '#sys/system-clock.js'
-import { collect, engineForSuite, runToEnd, type EngineHost } from '../support/engine-host.js'
+import { collect, engineForSuite, runToEnd, type EngineHost } from '../support/engine/engine-host.js'
 
 describe('starts on a host with many containers', function () {
   this.timeout(60_000)

@@ -11,9 +11,9 @@ import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Engine } from '#engine/containers/engine.js'
-import { taskOf } from '../support/agent-task.js'
-import { engineForSuite } from '../support/engine-host.js'
-import { FakeDaemon, fakeDeps } from '../support/fake-backends.js'
+import { taskOf } from '../support/cluster/agent-task.js'
+import { engineForSuite } from '../support/engine/engine-host.js'
+import { FakeDaemon, fakeDeps } from '../support/api/fake-backends.js'
 
 const sleeps = ['sleep', '1000']
 const execBody = { Cmd: ['true'] }

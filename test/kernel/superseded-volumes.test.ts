@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { supersededFindings } from '#daemon/doctor/move-findings.js'
 import type { MoveStep } from '#model/data/volume-move-steps.js'
-import { MoveNode } from '../support/move-node.js'
+import { MoveNode } from '../support/data/move-node.js'
 
 describe('a node whose volumes another node has taken over', () => {
   let root: string

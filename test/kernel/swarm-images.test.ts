@@ -11,9 +11,9 @@ import { blobService, type BlobRequest } from '#node/images/blob-request.js'
 import { digestOf } from '#sys/digest.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../support/eventually.js'
-import { FakeRegistry, refuse, type RegistryImage } from '../support/fake-registry.js'
-import { ImageSwarm, type ImageNode } from '../support/image-swarm.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { FakeRegistry, refuse, type RegistryImage } from '../support/registries/fake-registry.js'
+import { ImageSwarm, type ImageNode } from '../support/images/image-swarm.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 
 const base = [{ name: 'base', content: randomBytes(300_000) }]
 const layers = [base, [{ name: 'app', content: 'one' }]]

@@ -9,7 +9,7 @@ import { checkRsync } from '#engine/volume/rsync.js'
 import { receiveTree, sendTree } from '#engine/volume/tree-copy.js'
 import { readIfPresent } from '#sys/files.js'
 import { eventually } from '../support/eventually.js'
-import { connectedStreams } from '../support/move-node.js'
+import { connectedStreams } from '../support/data/move-node.js'
 
 describe('a copy of a tree by rsync', () => {
   let root: string

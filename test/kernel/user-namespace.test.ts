@@ -19,7 +19,7 @@ import { getXattr } from '#engine/kernel/xattr.js'
 import { TarReader } from '#base/tar/reader.js'
 import type { TarEntry } from '#base/tar/header.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
-import { collect, dataName, engineForSuite, runName, runToEnd, type EngineHost } from '../support/engine-host.js'
+import { collect, dataName, engineForSuite, runName, runToEnd, type EngineHost } from '../support/engine/engine-host.js'
 
 /** Ids that no user of a test machine has. */
 const idMapping = {

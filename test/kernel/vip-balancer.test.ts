@@ -3,8 +3,8 @@ import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { VipBalancer } from '#agent/network/vip/vip-balancer.js'
 import { nullLogger } from '#base/log.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
-import { NetworkHost } from '../support/network-host.js'
-import { clusterNetwork, endpointRow, serviceRow } from '../support/network-rows.js'
+import { NetworkHost } from '../support/networks/network-host.js'
+import { clusterNetwork, endpointRow, serviceRow } from '../support/networks/network-rows.js'
 
 describe('the virtual IPs of several containers', () => {
   it('are not updated in a container that ends while another one gets its turn', async () => {

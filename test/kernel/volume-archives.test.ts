@@ -17,7 +17,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { mountDisk } from '../lab/lab-disk.js'
 import { eventually } from '../support/eventually.js'
-import { describeTree, runShell, writeVariedTree } from '../support/tree-facts.js'
+import { describeTree, runShell, writeVariedTree } from '../support/data/tree-facts.js'
 
 describe('export and import of a volume', function () {
   this.timeout(30_000)

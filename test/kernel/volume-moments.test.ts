@@ -13,10 +13,17 @@ import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import { systemClock } from '#sys/system-clock.js'
 import { mountDisk, type LabDisk } from '../lab/lab-disk.js'
-import { collect, dataName, endEngine, makeEngineFolder, openEngine, type EngineHost } from '../support/engine-host.js'
+import {
+  collect,
+  dataName,
+  endEngine,
+  makeEngineFolder,
+  openEngine,
+  type EngineHost,
+} from '../support/engine/engine-host.js'
 import { eventually } from '../support/eventually.js'
-import { settleFiles } from '../support/settled-files.js'
-import { describeTree, runShell, writeVariedTree } from '../support/tree-facts.js'
+import { settleFiles } from '../support/data/settled-files.js'
+import { describeTree, runShell, writeVariedTree } from '../support/data/tree-facts.js'
 
 const never = new AbortController().signal
 /** Appends to both volumes in turn, so at any one moment the first has as many lines as the second, or one more. */

@@ -8,9 +8,9 @@ import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import type { StepReport } from '#model/data/volume-move-steps.js'
 import type { ServiceId } from '#model/ids.js'
 import { eventually } from '../support/eventually.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { MoveNode } from '../support/move-node.js'
-import { containerSpec, taskSpec } from '../support/objects.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { MoveNode } from '../support/data/move-node.js'
+import { containerSpec, taskSpec } from '../support/cluster/objects.js'
 
 describe('the steps of a move on its nodes', () => {
   let root: string

@@ -9,8 +9,8 @@ import { conflict, kindOf } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import { systemClock } from '#sys/system-clock.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 
 /** A volume plugin as users write them: directories, served over a unix socket. */
 class FolderPlugin {

@@ -22,8 +22,8 @@ import type { VolumesBackend } from '#api/volumes/backend.js'
 import { kindOf } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
-import { ManualClock } from '../support/manual-clock.js'
-import { MemoryKeyValue } from '../support/memory-key-value.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
 
 describe('volumes', () => {
   let root: string

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { isMissingHaproxy } from '../support/haproxy.js'
+import { isMissingHaproxy } from '../support/http/haproxy.js'
 import { skipPrefix } from '../support/skip.js'
 import { defaultNames, knownNames, listJobs, runsAlone, type Job } from './suites.js'
 import { isLight } from './times.js'

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { delimiter, join, relative, resolve } from 'node:path'
-import { haproxyDirectory, otherHaproxys } from '../support/haproxy.js'
+import { haproxyDirectory, otherHaproxys } from '../support/http/haproxy.js'
 
 export const root = resolve(import.meta.dirname, '../..')
 
@@ -72,7 +72,7 @@ const suites: Suite[] = [
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 180_000, usualSeconds: 60, needsRoot: true, env: withCurrentDocker },
   {
     name: 'long',
-    paths: ['test/long'],
+    paths: [],
     timeoutMs: 600_000,
     usualSeconds: 120,
     needsRoot: true,

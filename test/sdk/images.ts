@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { execOk } from '#sys/exec.js'
-import { busyboxArchive, type ImageRecipe } from '../support/busybox-image.js'
+import { busyboxArchive, type ImageRecipe } from '../support/images/busybox-image.js'
 
 /** The first line of Docker's image `hello-world`, which the suites look for. */
 const hello =

@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { registryProgram } from '../support/registry-process.js'
-import { writeVolumePlugin } from '../support/volume-plugin.js'
+import { registryProgram } from '../support/registries/registry-process.js'
+import { writeVolumePlugin } from '../support/data/volume-plugin.js'
 
 const port = 5000
 

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { matchesPage, readSteps } from '../support/console-page.js'
+import { matchesPage, readSteps } from '../support/manual/console-page.js'
 
 describe('a page with commands and their output', () => {
   it('is read as files and commands in their order', () => {

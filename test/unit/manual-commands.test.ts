@@ -7,7 +7,7 @@ import { splitWords } from '#base/words.js'
 import { commandNamed, type Noun, type Verb } from '#cli/command.js'
 import { sections } from '#cli/tree.js'
 import { globalFlags } from '#client/config/contexts/endpoint.js'
-import { readBlocks } from '../support/console-page.js'
+import { readBlocks } from '../support/manual/console-page.js'
 
 const root = join(import.meta.dirname, '../..')
 const filesBelow = (folder: string): string[] =>

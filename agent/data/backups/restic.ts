@@ -6,7 +6,7 @@ import { internal, StatusError } from '#base/errors.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { envProgram, programEnvironment } from '#engine/volume/programs.js'
 import type { Credentials, Repository } from '#model/data/backup-repository.js'
-import { hostPrograms } from '#model/host-programs.js'
+import { hostPrograms } from '#model/hosts/host-programs.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 

@@ -9,7 +9,7 @@ import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#m
 import { parseBackupLabels, type BackupSettings } from '#model/data/backup-settings.js'
 import { backupEventsOf, backupStatusOf, damagedRepositoryText, type BackupStatus } from '#model/data/backup-status.js'
 import type { BackupCall, BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 
 /** The stored state of a volume's schedule, by the volume's name. It never has credentials. */
 export interface ScheduleEntry {

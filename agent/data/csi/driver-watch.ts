@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { CsiDriver } from '#model/data/csi.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 
 /** How often the drivers are asked whether they are there. */
 const probePeriodMs = 5_000

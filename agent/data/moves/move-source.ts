@@ -6,7 +6,7 @@ import { measureTree } from '#engine/volume/tree-size.js'
 import type { MovePasses } from '#engine/volume/volume-moments.js'
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
 import type { Departure, MoveStep } from '#model/data/volume-move-steps.js'
-import { flag, shape, text } from '#model/json-check.js'
+import { flag, shape, text } from '#model/schema/json-check.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import {
   isOver,

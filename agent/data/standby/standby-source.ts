@@ -6,7 +6,7 @@ import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
-import { shape, text } from '#model/json-check.js'
+import { shape, text } from '#model/schema/json-check.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import type { CopyDetails, MomentRequest, StandbyDeps } from './standby-deps.js'
 

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path'
 import { invalid } from '#base/errors.js'
-import { withSource } from '#model/dockerfile-error.js'
+import { withSource } from '#model/builds/dockerfile-error.js'
 import type { BuildMessage, BuildOptions } from '#model/engine-api/build.js'
 import type { ImageRecord } from '../image/image-record.js'
 import type { ImageConfigFile } from '../image/manifest.js'

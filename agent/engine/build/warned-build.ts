@@ -1,4 +1,4 @@
-import type { DockerfileSource } from '#model/dockerfile-error.js'
+import type { DockerfileSource } from '#model/builds/dockerfile-error.js'
 import { hostPlatform, parsePlatform } from '../image/descriptor.js'
 import type { ImageConfigFile } from '../image/manifest.js'
 import type { ImageStore } from '../image/image-store.js'

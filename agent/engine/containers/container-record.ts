@@ -1,6 +1,6 @@
 import type { ContainerConfig, HostConfig, HealthcheckResult } from '#model/engine-api/container.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
-import type { IdMapping } from '#model/id-mapping.js'
+import type { IdMapping } from '#model/containers/id-mapping.js'
 import type { EndpointInfo } from '../network/types.js'
 import type { ProcessIdentity } from '../kernel/process.js'
 import type { ContainerStatus } from './container-state.js'

@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { hostPrograms, installAdvice } from '#model/host-programs.js'
+import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
 
 /** Where distributions install small init programs. */
 const usualPaths = hostPrograms.init.files.flat()

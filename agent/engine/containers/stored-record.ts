@@ -1,4 +1,4 @@
-import { isAddress, isMacAddress } from '#model/address-text.js'
+import { isAddress, isMacAddress } from '#model/networks/address-text.js'
 import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
 import { readablePorts } from './config-merge.js'

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { ContainerConfig, HostConfig, NetworkingConfig, RestartPolicy } from '#model/engine-api/container.js'
-import { requireSingleLines } from '#model/file-lines.js'
+import { requireSingleLines } from '#model/containers/file-lines.js'
 import { parseExtraHost } from '../network/dns/hosts-file.js'
 import { interfaceSysctls } from '../network/endpoint-options.js'
 import { deviceRules } from '../runtime/bundle/devices.js'

@@ -28,7 +28,7 @@ import { digestOf } from '#sys/digest.js'
 import { belongsTo } from './image-index.js'
 import type { ImageLayer } from './image-record.js'
 import { isObject, type ImageConfigFile, type Manifest } from './manifest.js'
-import { canonicalName, parseReference, withDefaultTag, type Reference } from '#model/image-reference.js'
+import { canonicalName, parseReference, withDefaultTag, type Reference } from '#model/images/image-reference.js'
 
 /** One image of an archive. Its parts were found and verified, but are not in the store yet. */
 export interface PlannedImage {

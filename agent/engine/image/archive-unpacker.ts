@@ -1,6 +1,6 @@
 import { createReadStream, type Stats } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { rootOwner, type IdMapping } from '#model/id-mapping.js'
+import { rootOwner, type IdMapping } from '#model/containers/id-mapping.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { entryOnHost } from '../snapshot/mapped-entries.js'
 import { textOf, type ByteString } from '../snapshot/paths.js'

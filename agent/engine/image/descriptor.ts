@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { namedArchitecture, readPlatform } from '#model/platform.js'
+import { namedArchitecture, readPlatform } from '#model/images/platform.js'
 import { digestOf } from '#sys/digest.js'
 
 /** Describes a blob: a content descriptor of the OCI image specification. */

@@ -3,7 +3,13 @@ import { vulnerabilityLimitLabel } from '#model/engine-api/image-scan.js'
 import { isDigest, type Digest } from './descriptor.js'
 import type { ImageForRun } from './image-record.js'
 import type { ImageStore } from './image-store.js'
-import { familiarName, parseReference, repositoryOf, withDefaultTag, type Reference } from '#model/image-reference.js'
+import {
+  familiarName,
+  parseReference,
+  repositoryOf,
+  withDefaultTag,
+  type Reference,
+} from '#model/images/image-reference.js'
 import { withScannableImage, type ForeignLayers } from './scannable-image.js'
 import { MissingProofError, type ImageTrust } from './trust/image-trust.js'
 

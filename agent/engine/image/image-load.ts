@@ -9,7 +9,7 @@ import { shortId } from '#base/short-id.js'
 import type { ImageStore } from './image-store.js'
 import type { Progress } from './progress.js'
 import { keepForUser } from './service-images.js'
-import { familiarName } from '#model/image-reference.js'
+import { familiarName } from '#model/images/image-reference.js'
 import { unpackLayers } from './unpack-layers.js'
 
 /**

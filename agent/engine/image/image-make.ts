@@ -20,7 +20,7 @@ import type { ImageLayer, ImageRecord } from './image-record.js'
 import { topChain, type ImageStore } from './image-store.js'
 import { packChanges } from './layer-packer.js'
 import type { HistoryEntry, ImageConfigFile } from './manifest.js'
-import type { Reference } from '#model/image-reference.js'
+import type { Reference } from '#model/images/image-reference.js'
 
 /** A new image, based on a parent or on nothing. */
 export interface ImageToMake {

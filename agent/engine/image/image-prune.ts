@@ -4,7 +4,13 @@ import type { ImageUser, ImageUsers } from './image-record.js'
 import { deleteAncestors, deleteRecord, imageUsers, untag } from './image-remove.js'
 import type { ImageStore } from './image-store.js'
 import { createdMs, isBuildKitStep, type ImageFilters } from './image-view.js'
-import { canonicalName, parseReference, repositoryOf, withDefaultTag, type Reference } from '#model/image-reference.js'
+import {
+  canonicalName,
+  parseReference,
+  repositoryOf,
+  withDefaultTag,
+  type Reference,
+} from '#model/images/image-reference.js'
 
 /**
  * `docker image prune`: removes untagged images, or with `dangling=false` all unused ones, and those names of used

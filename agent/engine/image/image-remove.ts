@@ -11,7 +11,7 @@ import {
   repositoryOf,
   withDefaultTag,
   type Reference,
-} from '#model/image-reference.js'
+} from '#model/images/image-reference.js'
 
 /**
  * `docker rmi` by Docker's rules: a name is untagged, and the image is removed with its last name. An id removes the

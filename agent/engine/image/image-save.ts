@@ -11,7 +11,13 @@ import { bestImage, fittingImage, isForOtherSystem, type IndexImage, type IndexR
 import type { ImageRecord } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 import { attachmentsOf, imageBlobs, indexDocument, isComplete } from './index-content.js'
-import { canonicalName, familiarName, parseReference, withDefaultTag, type Reference } from '#model/image-reference.js'
+import {
+  canonicalName,
+  familiarName,
+  parseReference,
+  withDefaultTag,
+  type Reference,
+} from '#model/images/image-reference.js'
 import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writer.js'
 import { TarType } from '#base/tar/header.js'
 

@@ -25,7 +25,7 @@ import {
   repositoryOf,
   withDefaultTag,
   type Reference,
-} from '#model/image-reference.js'
+} from '#model/images/image-reference.js'
 
 const buildsMax = 16
 

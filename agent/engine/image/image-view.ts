@@ -11,7 +11,7 @@ import { attestedDigest, isForOtherSystem, type IndexEntry } from './image-index
 import type { ImageRecord, ImageUsers } from './image-record.js'
 import { topChain, type ImageStore } from './image-store.js'
 import { documentBytesMax, parseImageConfig, type HistoryEntry, type ImageConfigFile } from './manifest.js'
-import { familiarName, matchesPattern, type Reference } from '#model/image-reference.js'
+import { familiarName, matchesPattern, type Reference } from '#model/images/image-reference.js'
 
 /** The parsed filters of a request. */
 export interface ImageFilters {

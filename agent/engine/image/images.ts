@@ -19,7 +19,7 @@ import type { ImageStore } from './image-store.js'
 import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type ImageFilters } from './image-view.js'
 import { download } from './import-url.js'
 import type { Progress } from './progress.js'
-import { familiarName, referenceOf } from '#model/image-reference.js'
+import { familiarName, referenceOf } from '#model/images/image-reference.js'
 import { Proxies } from '#registry/proxies.js'
 import { withoutPadding } from './archive-padding.js'
 

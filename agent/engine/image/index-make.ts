@@ -4,7 +4,7 @@ import { attestedAnnotation, type IndexEntry, type IndexRecord } from './image-i
 import type { ImageRecord } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 import { attestationMark } from './manifest.js'
-import type { Reference } from '#model/image-reference.js'
+import type { Reference } from '#model/images/image-reference.js'
 
 /** An image of a new index. */
 export interface IndexPart {

@@ -1,4 +1,4 @@
-import { parseReference, repositoryOf } from '#model/image-reference.js'
+import { parseReference, repositoryOf } from '#model/images/image-reference.js'
 import type { ImageStore } from './image-store.js'
 
 /** Whether this host has the image, and has neither pulled it from the name's repository nor pushed it there. */

@@ -1,4 +1,4 @@
-import { canonicalName, type Reference } from '#model/image-reference.js'
+import { canonicalName, type Reference } from '#model/images/image-reference.js'
 import type { Digest } from './descriptor.js'
 import type { ImageRecord, ServiceMark } from './image-record.js'
 import type { ImageStore } from './image-store.js'

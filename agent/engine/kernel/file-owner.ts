@@ -1,4 +1,4 @@
-import type { FileOwner } from '#model/id-mapping.js'
+import type { FileOwner } from '#model/containers/id-mapping.js'
 import { cFunction, syscall } from './ffi.js'
 
 const setfsuid = cFunction<[number], number>('int setfsuid(uint32_t uid)')

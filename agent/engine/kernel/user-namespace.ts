@@ -1,7 +1,7 @@
 import { closeSync, openSync, readlinkSync, writeFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { internal, messageOf } from '#base/errors.js'
-import { rootOwner, type FileOwner, type IdMapping, type IdRange } from '#model/id-mapping.js'
+import { rootOwner, type FileOwner, type IdMapping, type IdRange } from '#model/containers/id-mapping.js'
 import { hasOutput, spawnWithFds } from './spawn.js'
 
 /**

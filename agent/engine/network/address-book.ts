@@ -5,7 +5,7 @@ import { prefixLengthOf } from './endpoint.js'
 import { disablesIpv6 } from './endpoint-options.js'
 import { AddressSpace } from './ipam.js'
 import { nodeLocalDrivers } from '#model/network.js'
-import { containsAddress, parseSubnet } from '#model/subnet.js'
+import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { EndpointSettings, Subnet } from './types.js'
 
 /** The addresses of a new endpoint: empty and 0 for a family that the network lacks. */

@@ -1,6 +1,6 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { StoredNetwork } from './endpoint.js'
-import { parseSubnet } from '#model/subnet.js'
+import { parseSubnet } from '#model/networks/subnet.js'
 import type { NetworkSpec } from './types.js'
 
 /**

@@ -1,5 +1,5 @@
 import { conflict, invalid, StatusError } from '#base/errors.js'
-import { isMacAddress } from '#model/address-text.js'
+import { isMacAddress } from '#model/networks/address-text.js'
 import { parseAddress } from '../kernel/address-bytes.js'
 import type { EndpointAddresses } from './address-book.js'
 import { askedInterfaceName, disablesIpv6, interfaceNameOption, interfaceSysctls } from './endpoint-options.js'

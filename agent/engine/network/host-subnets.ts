@@ -1,7 +1,14 @@
 import type { Links } from '../kernel/link.js'
 import type { Address, Route } from '../kernel/netlink-route.js'
 import { StatusError } from '#base/errors.js'
-import { containsPrefix, isSizeRequest, overlaps, parseSubnet, prefixText, type Prefix } from '#model/subnet.js'
+import {
+  containsPrefix,
+  isSizeRequest,
+  overlaps,
+  parseSubnet,
+  prefixText,
+  type Prefix,
+} from '#model/networks/subnet.js'
 
 /** The kernel's data about a host's interfaces and routes. */
 export interface HostLinks {

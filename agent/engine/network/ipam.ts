@@ -13,9 +13,9 @@ import {
   overlaps,
   parseSubnet,
   prefixText,
-} from '#model/subnet.js'
-import type { Prefix } from '#model/subnet.js'
-import { AddressRange } from '#model/address-range.js'
+} from '#model/networks/subnet.js'
+import type { Prefix } from '#model/networks/subnet.js'
+import { AddressRange } from '#model/networks/address-range.js'
 
 /**
  * Allocates the addresses of one host's networks. It is plain bookkeeping with the time as an argument. Nothing is

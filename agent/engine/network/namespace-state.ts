@@ -1,5 +1,5 @@
 import { familyOf } from '#base/ip-family.js'
-import { parseSubnet, prefixText } from '#model/subnet.js'
+import { parseSubnet, prefixText } from '#model/networks/subnet.js'
 import { canonicalAddress } from '../kernel/address-bytes.js'
 import type { Links } from '../kernel/link.js'
 import type { Address, Link, Route, Rule } from '../kernel/netlink-route.js'

@@ -4,7 +4,7 @@ import { defaultGatewayNames } from './address-book.js'
 import type { IpamConfig, NetworkSpec } from './types.js'
 import type { NetworkOptions } from './options.js'
 import { familyOf } from '#base/ip-family.js'
-import { addressText, addressNumber, parseSubnet, prefixText } from '#model/subnet.js'
+import { addressText, addressNumber, parseSubnet, prefixText } from '#model/networks/subnet.js'
 
 /** The networks of every host, which users can neither create nor remove. */
 export const predefinedNames: readonly string[] = ['bridge', 'host', 'none']

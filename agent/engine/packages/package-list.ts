@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 import { findGoModules } from './go-modules.js'
 import { readJar } from './jar-packages.js'
 import { readApk, readDpkg, readNpm, readPython } from './package-records.js'

@@ -15,7 +15,7 @@ import {
   parseReference,
   withDefaultTag,
   type Reference,
-} from '#model/image-reference.js'
+} from '#model/images/image-reference.js'
 import type { Credentials } from '#registry/credentials.js'
 import { pullPluginContent, fetchPlugin, pushPlugin, type PluginContent } from '../image/registry/plugins.js'
 import { unmountAll } from '../kernel/mount.js'

@@ -1,6 +1,6 @@
 import { conflict, invalid, notFound } from '#base/errors.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
-import { familiarName, parseReference, withDefaultTag } from '#model/image-reference.js'
+import { familiarName, parseReference, withDefaultTag } from '#model/images/image-reference.js'
 import { FileRecords } from '../snapshot/file-records.js'
 import { contentKeys, type PluginRecord } from './plugin-record.js'
 

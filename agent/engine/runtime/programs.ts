@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { access } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import { hostPrograms } from '#model/host-programs.js'
+import { hostPrograms } from '#model/hosts/host-programs.js'
 import { exec } from '#sys/exec.js'
 
 /** The default OCI runtimes, best first. */

@@ -2,7 +2,7 @@ import { closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, t
 import { join, resolve } from 'node:path'
 import { must } from '#base/assert.js'
 import { errnoOf, invalid, notFound } from '#base/errors.js'
-import type { IdMapping } from '#model/id-mapping.js'
+import type { IdMapping } from '#model/containers/id-mapping.js'
 import { byteString, osPath, textOf, type ByteString } from './paths.js'
 import { linksMax } from './resolve-in-root.js'
 

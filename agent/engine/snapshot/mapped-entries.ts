@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { TarEntry } from '#base/tar/header.js'
-import { hostId, insideId, rootOwner, type IdMapping } from '#model/id-mapping.js'
+import { hostId, insideId, rootOwner, type IdMapping } from '#model/containers/id-mapping.js'
 
 /**
  * Converts entries of archives for files that are seen from the host while they belong to the users of a user namespace.

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import { unpackDevice } from '../kernel/mknod.js'
-import type { IdMapping } from '#model/id-mapping.js'
+import type { IdMapping } from '#model/containers/id-mapping.js'
 import { packedXattrs } from './entry-xattrs.js'
 import { entryInside } from './mapped-entries.js'
 import { osPath, type ByteString } from './paths.js'

@@ -1,4 +1,4 @@
-import type { FileOwner } from '#model/id-mapping.js'
+import type { FileOwner } from '#model/containers/id-mapping.js'
 import type { ByteString } from './paths.js'
 
 /**

@@ -23,7 +23,7 @@ import {
 import { promisify } from 'node:util'
 import { isMainThread } from 'node:worker_threads'
 import { errnoOf } from '#base/errors.js'
-import type { FileOwner } from '#model/id-mapping.js'
+import type { FileOwner } from '#model/containers/id-mapping.js'
 import { creatingFor } from '../kernel/file-owner.js'
 import { makeNode, NodeKind } from '../kernel/mknod.js'
 import { openPathOnly } from '../kernel/files.js'

@@ -1,5 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import { hostPrograms } from '#model/host-programs.js'
+import { hostPrograms } from '#model/hosts/host-programs.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 import { envProgram, launcher, programEnvironment } from './programs.js'

@@ -8,7 +8,7 @@ import {
   udpBytesMax,
   udpBytesOf,
 } from '#engine/network/dns/message.js'
-import type { DnsChallengeRow } from '#model/dns-challenge.js'
+import type { DnsChallengeRow } from '#model/http/dns-challenge.js'
 
 type Zone = Pick<DnsChallengeRow, 'nameServers' | 'texts'>
 

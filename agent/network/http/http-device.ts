@@ -1,5 +1,5 @@
-import { isEncrypted } from '#model/encrypted-option.js'
-import { httpDevice, isHttpNetwork } from '#model/http-network.js'
+import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { httpDevice, isHttpNetwork } from '#model/http/http-network.js'
 import { LinkBatch } from '#engine/kernel/link.js'
 import type { Rule } from '#engine/kernel/netlink-route.js'
 import type { NetworkController } from '#engine/network/controller.js'

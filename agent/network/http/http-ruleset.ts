@@ -1,4 +1,4 @@
-import { httpDevice } from '#model/http-network.js'
+import { httpDevice } from '#model/http/http-network.js'
 
 /** The host's nftables table for the network of the HTTP proxies. */
 export const httpTable = 'skep-http'

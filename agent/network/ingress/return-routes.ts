@@ -1,5 +1,5 @@
 import type { Logger } from '#base/log.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { LinkBatch, Links } from '#engine/kernel/link.js'
 import { Netns } from '#engine/kernel/netns.js'
 import type { Route, Rule } from '#engine/kernel/netlink-route.js'

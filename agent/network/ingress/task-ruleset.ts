@@ -1,4 +1,4 @@
-import { addressText, lastAddress, parseSubnet, prefixText } from '#model/subnet.js'
+import { addressText, lastAddress, parseSubnet, prefixText } from '#model/networks/subnet.js'
 
 /** The text of the nftables table in a task's namespace, for the ingress network. */
 

@@ -3,7 +3,7 @@ import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { errnoOf, invalid } from '#base/errors.js'
 import { probeRepeatedly } from '#base/repeated-probe.js'
-import type { HostPort, ProbeHost } from '#model/unreachable-host.js'
+import type { HostPort, ProbeHost } from '#model/hosts/unreachable-host.js'
 
 const probesPerQuestion = 10
 /** Errors that say something about the way to the host. Others, such as a lack of descriptors, are this host's own. */

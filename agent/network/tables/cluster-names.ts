@@ -1,4 +1,4 @@
-import type { NetworkEndpoint, NetworkService } from '#model/network-table.js'
+import type { NetworkEndpoint, NetworkService } from '#model/networks/network-table.js'
 import { ClusterTables, preferReachable, type ClusterNetwork, type TableRow } from './cluster-tables.js'
 import { localScope, type NameScope } from '#engine/network/dns/names.js'
 import type { OverlayNames } from '#engine/network/dns/overlay-names.js'

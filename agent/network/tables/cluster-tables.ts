@@ -1,7 +1,7 @@
 import type { Trouble } from '#engine/network/repairs.js'
-import { isHttpNetwork } from '#model/http-network.js'
+import { isHttpNetwork } from '#model/http/http-network.js'
 import type { Network } from '#model/network.js'
-import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/network-table.js'
+import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 
 /** One row, or one network, that was added, changed or removed. */
 export interface TableRow {

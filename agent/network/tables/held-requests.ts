@@ -2,8 +2,8 @@ import { onAbort } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import { getOrCreate } from '#base/get-or-create.js'
 import type { Logger } from '#base/log.js'
-import type { SleepState } from '#model/network-table.js'
-import { heldForMs } from '#model/sleep.js'
+import type { SleepState } from '#model/networks/network-table.js'
+import { heldForMs } from '#model/services/sleep.js'
 
 /** `passed`: the request may go on. `left`: its client has gone. */
 export type HoldOutcome = 'passed' | 'failed' | 'late' | 'crowded' | 'left'

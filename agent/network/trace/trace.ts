@@ -1,7 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import { conflict, notFound } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
-import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/network-table.js'
+import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 import type {
   ServiceTrace,
   TracedBackend,
@@ -9,7 +9,7 @@ import type {
   TracedNetwork,
   TracedPort,
   TraceRequest,
-} from '#model/service-trace.js'
+} from '#model/networks/service-trace.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { clusterScope } from '../tables/cluster-names.js'

@@ -1,4 +1,4 @@
-import type { NetworkEndpoint } from '#model/network-table.js'
+import type { NetworkEndpoint } from '#model/networks/network-table.js'
 import { familyOf } from '#base/ip-family.js'
 import { preferReachable } from '../tables/cluster-tables.js'
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import type { NetworkService } from '#model/network-table.js'
+import type { NetworkService } from '#model/networks/network-table.js'
 import { TrackedFlows } from '#engine/kernel/conntrack.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { Nft } from '#engine/kernel/nft.js'

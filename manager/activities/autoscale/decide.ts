@@ -1,5 +1,5 @@
 import { goDuration } from '#base/human-duration.js'
-import { awakeReplicasMin } from '#model/autoscale.js'
+import { awakeReplicasMin } from '#model/services/autoscale.js'
 import { recommend, steadyAfterMs, type ServiceLoad } from './recommend.js'
 
 export interface ScalingInput extends ServiceLoad {

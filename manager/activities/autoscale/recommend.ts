@@ -1,4 +1,10 @@
-import { awakeReplicasMin, fullUsageOf, scalingMetrics, type Autoscale, type ScalingMetric } from '#model/autoscale.js'
+import {
+  awakeReplicasMin,
+  fullUsageOf,
+  scalingMetrics,
+  type Autoscale,
+  type ScalingMetric,
+} from '#model/services/autoscale.js'
 import type { TaskSpec } from '#model/service.js'
 
 /*

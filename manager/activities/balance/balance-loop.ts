@@ -1,7 +1,7 @@
 import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
 import { NodeState, type Node } from '#model/node.js'
-import { rebalanceModeOf } from '#model/rebalance.js'
+import { rebalanceModeOf } from '#model/services/rebalance.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { calmAfterReadyMs, CalmNodes } from './calm-nodes.js'

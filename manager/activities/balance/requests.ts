@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import { rebalanceSince, type RebalancePlan } from '#model/rebalance.js'
+import { rebalanceSince, type RebalancePlan } from '#model/services/rebalance.js'
 import { planInTurns, plannedTaskMovesMax, type Scope } from './plan.js'
 import { nameOf } from './task-moves.js'
 import { useRelease } from '../../store/releases.js'

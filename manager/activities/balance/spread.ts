@@ -1,6 +1,6 @@
 import { nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
-import { labelOf } from '#model/spread-preference.js'
+import { labelOf } from '#model/services/spread-preference.js'
 import type { NodeInfo } from '../../scheduler/node-info.js'
 
 /** A node as the scheduler ranks it for one service. */

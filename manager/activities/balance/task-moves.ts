@@ -1,7 +1,7 @@
 import { defaults } from '#model/defaults.js'
 import type { NodeId } from '#model/ids.js'
 import { nodeName, NodeState } from '#model/node.js'
-import { TaskMoveDecision, type TaskMove } from '#model/rebalance.js'
+import { TaskMoveDecision, type TaskMove } from '#model/services/rebalance.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'

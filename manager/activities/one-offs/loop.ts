@@ -1,5 +1,5 @@
 import type { ServiceId } from '#model/ids.js'
-import { isOneOff, oneOffExpiryMs, oneOffServiceId } from '#model/one-off.js'
+import { isOneOff, oneOffExpiryMs, oneOffServiceId } from '#model/jobs/one-off.js'
 import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mustLeave } from '../must-leave.js'

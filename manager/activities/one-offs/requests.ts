@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
-import { unknownActor, type Actor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/access/actor.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyLabel, volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ServiceId, TaskId } from '#model/ids.js'
@@ -15,7 +15,7 @@ import {
   oneOffsSince,
   type OneOff,
   type OneOffRequest,
-} from '#model/one-off.js'
+} from '#model/jobs/one-off.js'
 import { EndpointMode, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'

@@ -1,5 +1,5 @@
-import { hasActivity } from '#model/activity.js'
-import { taskSpecsEqual } from '#model/equality.js'
+import { hasActivity } from '#model/services/activity.js'
+import { taskSpecsEqual } from '#model/schema/equality.js'
 import { UpdateState, type Service, type TaskSpec } from '#model/service.js'
 import { isOver, isWanted } from '../../orchestrator/slots.js'
 import { findFallback } from '../../specs/worked.js'

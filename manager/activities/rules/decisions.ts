@@ -1,4 +1,4 @@
-import { decisionsMax, type Decision } from '#model/decision.js'
+import { decisionsMax, type Decision } from '#model/services/decision.js'
 import { managersBefore } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 

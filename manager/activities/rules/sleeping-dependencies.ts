@@ -1,7 +1,7 @@
 import { StartCondition, type Service } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
-import { isAsleep, maySleep } from '#model/sleep.js'
-import { fallbackOf } from '#model/worked.js'
+import { isAsleep, maySleep } from '#model/services/sleep.js'
+import { fallbackOf } from '#model/services/worked.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The names of the services that have to be awake while this one has tasks. A `pre_start` job needs those of its owner. */

@@ -1,8 +1,8 @@
 import { invalid, messageOf } from '#base/errors.js'
 import type { ClusterSpec } from '#model/cluster.js'
-import { deepEqual } from '#model/equality.js'
-import { schedulesSince } from '#model/job-runs.js'
-import { checkZone, parseTimes, readJobSchedule } from '#model/job-schedule.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { schedulesSince } from '#model/jobs/job-runs.js'
+import { checkZone, parseTimes, readJobSchedule } from '#model/jobs/job-schedule.js'
 import { useRelease } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 

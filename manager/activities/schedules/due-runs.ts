@@ -1,8 +1,8 @@
-import { parseTimes, type JobSchedule } from '#model/job-schedule.js'
+import { parseTimes, type JobSchedule } from '#model/jobs/job-schedule.js'
 import type { WriteTx } from '../../store/store.js'
 import { recordDecision } from '../rules/decisions.js'
 import { holdsSchedules, schedulesResumedAtMs } from '../rules/schedule-hold.js'
-import { advanceCursor, mustAdvance } from '#model/schedule-cursor.js'
+import { advanceCursor, mustAdvance } from '#model/jobs/schedule-cursor.js'
 import { findObstacle, getScheduled, startRun } from './runs.js'
 
 /** A run that starts later than this says so. */

@@ -1,6 +1,6 @@
 import { defaults } from '#model/defaults.js'
-import type { JobRun } from '#model/job-runs.js'
-import type { JobSchedule } from '#model/job-schedule.js'
+import type { JobRun } from '#model/jobs/job-runs.js'
+import type { JobSchedule } from '#model/jobs/job-schedule.js'
 import type { Node } from '#model/node.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'

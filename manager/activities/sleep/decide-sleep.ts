@@ -1,14 +1,14 @@
 import { goDuration } from '#base/human-duration.js'
-import { hasActivity, obstacleTo } from '#model/activity.js'
-import { autoscaleOf } from '#model/autoscale.js'
+import { hasActivity, obstacleTo } from '#model/services/activity.js'
+import { autoscaleOf } from '#model/services/autoscale.js'
 import { imageVolumePathsOf } from '#model/data/task-data.js'
 import { defaults } from '#model/defaults.js'
-import { taskSpecsEqual } from '#model/equality.js'
+import { taskSpecsEqual } from '#model/schema/equality.js'
 import { FailureAction, isUpdateOver, type Service } from '#model/service.js'
-import { isAsleep } from '#model/sleep.js'
+import { isAsleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { workedOf, type ServiceVersion } from '#model/worked.js'
+import { workedOf, type ServiceVersion } from '#model/services/worked.js'
 
 export interface SleepInput {
   service: Service

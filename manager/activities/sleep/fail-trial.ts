@@ -1,4 +1,4 @@
-import { conditionAllows } from '#model/restart-policy.js'
+import { conditionAllows } from '#model/services/restart-policy.js'
 import { FailureAction, UpdateState, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { triesOf } from './decide-sleep.js'

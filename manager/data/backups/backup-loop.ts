@@ -3,7 +3,7 @@ import { backupSchedulesSince, mountsWithBackups } from '#model/data/backup-labe
 import type { BackupOrder, BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { applySettings, overdueAtMs } from '#model/data/backup-schedule.js'
 import { hasEnded } from '#model/data/volume-move.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { runsAtLeast } from '#model/release.js'

@@ -1,4 +1,4 @@
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { storageDriverOn } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { clusterMounts, isPlaced, type Task } from '#model/task.js'

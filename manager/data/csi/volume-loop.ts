@@ -1,6 +1,6 @@
 import { backoffMs } from '#base/backoff.js'
 import { type ErrorKind, kindOf, messageOf } from '#base/errors.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { callsOf, type DriverCall } from './driver-calls.js'

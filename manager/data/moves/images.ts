@@ -1,7 +1,7 @@
 import { kindOf } from '#base/errors.js'
 import type { MoveImage } from '#model/data/volume-move-steps.js'
-import { pinnedIdsOf } from '#model/pinned-image.js'
-import { isAsleep } from '#model/sleep.js'
+import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { isAsleep } from '#model/services/sleep.js'
 import { slotHasTask, type BoundSlot } from './groups.js'
 import type { ReadTx } from '../../store/store.js'
 

@@ -1,7 +1,7 @@
 import { isBeforeSwitch, volumeMovesSince, type PlannedMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
-import { isOpenProblem, problemId } from '#model/problem.js'
+import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'

@@ -1,6 +1,6 @@
 import type { LastBackup } from '#model/data/backup-record.js'
 import { parseCredentials } from '#model/data/backup-repository.js'
-import { earlierVersionName } from '#model/file-version.js'
+import { earlierVersionName } from '#model/services/file-version.js'
 import type { Secret } from '#model/secret.js'
 import { listRecordedBackups } from './recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'

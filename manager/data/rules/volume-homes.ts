@@ -1,4 +1,4 @@
-import { matches, parseConstraints } from '#model/constraint.js'
+import { matches, parseConstraints } from '#model/services/constraint.js'
 import {
   localVolumeMounts,
   localVolumesOf,
@@ -12,7 +12,7 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { PendingRestore } from '#model/data/volume-restore.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
-import { oneOffServiceId } from '#model/one-off.js'
+import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'

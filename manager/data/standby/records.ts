@@ -1,7 +1,7 @@
 import type { IdSource } from '#base/id.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { chooseStandby, mayStay, type WantedStandby } from './plan.js'
 import { useRelease } from '../../store/releases.js'

@@ -1,6 +1,6 @@
 import type { Answer, DecodedPacket } from 'dns-packet'
 import { unlessAborted } from '#base/abort.js'
-import type { Delegation } from '#model/dns-challenge.js'
+import type { Delegation } from '#model/http/dns-challenge.js'
 import { askForTexts, type DnsDeps } from './dns-query.js'
 
 /*

@@ -9,9 +9,9 @@ import {
   publishesDnsPort,
   swarmMarkerOf,
   type Delegation,
-} from '#model/dns-challenge.js'
-import { deepEqual } from '#model/equality.js'
-import type { HttpSettings } from '#model/http-settings.js'
+} from '#model/http/dns-challenge.js'
+import { deepEqual } from '#model/schema/equality.js'
+import type { HttpSettings } from '#model/http/http-settings.js'
 import { addressesOf, findDelegation, probeServers, type DelegatedZone } from './delegation.js'
 import type { DnsDeps } from './dns-query.js'
 import { NameUnreachable } from './problem.js'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { delay, type Clock } from '#base/clock.js'
-import type { AcmeOrder } from '#model/http-certificate.js'
+import type { AcmeOrder } from '#model/http/http-certificate.js'
 import { checkChain, createRequest, type IssuedChain } from './chain.js'
 import type { Account, AcmeClient, Order } from './client.js'
 import { thumbprintOf } from './jws.js'

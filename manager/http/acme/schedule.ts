@@ -5,7 +5,7 @@ import {
   type HttpCertificate,
   type IssuedCertificate,
   type RenewalWindow,
-} from '#model/http-certificate.js'
+} from '#model/http/http-certificate.js'
 import type { RenewalInfo } from './client.js'
 
 /*

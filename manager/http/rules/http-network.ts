@@ -1,4 +1,4 @@
-import { httpNetworkName, isHttpNetwork } from '#model/http-network.js'
+import { httpNetworkName, isHttpNetwork } from '#model/http/http-network.js'
 import type { Network } from '#model/network.js'
 import type { ReadTx } from '../../store/store.js'
 

@@ -1,4 +1,4 @@
-import { httpSettingsOf, type HttpSettings } from '#model/http-settings.js'
+import { httpSettingsOf, type HttpSettings } from '#model/http/http-settings.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The swarm's settings for HTTP routes. */

@@ -1,6 +1,6 @@
 import { conflict } from '#base/errors.js'
-import { httpOptionsSince, httpRoutesSince, newerOptionOf } from '#model/http-route.js'
-import { newerSettingOf } from '#model/http-settings.js'
+import { httpOptionsSince, httpRoutesSince, newerOptionOf } from '#model/http/http-route.js'
+import { newerSettingOf } from '#model/http/http-settings.js'
 import { NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { listWithReleases } from '../../store/releases.js'

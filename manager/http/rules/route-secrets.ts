@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { parseHtpasswd } from '#model/htpasswd.js'
+import { parseHtpasswd } from '#model/http/htpasswd.js'
 import type { SecretSpec } from '#model/secret.js'
 import { readOwnCertificate, type OwnCertificate } from '#pki/own-certificate.js'
 

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import type { AlertChannelKind, AlertChannelSpec } from '#model/alert.js'
+import type { AlertChannelKind, AlertChannelSpec } from '#model/monitoring/alert.js'
 
 const urlLengthMax = 4_096
 const mailAddress = /^[\w.!#$%'*+/=^`{|}~-]+@[a-z0-9][a-z0-9.-]*$/i

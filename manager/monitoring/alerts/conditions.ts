@@ -1,6 +1,6 @@
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
-import { isOpenProblem, type Problem } from '#model/problem.js'
+import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import type { ReadTx } from '../../store/store.js'
 import type { Condition } from './lifecycle.js'
 import { isSilenced } from './silences.js'

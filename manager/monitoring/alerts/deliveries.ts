@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import type { AlertChannel } from '#model/alert.js'
+import type { AlertChannel } from '#model/monitoring/alert.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { LoopDeps } from '../../store/store-loop.js'

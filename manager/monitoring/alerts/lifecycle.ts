@@ -1,4 +1,4 @@
-import type { Alert, AlertChannel } from '#model/alert.js'
+import type { Alert, AlertChannel } from '#model/monitoring/alert.js'
 
 /** A problem must last this long to fire, and stay away this long to be resolved. */
 export const holdMs = 60_000

@@ -1,6 +1,6 @@
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
-import type { AlertChannel, AlertChannelSpec, AlertContent } from '#model/alert.js'
+import type { AlertChannel, AlertChannelSpec, AlertContent } from '#model/monitoring/alert.js'
 import type { Store } from '../../store/store.js'
 
 const sendTimeoutMs = 15_000

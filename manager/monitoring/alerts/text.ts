@@ -1,8 +1,8 @@
 import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
-import type { AlertContent } from '#model/alert.js'
-import type { ProblemSubject } from '#model/problem.js'
+import type { AlertContent } from '#model/monitoring/alert.js'
+import type { ProblemSubject } from '#model/monitoring/problem.js'
 import type { Notification } from './notification.js'
 
 /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */

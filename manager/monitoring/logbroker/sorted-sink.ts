@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { LogMessage, MergedLogBatch } from '#model/control.js'
-import { LogMerge } from '#model/log-merge.js'
+import { LogMerge } from '#model/monitoring/log-merge.js'
 import type { PublishLogsMessage } from '#wire/services/logbroker-service.js'
 import { silentTicksMax, tickMs, type LogSink } from './sink.js'
 

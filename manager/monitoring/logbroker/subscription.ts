@@ -1,6 +1,6 @@
 import { notFound } from '#base/errors.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
-import { LogPositions } from '#model/log-positions.js'
+import { LogPositions } from '#model/monitoring/log-positions.js'
 import type { Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'

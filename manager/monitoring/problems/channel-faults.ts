@@ -1,4 +1,4 @@
-import type { Fault } from '#model/problem.js'
+import type { Fault } from '#model/monitoring/problem.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The channels whose last call has failed. */

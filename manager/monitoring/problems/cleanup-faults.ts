@@ -1,5 +1,5 @@
-import { cleanupSince } from '#model/cleanup.js'
-import { swarmSubject, type Fault } from '#model/problem.js'
+import { cleanupSince } from '#model/images/cleanup.js'
+import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 

@@ -1,6 +1,6 @@
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { describeUncoveredVolume, imageVolumePathsOf, keepsData, uncoveredVolumeRemedy } from '#model/data/task-data.js'
-import { serviceSubject, type Fault } from '#model/problem.js'
+import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { describeDirectory, directoryRecordsOf, singleWriterDataOf } from '../../data/rules/directory-homes.js'

@@ -1,6 +1,6 @@
-import { hasActivity } from '#model/activity.js'
+import { hasActivity } from '#model/services/activity.js'
 import type { Node } from '#model/node.js'
-import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/problem.js'
+import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import { waitsForPreStart } from '#model/task.js'
 import { directoryFaults, imageVolumeFaults } from './data-faults.js'

@@ -1,5 +1,5 @@
-import { problemsFeature, problemsSince } from '#model/problem.js'
-import { encodeProblem, encodeRestarts, type ProblemsJson } from '#model/problem-json.js'
+import { problemsFeature, problemsSince } from '#model/monitoring/problem.js'
+import { encodeProblem, encodeRestarts, type ProblemsJson } from '#model/monitoring/problem-json.js'
 import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 

@@ -1,9 +1,9 @@
 import { listSome } from '#base/list-some.js'
 import { defaults } from '#model/defaults.js'
 import { nodeName, type Node } from '#model/node.js'
-import { nodeSubject, swarmSubject, type Fault } from '#model/problem.js'
-import { isRebooting, rebootLabel, rebootMarkOf } from '#model/reboot.js'
-import { isUnreachable } from '#model/unreachable-host.js'
+import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
+import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
+import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import type { NodeAnswer, NodeAnswers } from './node-answers.js'
 
 /** Logs of services are sorted by time, and certificates have a first minute. */

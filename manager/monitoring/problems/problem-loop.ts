@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import { problemsFeature, problemsSince, swarmSubject, type Fault } from '#model/problem.js'
+import { problemsFeature, problemsSince, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { managersBefore, useRelease, usesRelease } from '../../store/releases.js'

@@ -2,7 +2,7 @@ import { shortDuration } from '#base/human-duration.js'
 import { frozenShareMax, usualFreezeOf } from '#model/data/freezes.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
-import type { Fault } from '#model/problem.js'
+import type { Fault } from '#model/monitoring/problem.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The standby copies whose rounds take too much of their tasks' time. */

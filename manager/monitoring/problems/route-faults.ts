@@ -1,5 +1,5 @@
-import { certificateFinding } from '#model/http-status.js'
-import { certificateUrgentMs, type Fault } from '#model/problem.js'
+import { certificateFinding } from '#model/http/http-status.js'
+import { certificateUrgentMs, type Fault } from '#model/monitoring/problem.js'
 import { certificateStatuses, proxyProblems, routeStatuses } from '../../http/status.js'
 import type { ReadTx } from '../../store/store.js'
 

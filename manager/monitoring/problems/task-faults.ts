@@ -1,5 +1,5 @@
 import type { Node } from '#model/node.js'
-import type { Fault, Restart } from '#model/problem.js'
+import type { Fault, Restart } from '#model/monitoring/problem.js'
 import { isJobMode, RestartCondition, type Service } from '#model/service.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, taskStateName, isFailure } from '#model/task-state.js'

@@ -10,7 +10,7 @@ import {
   moveHasEnded,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
-import { swarmSubject, type Fault } from '#model/problem.js'
+import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'

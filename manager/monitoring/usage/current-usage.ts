@@ -3,7 +3,7 @@ import { NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { usageFigureNames, usagePeriodMinMs, type TaskUsage, type Usage } from '#model/usage.js'
+import { usageFigureNames, usagePeriodMinMs, type TaskUsage, type Usage } from '#model/monitoring/usage.js'
 import type { NodeUsage } from '#wire/services/usage-service.js'
 import type { Store } from '../../store/store.js'
 

@@ -1,8 +1,8 @@
 import { rfc3339, type Clock } from '#base/clock.js'
 import { invalid } from '#base/errors.js'
-import { httpRoutesOf } from '#model/http-route.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
 import { nodeName } from '#model/node.js'
-import type { RequestsJson } from '#model/request-figures.js'
+import type { RequestsJson } from '#model/monitoring/request-figures.js'
 import type { Task } from '#model/task.js'
 import {
   usageFigureNames,
@@ -11,7 +11,7 @@ import {
   type UsageItemJson,
   type UsageJson,
   type UsageQuery,
-} from '#model/usage.js'
+} from '#model/monitoring/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import type { CurrentUsage, UsageSum } from './current-usage.js'
 import type { HostFigures } from './host-figures.js'

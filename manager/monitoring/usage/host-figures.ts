@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { NodeState, type Node } from '#model/node.js'
-import { hostFigures, idleReportPeriods, type HostUsage, type HostUsageJson } from '#model/usage.js'
+import { hostFigures, idleReportPeriods, type HostUsage, type HostUsageJson } from '#model/monitoring/usage.js'
 import type { CurrentUsage } from './current-usage.js'
 import { roundFigure } from './usage-history.js'
 

@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { getOrCreate } from '#base/get-or-create.js'
-import { httpRoutesOf, routeAddress } from '#model/http-route.js'
+import { httpRoutesOf, routeAddress } from '#model/http/http-route.js'
 import { NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import {
@@ -15,7 +15,7 @@ import {
   type RequestCounts,
   type RequestLoad,
   type TaskLoad,
-} from '#model/request-figures.js'
+} from '#model/monitoring/request-figures.js'
 import type { Service } from '#model/service.js'
 import type { Store } from '../../store/store.js'
 

@@ -1,6 +1,12 @@
 import { rfc3339, type Clock } from '#base/clock.js'
 import type { Task } from '#model/task.js'
-import { usageFigureNames, usageFigures, usageScopes, type UsageHistoryJson, type UsageScope } from '#model/usage.js'
+import {
+  usageFigureNames,
+  usageFigures,
+  usageScopes,
+  type UsageHistoryJson,
+  type UsageScope,
+} from '#model/monitoring/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageHistoryChunk, UsageSeries } from '#wire/services/usage-service.js'
 import {

@@ -1,6 +1,12 @@
-import { obstacleTo } from '#model/activity.js'
-import { canarySettingsOf, isCanaryTask, type Canary, type CanaryFigures, type CanaryLimits } from '#model/canary.js'
-import { taskSpecsEqual } from '#model/equality.js'
+import { obstacleTo } from '#model/services/activity.js'
+import {
+  canarySettingsOf,
+  isCanaryTask,
+  type Canary,
+  type CanaryFigures,
+  type CanaryLimits,
+} from '#model/services/canary.js'
+import { taskSpecsEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'

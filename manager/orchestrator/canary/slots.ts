@@ -1,5 +1,5 @@
-import { autoscaleOf } from '#model/autoscale.js'
-import { canarySettingsOf, isCanaryTask } from '#model/canary.js'
+import { autoscaleOf } from '#model/services/autoscale.js'
+import { canarySettingsOf, isCanaryTask } from '#model/services/canary.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'

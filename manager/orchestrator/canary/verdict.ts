@@ -1,5 +1,5 @@
 import { goDuration } from '#base/human-duration.js'
-import type { CanaryFigures, CanaryLimits } from '#model/canary.js'
+import type { CanaryFigures, CanaryLimits } from '#model/services/canary.js'
 
 /** The state of a canary at one moment. */
 export interface CanaryView extends CanaryFigures {

@@ -1,5 +1,5 @@
 import { Availability } from '#model/node.js'
-import { isOneOff } from '#model/one-off.js'
+import { isOneOff } from '#model/jobs/one-off.js'
 import { isAbandoned } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'

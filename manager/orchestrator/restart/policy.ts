@@ -1,4 +1,4 @@
-import { conditionAllows } from '#model/restart-policy.js'
+import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'

@@ -1,6 +1,6 @@
 import { NodeState } from '#model/node.js'
 import { UpdateOrder, type Service } from '#model/service.js'
-import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { isPlaced, writtenSources, type Task } from '#model/task.js'
 import { isGivenUpEarly } from './early-replacement.js'
 import type { ReadTx } from '../../store/store.js'

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
-import { canarySettingsOf, hasCanaryFailed } from '#model/canary.js'
+import { canarySettingsOf, hasCanaryFailed } from '#model/services/canary.js'
 import { UpdateState, type Service, type UpdateStatus } from '#model/service.js'
 import { recordDecision } from '../../activities/rules/decisions.js'
 import type { WriteTx } from '../../store/store.js'

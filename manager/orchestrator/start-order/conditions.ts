@@ -1,6 +1,6 @@
 import type { Node } from '#model/node.js'
 import { StartCondition, UpdateState, type Service, type ServiceDependency } from '#model/service.js'
-import { shortName, stackLabel } from '#model/stack.js'
+import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'

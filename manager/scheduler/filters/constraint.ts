@@ -1,4 +1,4 @@
-import { matches, parseConstraints, type Constraint } from '#model/constraint.js'
+import { matches, parseConstraints, type Constraint } from '#model/services/constraint.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
 
 const unsatisfied: Refusal = (nodes) => `scheduling constraints not satisfied on ${nodeCount(nodes)}`

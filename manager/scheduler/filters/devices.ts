@@ -1,5 +1,11 @@
-import { deviceResource, isNumberedGpu, isPartOf, isSameClass, type DeviceResource } from '#model/device-resource.js'
-import type { GenericResource } from '#model/resources.js'
+import {
+  deviceResource,
+  isNumberedGpu,
+  isPartOf,
+  isSameClass,
+  type DeviceResource,
+} from '#model/containers/device-resource.js'
+import type { GenericResource } from '#model/services/resources.js'
 import type { TaskSpec } from '#model/service.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
 

@@ -1,4 +1,4 @@
-import { isEncrypted } from '#model/encrypted-option.js'
+import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
 
 /**

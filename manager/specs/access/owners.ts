@@ -1,12 +1,12 @@
-import { covers, imageRepositoryOf, patternOfTemplate, type Grant, type StackGrants } from '#model/grant.js'
-import { isHttpNetwork } from '#model/http-network.js'
+import { covers, imageRepositoryOf, patternOfTemplate, type Grant, type StackGrants } from '#model/access/grant.js'
+import { isHttpNetwork } from '#model/http/http-network.js'
 import { isPredefinedNetwork, type Network } from '#model/network.js'
 import type { Annotations } from '#model/object.js'
-import { oneOffServiceId } from '#model/one-off.js'
-import { ownVolumesOf, stackLabel } from '#model/stack.js'
+import { oneOffServiceId } from '#model/jobs/one-off.js'
+import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import { coversStack, matchesStack as matches, type Rights } from '#model/user.js'
+import { coversStack, matchesStack as matches, type Rights } from '#model/access/user.js'
 import type { ReadTx } from '../../store/store.js'
 
 /*

@@ -1,4 +1,4 @@
-import { httpRoutesOf, namesOf, type HttpRoute } from '#model/http-route.js'
+import { httpRoutesOf, namesOf, type HttpRoute } from '#model/http/http-route.js'
 import { ownerOf } from './owners.js'
 import { secretByName } from './references.js'
 import { checkedAbove, fields, open, type Need, type Rule } from './rules.js'

@@ -1,5 +1,5 @@
 import { own } from '#base/own.js'
-import type { AllowableField, Grant } from '#model/grant.js'
+import type { AllowableField, Grant } from '#model/access/grant.js'
 import { isEmpty } from '#model/schema/message.js'
 import type { ReadTx } from '../../store/store.js'
 

@@ -1,4 +1,4 @@
-import { chosenPort } from '#model/grant.js'
+import { chosenPort } from '#model/access/grant.js'
 import type { PortConfig, ServiceSpec, TaskSpec, UpdateConfig } from '#model/service.js'
 import { containerRule, hookRules } from './container-rules.js'
 import { labelsOn } from './labels.js'

@@ -1,7 +1,7 @@
-import { currentNameOf } from '#model/file-version.js'
+import { currentNameOf } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
-import type { StackEntry } from '#model/stack-record.js'
-import { stackLabel } from '#model/stack.js'
+import type { StackEntry } from '#model/stacks/stack-record.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { ReadTx } from '../../store/store.js'
 import { configsOf, indexKey, secretsOf, slotKey } from '../../store/tables.js'
 

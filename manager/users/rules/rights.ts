@@ -1,6 +1,6 @@
 import { StatusError } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
-import { adminRights, type Rights } from '#model/user.js'
+import type { Actor } from '#model/access/actor.js'
+import { adminRights, type Rights } from '#model/access/user.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Throws `forbidden` for a removed user, and for an unknown actor in a swarm with users, who could be any of them. */

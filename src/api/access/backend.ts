@@ -1,10 +1,10 @@
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Network } from '#model/network.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import type { Rights } from '#model/user.js'
+import type { Rights } from '#model/access/user.js'
 import type { Pattern } from '../filters.js'
 import type { LocatedTask } from '../remote/backend.js'
 

@@ -1,4 +1,4 @@
-import type { Role } from '#model/user.js'
+import type { Role } from '#model/access/user.js'
 
 const control = '/moby.buildkit.v1.Control'
 const gateway = '/moby.buildkit.v1.frontend.LLBBridge'

@@ -1,5 +1,5 @@
 import { kindOf, messageOf } from '#base/errors.js'
-import type { RefusalsJson } from '#model/grant.js'
+import type { RefusalsJson } from '#model/access/grant.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 

@@ -1,4 +1,4 @@
-import type { Role } from '#model/user.js'
+import type { Role } from '#model/access/user.js'
 import type { CheckName } from './checks.js'
 
 export interface Access {

@@ -1,4 +1,4 @@
-import type { AuditEntry, AuditLine, AuditQuery } from '#model/audit-json.js'
+import type { AuditEntry, AuditLine, AuditQuery } from '#model/access/audit-json.js'
 
 /** Each series has its own size limit, so that requests without an effect cannot push changes out. */
 export type AuditSeries = 'changes' | 'refusals'

@@ -1,6 +1,6 @@
 /** All that the audit log takes from a request: the names of things, and never other values. */
-import type { AuditEntry } from '#model/audit-json.js'
-import { stackLabel } from '#model/stack.js'
+import type { AuditEntry } from '#model/access/audit-json.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { FindObject } from './backend.js'
 
 export type Subject = Pick<AuditEntry, 'Action' | 'Object' | 'Stack'>

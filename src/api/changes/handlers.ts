@@ -1,5 +1,5 @@
-import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/change-plan.js'
-import { checkServiceCount } from '#model/stack.js'
+import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/stacks/change-plan.js'
+import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Handler, Route } from '../route.js'
 import { explainOldLeader } from './old-leader.js'
 import { completeRequest, sentChanges, type RequestDeps } from './request.js'

@@ -2,11 +2,21 @@ import { setMaxListeners } from 'node:events'
 import { messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { Semaphore } from '#base/semaphore.js'
-import type { AppliedChange, ChangeRequest, FirstTask, PlannedChange } from '#model/change-plan.js'
-import { complete, count, fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
+import type { AppliedChange, ChangeRequest, FirstTask, PlannedChange } from '#model/stacks/change-plan.js'
+import {
+  complete,
+  count,
+  fieldReader,
+  flag,
+  listOf,
+  mapOf,
+  orNull,
+  text,
+  type Check,
+} from '#model/schema/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
-import { stackLabel } from '#model/stack.js'
-import { coversStack } from '#model/user.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { coversStack } from '#model/access/user.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { NetworkCreateBody } from '../networks/backend.js'

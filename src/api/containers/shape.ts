@@ -16,7 +16,7 @@ import {
   textOrList,
   whole,
   type Check,
-} from '#model/json-check.js'
+} from '#model/schema/json-check.js'
 
 /** The request bodies of the container endpoints, as types that are checked. */
 const strings = listOf(text)

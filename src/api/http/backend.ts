@@ -1,11 +1,11 @@
-import type { HttpLogPage, HttpLogQuery } from '#model/http-log.js'
+import type { HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
 import type {
   HttpProxyProblem,
   HttpRoot,
   HttpRouteStatus,
   HttpRouteWithoutTasks,
   HttpTrace,
-} from '#model/http-status.js'
+} from '#model/http/http-status.js'
 
 /** The HTTP routes of the swarm. Each method but `readLog` throws as `SwarmBackend.control` if this node is no manager. */
 export interface HttpBackend {

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import type { HttpLogPage } from '#model/http-log.js'
+import type { HttpLogPage } from '#model/http/http-log.js'
 import { filterHttpLog, filterProxyProblems, filterRoutes } from '../access/filters/http.js'
 import type { ApiDeps } from '../backends.js'
 import { forward, type WholeAnswer } from '../remote/forward.js'

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
-import { splitReference } from '#model/image-reference.js'
-import { isSameImageName } from '#model/pinned-image.js'
+import { splitReference } from '#model/images/image-reference.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
 
 /*
  * For an image that no registry has, `docker service update --image` sends the same spec as `docker service scale`: the

@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { readPlatform } from '#model/platform.js'
+import { readPlatform } from '#model/images/platform.js'
 import type { Query } from '../query.js'
 
 /**

@@ -1,4 +1,4 @@
-import { listOf, shape, text } from '#model/json-check.js'
+import { listOf, shape, text } from '#model/schema/json-check.js'
 import type { NewSignature, VerificationRequest } from '#model/engine-api/image-signature.js'
 import { registryAccess } from '../registry-auth.js'
 import type { Route } from '../route.js'

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import type { MigrationStep } from '#model/migration.js'
+import type { MigrationStep } from '#model/hosts/migration.js'
 
 export interface MigrationRequest {
   id: string

@@ -1,6 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
-import { migrationSilenceMaxMs, migrationStep } from '#model/migration.js'
+import { migrationSilenceMaxMs, migrationStep } from '#model/hosts/migration.js'
 import type { ApiDeps } from '../backends.js'
 import { serveConnection } from '../remote/handlers.js'
 import type { Handler, Route } from '../route.js'

@@ -1,6 +1,6 @@
 import type { EndpointSettings, Network, NetworkCreateResponse } from '#model/engine-api/network.js'
-import type { NetworkRows } from '#model/network-table.js'
-import type { ServiceTrace, TraceRequest } from '#model/service-trace.js'
+import type { NetworkRows } from '#model/networks/network-table.js'
+import type { ServiceTrace, TraceRequest } from '#model/networks/service-trace.js'
 
 /** The body of `POST /networks/create`. */
 export interface NetworkCreateBody

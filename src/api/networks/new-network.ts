@@ -1,5 +1,5 @@
 import { conflict, invalid, StatusError } from '#base/errors.js'
-import { readIpFamilyOption } from '#model/ip-family-options.js'
+import { readIpFamilyOption } from '#model/networks/ip-family-options.js'
 import { nodeLocalDrivers } from '#model/network.js'
 import type { ApiDeps } from '../backends.js'
 import type { NetworkCreateBody } from './backend.js'

@@ -1,6 +1,16 @@
 import type { EndpointSettings, IPAM, IPAMConfig } from '#model/engine-api/network.js'
 import { endpointSettings } from '../containers/shape.js'
-import { address, addressOrEmpty, subnetOrEmpty, flag, listOf, mapOf, orNull, shape, text } from '#model/json-check.js'
+import {
+  address,
+  addressOrEmpty,
+  subnetOrEmpty,
+  flag,
+  listOf,
+  mapOf,
+  orNull,
+  shape,
+  text,
+} from '#model/schema/json-check.js'
 import type { NetworkCreateBody } from './backend.js'
 
 const labels = mapOf(orNull(text, ''))

@@ -1,5 +1,5 @@
 import type { IPAM } from '#model/engine-api/network.js'
-import { addressNumber, containsAddress, lastAddress, parseSubnet } from '#model/subnet.js'
+import { addressNumber, containsAddress, lastAddress, parseSubnet } from '#model/networks/subnet.js'
 
 /** The API has 64 bits for the counts, which IPv6 subnets exceed. */
 const countMax = (1n << 64n) - 1n

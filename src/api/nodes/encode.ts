@@ -1,7 +1,7 @@
 import type { CsiDriver } from '#model/data/csi.js'
 import type { Node as NodeJson, NodeDescription as DescriptionJson, TLSInfo } from '#model/engine-api/swarm.js'
 import { nodeSpec, type Node, type NodeDescription } from '#model/node.js'
-import { resources } from '#model/resources.js'
+import { resources } from '#model/services/resources.js'
 import { encodeBytes, encodeMeta, omitEmpty } from '../encode.js'
 
 /** A node as the Engine API has it. */

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import type { ApiUser } from '#model/api-user.js'
+import type { ApiUser } from '#model/access/api-user.js'
 import type { Task } from '#model/task.js'
 
 /** A task that a request names in place of a container. */

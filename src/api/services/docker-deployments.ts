@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { ServiceSpec } from '#model/service.js'
-import { stackLabel } from '#model/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Exchange } from '../exchange.js'
 import type { Filters } from '../filters.js'
 

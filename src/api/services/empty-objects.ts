@@ -1,5 +1,5 @@
 import type { ServiceSpec as ServiceSpecJson } from '#model/engine-api/swarm.js'
-import type { Check } from '#model/json-check.js'
+import type { Check } from '#model/schema/json-check.js'
 import { serviceSpec, type ServiceSpec } from '#model/service.js'
 import { respellSpec } from '#model/settings/settings.js'
 import { encodeTaskSpec, isOfStack } from '../tasks/encode-spec.js'

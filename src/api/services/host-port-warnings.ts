@@ -1,4 +1,4 @@
-import { bridgeWarnings } from '#model/bridge-warnings.js'
+import { bridgeWarnings } from '#model/networks/bridge-warnings.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
 

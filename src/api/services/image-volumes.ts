@@ -1,5 +1,5 @@
 import { withTimeout } from '#base/clock.js'
-import type { ContainerSpec } from '#model/container-spec.js'
+import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import {
   describeUncoveredVolume,
@@ -10,7 +10,7 @@ import {
   keepsData,
   uncoveredVolumeRemedy,
 } from '#model/data/task-data.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
 import { registryAuth } from '../registry-auth.js'

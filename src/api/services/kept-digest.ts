@@ -1,5 +1,5 @@
 import { withTimeout } from '#base/clock.js'
-import { isPinnedForm, keptDigestWarning } from '#model/pinned-digest.js'
+import { isPinnedForm, keptDigestWarning } from '#model/images/pinned-digest.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
 import { registryAuth } from '../registry-auth.js'

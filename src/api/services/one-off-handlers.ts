@@ -1,11 +1,11 @@
 import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
-import { flag, listOf, shape, text } from '#model/json-check.js'
+import { flag, listOf, shape, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
 const createBody = shape<OneOffCreateRequest>({ Cmd: listOf(text), Tty: flag, OpenStdin: flag, ShareVolumes: flag })
 
-/** Not in Docker's API: see `src/model/one-off.ts`. Removing the job ends a one-off. */
+/** Not in Docker's API: see `src/model/jobs/one-off.ts`. Removing the job ends a one-off. */
 export function oneOffRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const create: Handler = async (exchange) => {
     const control = swarm.control()

@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import type { LogMessage, LogOptions } from '#model/control.js'
-import { LogPositions } from '#model/log-positions.js'
+import { LogPositions } from '#model/monitoring/log-positions.js'
 
 /** The batches that `request` gives. A follower continues with the next leader when the leader changes. */
 export async function* resumeAtNextLeader<Batch extends LogMessage[] | { messages: LogMessage[] }>(

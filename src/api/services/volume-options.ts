@@ -1,5 +1,5 @@
 import type { VolumeDriver } from '#model/data/volume-driver.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'

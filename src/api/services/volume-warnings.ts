@@ -1,5 +1,5 @@
 import { kindOf } from '#base/errors.js'
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 import type { Control } from '#model/control.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, isOnNode } from '#model/data/task-data.js'

@@ -1,5 +1,11 @@
-import { grantKinds, type Grant, type GrantChangeJson, type GrantJson, type StackGrantJson } from '#model/grant.js'
-import { complete, listOf, maybe, oneOf, text } from '#model/json-check.js'
+import {
+  grantKinds,
+  type Grant,
+  type GrantChangeJson,
+  type GrantJson,
+  type StackGrantJson,
+} from '#model/access/grant.js'
+import { complete, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'

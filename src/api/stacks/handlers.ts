@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { encodeRevisionDetails, encodeStack } from '#model/stack-history.js'
+import { encodeRevisionDetails, encodeStack } from '#model/stacks/stack-history.js'
 import { filterHistory, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { usageScopes } from '#model/usage.js'
+import { usageScopes } from '#model/monitoring/usage.js'
 import { filterUsage } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'

@@ -5,8 +5,8 @@ import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { Availability } from '#model/node.js'
-import type { PruneLimits } from '#model/service-needs.js'
-import type { UsageJson, UsageQuery } from '#model/usage.js'
+import type { PruneLimits } from '#model/services/service-needs.js'
+import type { UsageJson, UsageQuery } from '#model/monitoring/usage.js'
 
 export interface SwarmInitOptions {
   /** `address[:port]` or the name of an interface, as in the flags. */

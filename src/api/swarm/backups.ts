@@ -4,7 +4,7 @@ import {
   passphraseHeader,
   type SwarmBackupSummary,
   type SwarmRestoreResult,
-} from '#model/swarm-backup.js'
+} from '#model/data/swarm-backup.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { Handler, Route } from '../route.js'

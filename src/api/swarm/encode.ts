@@ -1,4 +1,4 @@
-import { isSubnet } from '#model/address-text.js'
+import { isSubnet } from '#model/networks/address-text.js'
 import { clusterSpec, type Cluster, type RootCa } from '#model/cluster.js'
 import type { Swarm, TLSInfo } from '#model/engine-api/swarm.js'
 import { encodeMeta, omitEmpty } from '../encode.js'

@@ -1,6 +1,6 @@
 import { rfc3339 } from '#base/clock.js'
 import type { Control } from '#model/control.js'
-import { TaskMoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/rebalance.js'
+import { TaskMoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/services/rebalance.js'
 import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
 

@@ -1,7 +1,7 @@
 import { clusterSpec, type ClusterSpec } from '#model/cluster.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { SwarmInitRequest, SwarmJoinRequest } from '#model/engine-api/swarm.js'
-import { count, flag, listOf, oneOf, shape, subnet, text } from '#model/json-check.js'
+import { count, flag, listOf, oneOf, shape, subnet, text } from '#model/schema/json-check.js'
 
 export const availability = oneOf('active', 'pause', 'drain')
 

@@ -1,6 +1,6 @@
-import type { DoctorReport } from '#model/doctor-report.js'
+import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
-import type { ProblemsJson } from '#model/problem-json.js'
+import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { RegistryAccess } from '../registry-auth.js'
 
 /** Needs of the system endpoints. */

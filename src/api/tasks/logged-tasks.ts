@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { RecentMap } from '#base/recent-map.js'
 import type { LogMessage } from '#model/control.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
-import { rememberedTasksMax } from '#model/log-positions.js'
+import { rememberedTasksMax } from '#model/monitoring/log-positions.js'
 
 /** A client whose output goes to a pager asks long after it was sent the line. */
 const rememberMs = 3_600_000

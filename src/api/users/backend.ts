@@ -1,4 +1,4 @@
-import type { Credential, UserSession } from '#model/user.js'
+import type { Credential, UserSession } from '#model/access/user.js'
 
 /** What this manager knows of users without asking the leader. */
 export interface UsersBackend {

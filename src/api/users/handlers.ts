@@ -1,8 +1,8 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
-import { isAddress } from '#model/address-text.js'
-import { complete, count, listOf, maybe, oneOf, text } from '#model/json-check.js'
-import { isRedeemable, roles, type InvitationRequest, type User } from '#model/user.js'
+import { isAddress } from '#model/networks/address-text.js'
+import { complete, count, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
+import { isRedeemable, roles, type InvitationRequest, type User } from '#model/access/user.js'
 import {
   connectionUserPath,
   redeemPath,
@@ -15,7 +15,7 @@ import {
   type UserJson,
   type UserSpecJson,
   type WhoamiJson,
-} from '#model/user-json.js'
+} from '#model/access/user-json.js'
 import type { ApiDeps } from '../backends.js'
 import { explainOldLeader } from '../changes/old-leader.js'
 import { connectionUserOf, setConnectionUser } from '../connection-user.js'

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { StatusError } from '#base/errors.js'
-import type { Credential, User, UserKey, UserSession } from '#model/user.js'
+import type { Credential, User, UserKey, UserSession } from '#model/access/user.js'
 import type { ConnectionUser } from '../connection-user.js'
 import type { UsersBackend } from './backend.js'
 

@@ -8,7 +8,7 @@ import type {
   VolumeCreateOptions,
   VolumeUpdateOptions,
 } from '#model/engine-api/volume.js'
-import { anyObject, count, listOf, mapOf, oneOf, orNull, shape, text } from '#model/json-check.js'
+import { anyObject, count, listOf, mapOf, oneOf, orNull, shape, text } from '#model/schema/json-check.js'
 import type { Topology, Volume, VolumeSpec } from '#model/volume.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 

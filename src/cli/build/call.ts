@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
-import { excerptAt } from '#model/dockerfile-error.js'
+import { excerptAt } from '#model/builds/dockerfile-error.js'
 import { ExitError } from '../errors.js'
 import type { OutputStream } from '../context.js'
 

@@ -1,6 +1,6 @@
 import type { Service } from '#compose/specification.js'
 import type { DeviceRequest } from '#compose/values.js'
-import { parseCdiDeviceName } from '#model/cdi-device-name.js'
+import { parseCdiDeviceName } from '#model/containers/cdi-device-name.js'
 import { defined, nonEmpty } from './defined.js'
 
 /** The fields that the API has alike for containers and for services. */

@@ -2,7 +2,7 @@ import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import type { Context } from '../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
-import { splitReference } from '#model/image-reference.js'
+import { splitReference } from '#model/images/image-reference.js'
 
 /** The project with the digest of each image, as the registries have it now. Throws for an image that none has. */
 export async function withDigests(context: Context, project: Project): Promise<Project> {

@@ -12,7 +12,7 @@ import {
 } from '#model/data/backup-labels.js'
 import { CopyLabel, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/data/copy-labels.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { respellLabels } from '#model/settings/settings.js'
 import { networkHash, volumeHash } from './config-hash.js'
 import { labelOf, projectLabels } from './names.js'

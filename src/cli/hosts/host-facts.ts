@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
-import { innerInterfaces } from '#model/inner-interfaces.js'
+import { innerInterfaces } from '#model/networks/inner-interfaces.js'
 import { errorText } from '../errors.js'
 import type { RemoteHost } from './remote-host.js'
 

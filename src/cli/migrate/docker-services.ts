@@ -2,8 +2,8 @@
  * Stops and starts services in Docker's swarm. A constraint that no node meets stops them in any mode, outlasts reboots
  * and `docker service scale`, and leaves their containers with the logs.
  */
-import { deepEqual } from '#model/equality.js'
-import { stackLabel } from '#model/stack.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { defined } from '../compose/defined.js'
 import { retryUpdate } from '../retry-update.js'
 import type { Swarms } from './hosts.js'

@@ -1,8 +1,8 @@
 /** Judges whether services are healthy, in either swarm. */
 import { groupBy } from '#base/group.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
-import { isScheduleLabel } from '#model/job-schedule.js'
-import type { Side } from '#model/migration.js'
+import { isScheduleLabel } from '#model/jobs/job-schedule.js'
+import type { Side } from '#model/hosts/migration.js'
 import { waitUntil } from '../wait-until.js'
 import type { Swarms } from './hosts.js'
 import { findPlaces, isGlobal, isJob, isUp, newestFirst, placesOf, type Place, type Service } from './services.js'

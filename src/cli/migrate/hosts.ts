@@ -4,7 +4,7 @@ import { withTimeout, type Clock, type Timer } from '#base/clock.js'
 import { conflict, invalid, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { refusedChanges } from '#model/change-plan.js'
+import { refusedChanges } from '#model/stacks/change-plan.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import {
@@ -12,7 +12,7 @@ import {
   migrationSilenceMaxMs,
   type MigrationAnswers,
   type MigrationStep,
-} from '#model/migration.js'
+} from '#model/hosts/migration.js'
 import type { Context } from '../context.js'
 import { DockerManagers } from './docker-managers.js'
 

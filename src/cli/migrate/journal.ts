@@ -1,13 +1,13 @@
 import { conflict, messageOf } from '#base/errors.js'
 import type { Config } from '#model/engine-api/secret.js'
-import { complete, count, flag, listOf, mapOf, maybe, oneOf, text } from '#model/json-check.js'
+import { complete, count, flag, listOf, mapOf, maybe, oneOf, text } from '#model/schema/json-check.js'
 import {
   describeRecovery,
   journalName,
   migrationStateFields,
   type MigrationPhase,
   type MigrationState,
-} from '#model/migration.js'
+} from '#model/hosts/migration.js'
 import { inTime, onEach, type Swarms } from './hosts.js'
 import type { Place } from './services.js'
 

@@ -1,6 +1,6 @@
 /** Brings over what services refer to. This disturbs neither swarm, so it comes before the pause. */
 import type { Changes } from '#client/plans.js'
-import { refusedChanges } from '#model/change-plan.js'
+import { refusedChanges } from '#model/stacks/change-plan.js'
 import type { Secret } from '#model/engine-api/secret.js'
 import { movedLabelsOf, onEach, type Swarms } from './hosts.js'
 import { findOverlap, networkRequest, type Objects } from './requests.js'

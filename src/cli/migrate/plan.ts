@@ -1,7 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
-import { serviceNameLabel } from '#model/migration.js'
+import { serviceNameLabel } from '#model/hosts/migration.js'
 import { isStopped, originalSpec } from './docker-services.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import { findImageFaults, findImages, type ImageCopy } from './images.js'

@@ -1,5 +1,5 @@
 import { protections } from '#model/data/protection.js'
-import type { Side } from '#model/migration.js'
+import type { Side } from '#model/hosts/migration.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
 import { digestOf } from './requests.js'

@@ -1,4 +1,4 @@
-import { describeRecovery, journalName } from '#model/migration.js'
+import { describeRecovery, journalName } from '#model/hosts/migration.js'
 import { isStopped, listStarted } from './docker-services.js'
 import type { Entry, Journal } from './journal.js'
 import { findObjects, type Objects } from './requests.js'

@@ -3,9 +3,9 @@ import { groupBy } from '#base/group.js'
 import type { Mount } from '#model/engine-api/container.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { chosenPortsLabel } from '#model/migration.js'
-import { stackLabel } from '#model/stack.js'
-import { fillIn } from '#model/task-template-values.js'
+import { chosenPortsLabel } from '#model/hosts/migration.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { fillIn } from '#model/services/task-template-values.js'
 
 export type Service = SwarmService & { ID: string; Spec: ServiceSpec & { Name: string } }
 

@@ -1,7 +1,7 @@
 import { conflict, messageOf } from '#base/errors.js'
 import { sentAuth } from '#client/service-images.js'
 import type { Changes } from '#client/plans.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { defined } from '../compose/defined.js'
 import { isStopped, originalSpec } from './docker-services.js'
 import { checkPorts, waitUntilHealthy } from './health.js'

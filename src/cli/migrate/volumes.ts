@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { Volume } from '#model/engine-api/volume.js'
-import { serviceNameLabel, type MigrationAnswers, type Side } from '#model/migration.js'
+import { serviceNameLabel, type MigrationAnswers, type Side } from '#model/hosts/migration.js'
 import { onEach, type Member, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
 import { isGlobal, mountsOf, placesOf, volumeNamesAt, type Place, type Service } from './services.js'

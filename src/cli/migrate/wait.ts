@@ -1,4 +1,4 @@
-import { serviceNameLabel, type Side } from '#model/migration.js'
+import { serviceNameLabel, type Side } from '#model/hosts/migration.js'
 import { waitUntil } from '../wait-until.js'
 import { onEach, type Swarms } from './hosts.js'
 import { mayRun, type Service } from './services.js'

@@ -1,10 +1,10 @@
 import { invalid } from '#base/errors.js'
 import { parseBytes } from '#base/values.js'
-import { parseCdiDeviceName } from '#model/cdi-device-name.js'
-import { deviceResource, isNumberedGpu, isWholeClass, type DeviceResource } from '#model/device-resource.js'
+import { parseCdiDeviceName } from '#model/containers/cdi-device-name.js'
+import { deviceResource, isNumberedGpu, isWholeClass, type DeviceResource } from '#model/containers/device-resource.js'
 import type { DeviceMapping, DeviceRequest } from '#model/engine-api/container.js'
 import type { GenericResources } from '#model/engine-api/swarm.js'
-import { gpuResource } from '#model/resources.js'
+import { gpuResource } from '#model/services/resources.js'
 import { csvFields } from './csv.js'
 
 /** The paths among the values of `--device`. */

@@ -1,6 +1,6 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { httpLabel, parseHttpRoute, parseHttpRoutes, parseRouteAddress, routeAddress } from '#model/http-route.js'
-import { splitHttpRoutes } from '#model/http-route-text.js'
+import { httpLabel, parseHttpRoute, parseHttpRoutes, parseRouteAddress, routeAddress } from '#model/http/http-route.js'
+import { splitHttpRoutes } from '#model/http/http-route-text.js'
 import { respellRoutes } from '#model/settings/spelling.js'
 
 type Labels = Record<string, string>

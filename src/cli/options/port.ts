@@ -1,8 +1,8 @@
 import { invalid } from '#base/errors.js'
 import type { PortMap } from '#model/engine-api/container.js'
 import type { EndpointPortConfig } from '#model/engine-api/swarm.js'
-import { proxyProtocolLabelPrefix } from '#model/network-table.js'
-import { isProtocol, parsePublish, portRange } from '#model/publication.js'
+import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { isProtocol, parsePublish, portRange } from '#model/networks/publication.js'
 import { csvFields } from './csv.js'
 
 /** The `ExposedPorts` and `PortBindings` of a container from its `-p` options. */

@@ -1,6 +1,6 @@
 import { StatusError } from '#base/errors.js'
-import { describeCanaryFigures } from '#model/canary-text.js'
-import { canarySettingsOf } from '#model/canary.js'
+import { describeCanaryFigures } from '#model/services/canary-text.js'
+import { canarySettingsOf } from '#model/services/canary.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import type { ProgressLines } from './lines.js'

@@ -1,5 +1,5 @@
 import { messageOf, StatusError } from '#base/errors.js'
-import { autoscaleLabel } from '#model/autoscale.js'
+import { autoscaleLabel } from '#model/services/autoscale.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
 import { DependencyWatch } from './dependency-watch.js'

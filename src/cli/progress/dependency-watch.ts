@@ -1,7 +1,7 @@
 import type { EngineApi } from '#client/engine.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { waitsForStartOrder } from '#model/task.js'
-import { describeCanaryFigures } from '#model/canary-text.js'
+import { describeCanaryFigures } from '#model/services/canary-text.js'
 import { FailedAttempts, isWaiting, waitingMaxMs, type Failure } from './failed-attempts.js'
 import type { Rounds } from './rounds.js'
 import type { Snapshot } from './updater.js'

@@ -2,7 +2,7 @@ import { StatusError } from '#base/errors.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Context, OutputStream } from '../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
-import { withLatestTag, splitReference } from '#model/image-reference.js'
+import { withLatestTag, splitReference } from '#model/images/image-reference.js'
 import { ProgressLines } from './lines.js'
 import { humanSize } from '#base/byte-size.js'
 

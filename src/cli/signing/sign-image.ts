@@ -1,7 +1,7 @@
 import { createPublicKey, sign, type KeyObject } from 'node:crypto'
 import { invalid } from '#base/errors.js'
 import type { NewSignature } from '#model/engine-api/image-signature.js'
-import { envelopeText, signaturePayload, signatureStatement, statementType } from '#model/image-signature.js'
+import { envelopeText, signaturePayload, signatureStatement, statementType } from '#model/images/image-signature.js'
 
 /** Hashes by the curve of the key, as cosign chooses them. */
 const hashes: Readonly<Record<string, string>> = { prime256v1: 'sha256', secp384r1: 'sha384', secp521r1: 'sha512' }

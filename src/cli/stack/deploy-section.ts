@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Service } from '#compose/specification.js'
 import type { ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
-import { platformConstraints } from '#model/platform.js'
+import { platformConstraints } from '#model/images/platform.js'
 import { devicesOf } from '../compose/common-fields.js'
 import { reservedDevices } from '../options/device.js'
 import { defined, nonEmpty } from '../compose/defined.js'

@@ -1,5 +1,5 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { chosenPortsLabel, ignoreKeysLabel } from '#model/migration.js'
+import { chosenPortsLabel, ignoreKeysLabel } from '#model/hosts/migration.js'
 
 /**
  * Docker's clients sort some lists of a file, and write `restart: always` out. A service that one of them has made keeps

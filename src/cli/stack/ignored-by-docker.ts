@@ -6,8 +6,8 @@
 import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { deepEqual } from '#model/equality.js'
-import { ignoreKeysLabel } from '#model/migration.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { ignoreKeysLabel } from '#model/hosts/migration.js'
 import type { StackFile } from './load.js'
 import { nodeNetworks, scopedName } from './names.js'
 

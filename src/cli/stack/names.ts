@@ -1,4 +1,4 @@
-import { stackLabel } from '#model/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 
 /** The label with the image's name in the file, before its digest was added. */
 export const imageLabel = 'com.docker.stack.image'

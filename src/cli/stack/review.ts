@@ -1,7 +1,7 @@
 import { kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
-import { outdatedPlan, refusedChanges, type ChangePlanJson } from '#model/change-plan.js'
-import { needsConsent, planText } from '#model/plan-text.js'
+import { outdatedPlan, refusedChanges, type ChangePlanJson } from '#model/stacks/change-plan.js'
+import { needsConsent, planText } from '#model/stacks/plan-text.js'
 import type { Context } from '../context.js'
 import { askYesNo } from '../prune.js'
 

@@ -1,8 +1,8 @@
 import { invalid } from '#base/errors.js'
 import type { Service } from '#compose/specification.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { addressesOf, httpLabel, httpRoutesOf, parseHttpRoutes } from '#model/http-route.js'
-import { replaceOptionValues } from '#model/http-route-text.js'
+import { addressesOf, httpLabel, httpRoutesOf, parseHttpRoutes } from '#model/http/http-route.js'
+import { replaceOptionValues } from '#model/http/http-route-text.js'
 import { respellRoutes } from '#model/settings/spelling.js'
 
 /**

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { Job, Service } from '#compose/specification.js'
-import { scheduleLabel, scheduleLabels } from '#model/job-runs.js'
+import { scheduleLabel, scheduleLabels } from '#model/jobs/job-runs.js'
 
 type Trigger = NonNullable<NonNullable<Job['triggers']>['schedule']>[number]
 

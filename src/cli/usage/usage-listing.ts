@@ -1,7 +1,7 @@
 import { binarySize, humanSize } from '#base/byte-size.js'
 import { shortId } from '#base/short-id.js'
-import type { RequestsJson } from '#model/request-figures.js'
-import type { UsageItemJson, UsageScope } from '#model/usage.js'
+import type { RequestsJson } from '#model/monitoring/request-figures.js'
+import type { UsageItemJson, UsageScope } from '#model/monitoring/usage.js'
 import type { Listing } from '../formatter.js'
 
 const missing = '--'

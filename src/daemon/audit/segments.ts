@@ -1,7 +1,7 @@
 import { mkdir, open, readFile, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
-import type { AuditEntry } from '#model/audit-json.js'
+import type { AuditEntry } from '#model/access/audit-json.js'
 
 /** Files `NAME-000001.jsonl` and so on, of which the newest grows and the oldest is removed. One writer at a time. */
 export class Segments {

@@ -11,7 +11,7 @@ import { checkMayEnter, checkServiceAccess } from '#manager/specs/access/service
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { namesOf, routeAddress } from '#model/http-route.js'
+import { namesOf, routeAddress } from '#model/http/http-route.js'
 import { locateCurrentTask } from '#node/remote-nodes.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { compileLinePattern } from '#sys/line-pattern.js'

@@ -6,7 +6,7 @@ import { isLocalImage } from '#engine/image/local-image.js'
 import type { PullOptions, Registries } from '#engine/image/registry/registries.js'
 import type { BuildOptions } from '#model/engine-api/build.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
-import { parseReference, withDefaultTag, type Reference } from '#model/image-reference.js'
+import { parseReference, withDefaultTag, type Reference } from '#model/images/image-reference.js'
 import { credentialsOf } from '#registry/credentials.js'
 
 /** How one build gets the images that it names. */

@@ -10,7 +10,7 @@ import { openBlobCache, openRegistryCache } from '#engine/build/cache/cache-impo
 import type { RemoteCache } from '#engine/build/cache/remote-caches.js'
 import { hostPlatform, parsePlatform } from '#engine/image/descriptor.js'
 import type { ImageStore } from '#engine/image/image-store.js'
-import { parseReference } from '#model/image-reference.js'
+import { parseReference } from '#model/images/image-reference.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 import { credentialsOf } from '#registry/credentials.js'
 

@@ -7,8 +7,8 @@ import type { Engine } from '#engine/containers/engine.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { checkOnHost } from '#engine/network/host-subnets.js'
 import type { Network, NetworkDetails, NetworkSpec, Subnet } from '#engine/network/types.js'
-import { bridgeWarnings } from '#model/bridge-warnings.js'
-import { ipv4First } from '#model/subnet.js'
+import { bridgeWarnings } from '#model/networks/bridge-warnings.js'
+import { ipv4First } from '#model/networks/subnet.js'
 
 /** This host's networks in the format of the Engine API. */
 export function networksBackend(networks: NetworkController, engine: Engine, view: ClusterView): NetworksBackend {

@@ -4,7 +4,7 @@ import { encodeTaskSummary } from '#api/tasks/encode.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
-import { deepEqual, taskSpecsEqual } from '#model/equality.js'
+import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
 import { listWatchFindings, hasProblemSet } from './watch-findings.js'
 
 /** How long changes are collected for one round. */

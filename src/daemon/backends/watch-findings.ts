@@ -5,8 +5,8 @@ import { usesRelease } from '#manager/store/releases.js'
 import { runSteps, type Steps } from '#manager/store/steps.js'
 import type { ReadTx, Store } from '#manager/store/store.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
-import { isOpenProblem, problemsSince, type Fault, type Problem } from '#model/problem.js'
-import { findingOf } from '#model/problem-json.js'
+import { isOpenProblem, problemsSince, type Fault, type Problem } from '#model/monitoring/problem.js'
+import { findingOf } from '#model/monitoring/problem-json.js'
 
 /** The leader keeps no problems while one of the managers is too old for them. */
 export const hasProblemSet = (view: ReadTx): boolean => usesRelease(view, problemsSince)

@@ -1,5 +1,5 @@
 import { backupRemedy, describeBackupFault, type VolumeBackupStatus } from '#model/data/backup-status.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 
 /** One finding for each scheduled backup of this host that has failed or is overdue. */
 export function backupFindings(all: readonly VolumeBackupStatus[]): Finding[] {

@@ -1,7 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { parseFlags } from '#base/flags.js'
-import type { HostReport } from '#model/doctor-report.js'
+import type { HostReport } from '#model/monitoring/doctor-report.js'
 import { hostname } from 'node:os'
 import { loadConfig, type DaemonConfig } from '../config.js'
 import { daemonFlags } from '../flags.js'

@@ -1,7 +1,7 @@
 import { defaults } from '#model/defaults.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { NodePorts } from '#model/engine-api/swarm.js'
-import { problemCodes } from '#model/problem-codes.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { HostPorts } from '#node/beside-docker/docker-swarm.js'
 import { problem, withCode } from './finding.js'
 

@@ -1,5 +1,5 @@
-import type { Finding } from '#model/doctor-report.js'
-import type { ProblemCode } from '#model/problem-codes.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 
 export const ok = (Check: string, Message: string): Finding => ({ Check, Level: 'ok', Message })
 

@@ -1,7 +1,7 @@
 import { vanishedRemedy } from '#engine/volume/volume-contents.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { describeLoss, lossesMax, lossesOf } from '#model/data/volume-loss.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 
 /** The volumes of this host that have vanished, or have lost most of their content. */
 export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'listLabels'>): Promise<Finding[]> {

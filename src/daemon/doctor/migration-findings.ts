@@ -1,6 +1,6 @@
 import { listSome } from '#base/list-some.js'
-import type { Finding } from '#model/doctor-report.js'
-import { describeRecovery, type MigrationState } from '#model/migration.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { describeRecovery, type MigrationState } from '#model/hosts/migration.js'
 import { problem, withCode } from './finding.js'
 
 /** Finds problems of migrations that no command is working on. `inDocker` are the services that Docker runs here. */

@@ -1,5 +1,5 @@
 import { changedLaterLabel, supersededLabel } from '#model/data/kept-volume.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 
 /** The volumes of this host that were set aside after a promotion or a restore elsewhere, given the labels of all. */
 export function supersededFindings(volumes: ReadonlyMap<string, Record<string, string>>): Finding[] {

@@ -1,8 +1,8 @@
 import type { ClusterTables, Path } from '#agent/network/tables/cluster-tables.js'
-import type { Finding } from '#model/doctor-report.js'
-import { isEncrypted } from '#model/encrypted-option.js'
-import { httpNetworkName } from '#model/http-network.js'
-import { problemCodes, type ProblemCode } from '#model/problem-codes.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { httpNetworkName } from '#model/http/http-network.js'
+import { problemCodes, type ProblemCode } from '#model/monitoring/problem-codes.js'
 import { ok } from './finding.js'
 
 const namedMax = 10

@@ -1,6 +1,6 @@
 import { isExecutable } from '#engine/runtime/programs.js'
-import type { Finding } from '#model/doctor-report.js'
-import { describeFiles, hostPrograms, installAdvice, type HostProgram } from '#model/host-programs.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { describeFiles, hostPrograms, installAdvice, type HostProgram } from '#model/hosts/host-programs.js'
 import { findMissingFiles } from '../missing-files.js'
 
 /** skepd does not start without these, so the host check reports them as problems. */

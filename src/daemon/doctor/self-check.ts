@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '#base/clock.js'
-import type { HostReport } from '#model/doctor-report.js'
-import { digestOfFindings } from '#model/problem-text.js'
+import type { HostReport } from '#model/monitoring/doctor-report.js'
+import { digestOfFindings } from '#model/monitoring/problem-text.js'
 
 const periodMs = 10_000
 /** It differs from the digest of the last answer, so the leader asks, and learns that the check fails or hangs. */

@@ -2,7 +2,7 @@ import { isOnBtrfs, isSubvolume, readSubvolumeUuid } from '#engine/kernel/btrfs.
 import { programEnvironment } from '#engine/volume/programs.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 import { exec } from '#sys/exec.js'
 
 const namedMax = 5

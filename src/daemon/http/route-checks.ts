@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { ReadTx } from '#manager/store/store.js'
-import { wildcardOf } from '#model/http-certificate.js'
-import { fallbackCertificateName } from '#model/http-secret-rows.js'
+import { wildcardOf } from '#model/http/http-certificate.js'
+import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
 import { nodeName } from '#model/node.js'
 import { isAddressOfThisHost } from './route-probes.js'
 

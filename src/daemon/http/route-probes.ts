@@ -7,7 +7,7 @@ import { connect as connectTls } from 'node:tls'
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { errnoOf, messageOf } from '#base/errors.js'
-import { isAddressName } from '#model/http-route.js'
+import { isAddressName } from '#model/http/http-route.js'
 
 export interface ProbeDeps {
   /** The addresses of a name as this host's programs get them. Empty if it has none. */

@@ -1,4 +1,4 @@
-import type { HttpCertificateStatus } from '#model/http-status.js'
+import type { HttpCertificateStatus } from '#model/http/http-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
 export const helps = {

@@ -1,7 +1,7 @@
 import { countTasks } from '#manager/control/services.js'
 import { whyNotKept } from '#manager/monitoring/problems/list.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { isOpenProblem } from '#model/problem.js'
+import { isOpenProblem } from '#model/monitoring/problem.js'
 import { isJobMode } from '#model/service.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'

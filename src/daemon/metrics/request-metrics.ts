@@ -1,5 +1,5 @@
 import type { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
-import { failuresOf, requestsOf, statusClasses } from '#model/request-figures.js'
+import { failuresOf, requestsOf, statusClasses } from '#model/monitoring/request-figures.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'
 

@@ -1,5 +1,5 @@
 import type { ClusterUsage } from '#manager/monitoring/usage/cluster-usage.js'
-import type { UsageItemJson } from '#model/usage.js'
+import type { UsageItemJson } from '#model/monitoring/usage.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'
 

@@ -8,7 +8,7 @@ import { ImagesClient } from '#client/images.js'
 import { VolumesClient } from '#client/volumes.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Volume } from '#model/engine-api/volume.js'
-import { serviceNameLabel } from '#model/migration.js'
+import { serviceNameLabel } from '#model/hosts/migration.js'
 
 /** The node's own check must end even if Docker hangs. */
 const checkTimeoutMs = 3_000

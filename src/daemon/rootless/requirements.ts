@@ -3,9 +3,9 @@ import { userInfo } from 'node:os'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
 import { readSysctl } from '#engine/kernel/sysctl.js'
 import { findProgram } from '#engine/runtime/programs.js'
-import { hostPrograms, installAdvice } from '#model/host-programs.js'
-import { freeIds, idRangesOf, parseSubordinateIds } from '#model/subordinate-ids.js'
-import type { IdRange } from '#model/id-mapping.js'
+import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
+import { freeIds, idRangesOf, parseSubordinateIds } from '#model/containers/subordinate-ids.js'
+import type { IdRange } from '#model/containers/id-mapping.js'
 
 /** The programs that make and enter the namespaces of a daemon without root, with their packages. */
 const packages = {

@@ -1,5 +1,5 @@
 import type { BackupStatus } from '#model/data/backup-status.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 import { MetricsWriter } from '../metrics/metrics-writer.js'
 
 /** What `doctor` says about this host's scheduled backups of the swarm. */

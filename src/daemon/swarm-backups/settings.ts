@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { parseSchedule } from '#model/cron.js'
+import { parseSchedule } from '#model/jobs/cron.js'
 import { BackupLabel, type Labels } from '#model/data/backup-labels.js'
 import { respellSchedules } from '#model/settings/spelling.js'
 import type { DaemonFlags } from '../flags.js'

@@ -2,7 +2,7 @@ import { binarySize } from '#base/byte-size.js'
 import { shortDuration } from '#base/human-duration.js'
 import { joinWords } from '#base/words.js'
 import { autoscaleOfSpec } from '#client/service-updates.js'
-import { currentNameOf } from '#model/file-version.js'
+import { currentNameOf } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { encodeRedacted } from './redact.js'
 

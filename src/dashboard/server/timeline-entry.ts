@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { categoryOf, type EventCategory } from '#model/history.js'
+import { categoryOf, type EventCategory } from '#model/monitoring/history.js'
 
 /** An event of the swarm in words. */
 export interface TimelineEntry {

@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { Labels } from './backup-labels.js'
 import { CopyLabel } from './copy-labels.js'
 import type { TaskSpec } from '../service.js'
-import { stopOnDisconnectMs } from '../stop-on-disconnect.js'
+import { stopOnDisconnectMs } from '../services/stop-on-disconnect.js'
 
 const label = `${CopyLabel.promote}=auto`
 

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { backupSeriesLabel } from './volume-backup.js'
-import type { MountSpec } from '../container-spec.js'
+import type { MountSpec } from '../containers/container-spec.js'
 import type { TaskSpec } from '../service.js'
 
 /** The labels of a volume that schedule its backups. */

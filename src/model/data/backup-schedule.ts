@@ -1,8 +1,8 @@
 import type { LastBackup, ScheduleState } from './backup-record.js'
 import type { BackupSettings } from './backup-settings.js'
 import { isPauseLimit } from './volume-standby-steps.js'
-import { parseSchedule } from '../cron.js'
-import { deepEqual } from '../equality.js'
+import { parseSchedule } from '../jobs/cron.js'
+import { deepEqual } from '../schema/equality.js'
 
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs

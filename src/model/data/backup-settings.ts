@@ -1,7 +1,7 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { asksForBackups, BackupLabel, isBackupLabel, scheduleOff, type Labels } from './backup-labels.js'
 import { parseRepository } from './backup-repository.js'
-import { parseSchedule } from '../cron.js'
+import { parseSchedule } from '../jobs/cron.js'
 
 /** What the labels of a volume say about its backups. */
 export interface BackupSettings {

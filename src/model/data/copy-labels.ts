@@ -1,7 +1,7 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { parseDurationMs } from '#base/values.js'
 import type { Labels } from './backup-labels.js'
-import type { MountSpec } from '../container-spec.js'
+import type { MountSpec } from '../containers/container-spec.js'
 import type { TaskSpec } from '../service.js'
 
 /** The labels of a volume that ask for a standby copy. `--copies` and `--copy-every` set them. */

@@ -1,9 +1,9 @@
 import { kindOf } from '#base/errors.js'
-import type { MountSpec } from '../container-spec.js'
+import type { MountSpec } from '../containers/container-spec.js'
 import type { TaskId } from '../ids.js'
 import type { Service, ServiceSpec, TaskSpec } from '../service.js'
 import type { Task } from '../task.js'
-import { fillIn, taskTemplateValues } from '../task-template-values.js'
+import { fillIn, taskTemplateValues } from '../services/task-template-values.js'
 
 /** The parts of a task that the names of its volumes depend on. */
 export type VolumeUser = Pick<Task, 'spec' | 'serviceId' | 'serviceAnnotations' | 'slot'>

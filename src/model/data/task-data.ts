@@ -1,5 +1,5 @@
-import type { MountSpec } from '../container-spec.js'
-import { scheduleLabel } from '../job-runs.js'
+import type { MountSpec } from '../containers/container-spec.js'
+import { scheduleLabel } from '../jobs/job-runs.js'
 import { isJobMode, type ServiceSpec } from '../service.js'
 import type { ContainerStatus, Task } from '../task.js'
 import { TaskState } from '../task-state.js'

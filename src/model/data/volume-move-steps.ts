@@ -1,5 +1,5 @@
 import type { KeptVolume } from './kept-volume.js'
-import type { ContainerSpec } from '../container-spec.js'
+import type { ContainerSpec } from '../containers/container-spec.js'
 
 /** A node answers when the step is done, or after this time with its progress. The leader then asks again. */
 export const stepAnswerWithinMs = 1_000

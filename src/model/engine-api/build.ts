@@ -1,4 +1,4 @@
-import type { BuildWarnings } from '../build-warning.js'
+import type { BuildWarnings } from '../builds/build-warning.js'
 import type { HostConfig } from './container.js'
 
 /** One line of a build's progress. */

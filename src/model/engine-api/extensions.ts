@@ -2,7 +2,7 @@
  * Additions of skep to the Engine API. They are in objects named `Skep`, which cannot clash with Docker's fields.
  * Clients that do not know them see no difference.
  */
-import type { RestartsJson } from '../problem-json.js'
+import type { RestartsJson } from '../monitoring/problem-json.js'
 import type { Service, Task } from './swarm.js'
 
 export type SwarmService = Omit<Service, 'UpdateStatus'> & {

@@ -1,4 +1,4 @@
-import type { Finding } from '../doctor-report.js'
+import type { Finding } from '../monitoring/doctor-report.js'
 import type { SwarmService, SwarmTask } from './extensions.js'
 import type { Node } from './swarm.js'
 

@@ -4,10 +4,10 @@
  */
 import type { Topology } from './volume.js'
 import type { clusterSpec } from '../cluster.js'
-import type { containerSpec } from '../container-spec.js'
+import type { containerSpec } from '../containers/container-spec.js'
 import type { nodeSpec, platform } from '../node.js'
 import type { driver } from '../object.js'
-import type { resources } from '../resources.js'
+import type { resources } from '../services/resources.js'
 import type { JsonOf } from '../schema/message.js'
 import type { endpointSpec, portConfig, serviceSpec, taskSpec } from '../service.js'
 import type { Network } from './network.js'

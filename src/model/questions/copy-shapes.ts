@@ -1,6 +1,6 @@
 import type { RepositoryAccess } from '../data/volume-backup.js'
 import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '../data/volume-copy.js'
-import { complete, flag, fraction, listOf, mapOf, maybe, oneOf, text } from '../json-check.js'
+import { complete, flag, fraction, listOf, mapOf, maybe, oneOf, text } from '../schema/json-check.js'
 
 /* The checks of the questions about the copies of a volume. The types explain the fields. */
 

@@ -7,8 +7,20 @@ import type { VolumeData, VolumeQuery, VolumeReport } from '../data/volume-locat
 import type { Departure, MoveImage, MoveStep, StepReport } from '../data/volume-move-steps.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '../data/volume-restore.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '../data/volume-standby-steps.js'
-import { complete, count, flag, fraction, listOf, mapOf, maybe, oneOf, orNull, text, variants } from '../json-check.js'
-import { pinnedImage } from '../pinned-image.js'
+import {
+  complete,
+  count,
+  flag,
+  fraction,
+  listOf,
+  mapOf,
+  maybe,
+  oneOf,
+  orNull,
+  text,
+  variants,
+} from '../schema/json-check.js'
+import { pinnedImage } from '../images/pinned-image.js'
 import type { Topology, VolumeAccess, VolumeInfo } from '../volume.js'
 
 /* The checks of the questions about volumes. The types explain the fields. */

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { encodeJson } from '#base/json-bytes.js'
-import type { Finding, HostReport } from '../doctor-report.js'
+import type { Finding, HostReport } from '../monitoring/doctor-report.js'
 import {
   complete,
   count,
@@ -14,9 +14,9 @@ import {
   text,
   whole,
   type Check,
-} from '../json-check.js'
-import { pinnedImage, type ImageBuild, type NamedImage } from '../pinned-image.js'
-import type { SubjectJson } from '../problem-json.js'
+} from '../schema/json-check.js'
+import { pinnedImage, type ImageBuild, type NamedImage } from '../images/pinned-image.js'
+import type { SubjectJson } from '../monitoring/problem-json.js'
 import type {
   ServiceTrace,
   TracedBackend,
@@ -24,8 +24,8 @@ import type {
   TracedNetwork,
   TracedPort,
   TraceRequest,
-} from '../service-trace.js'
-import type { HostPort } from '../unreachable-host.js'
+} from '../networks/service-trace.js'
+import type { HostPort } from '../hosts/unreachable-host.js'
 import { json, type Form } from './question.js'
 
 /* The checks of the questions about a host, its networks and its images. */

@@ -1,7 +1,7 @@
 import { withTimeout, type Clock } from '#base/clock.js'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
-import type { Check } from '../json-check.js'
+import type { Check } from '../schema/json-check.js'
 import { NodeState, type Node } from '../node.js'
 import { runsAtLeast } from '../release.js'
 

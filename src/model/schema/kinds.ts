@@ -1,5 +1,5 @@
-import * as json from '../json-check.js'
-import type { Check } from '../json-check.js'
+import * as json from './json-check.js'
+import type { Check } from './json-check.js'
 import type { Fields } from './message.js'
 
 /** A type of values, and how they look in the model, in the API's JSON and in messages. */

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { fieldReader, isAbsent } from '../json-check.js'
+import { fieldReader, isAbsent } from './json-check.js'
 import type { Kind } from './kinds.js'
 
 /** A field in the model, in the API's JSON and in a message. `field`, `optional`, `part` and `stored` make them. */

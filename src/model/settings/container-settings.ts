@@ -1,6 +1,6 @@
 import { parseDuration } from '#base/values.js'
 import { parseSeverity, severities, vulnerabilityLimitLabel } from '../engine-api/image-scan.js'
-import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../stop-on-disconnect.js'
+import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { declareSetting } from './setting.js'
 import { lowerCase, respellDuration } from './spelling.js'
 

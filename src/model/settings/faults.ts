@@ -1,6 +1,6 @@
 import { invalid, messageOf, type StatusError } from '#base/errors.js'
 import type { ServiceSpec } from '../service.js'
-import { checkStopOnDisconnectPlace } from '../stop-on-disconnect.js'
+import { checkStopOnDisconnectPlace } from '../services/stop-on-disconnect.js'
 import { labelSetsOf, usesIn, type SettingUse } from './settings.js'
 
 /** The reasons to refuse the settings of a spec: wrong values, and those that the rest of the spec does not allow. */

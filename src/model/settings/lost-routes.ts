@@ -1,5 +1,5 @@
-import { addressesOf, routeAddress, type HttpRoute } from '../http-route.js'
-import { aggregate, containsPrefix, parseSubnet } from '../subnet.js'
+import { addressesOf, routeAddress, type HttpRoute } from '../http/http-route.js'
+import { aggregate, containsPrefix, parseSubnet } from '../networks/subnet.js'
 
 /** The routes that a change takes away, and what those that stay no longer protect. */
 export function lostRoutes(old: readonly HttpRoute[] = [], next: readonly HttpRoute[] = []): string[] {

@@ -1,12 +1,12 @@
 import type { DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
-import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../migration.js'
+import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../hosts/migration.js'
 import { lostContentLabel } from '../data/volume-loss.js'
-import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
-import { rebootLabel, rebootSince } from '../reboot.js'
+import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../jobs/one-off.js'
+import { rebootLabel, rebootSince } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
-import { awaitedLabel } from '../sleep.js'
+import { awaitedLabel } from '../services/sleep.js'
 
 /** The labels of the job that runs a service's `pre_start`. */
 export const PreStartLabel = {

@@ -1,6 +1,6 @@
-import { explainZone, zoneOf } from '../cron.js'
-import { scheduleLabel, scheduleLabels, schedulesSince } from '../job-runs.js'
-import { checkZone, parseOverlap, parseScheduleDuration, parseTimes, splitSchedules } from '../job-schedule.js'
+import { explainZone, zoneOf } from '../jobs/cron.js'
+import { scheduleLabel, scheduleLabels, schedulesSince } from '../jobs/job-runs.js'
+import { checkZone, parseOverlap, parseScheduleDuration, parseTimes, splitSchedules } from '../jobs/job-schedule.js'
 import { declareSetting } from './setting.js'
 import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
 

@@ -1,6 +1,6 @@
 import { shortDuration } from '#base/human-duration.js'
 import { parseDuration } from '#base/values.js'
-import { replaceOptionValues } from '../http-route-text.js'
+import { replaceOptionValues } from '../http/http-route-text.js'
 
 /*
  * People type `1d` or `70 %`, which nodes of older releases cannot read. Such values are rewritten where they enter, to `24h`

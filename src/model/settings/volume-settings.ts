@@ -1,6 +1,6 @@
 import { declareSetting } from './setting.js'
 import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
-import { explainZone, parseSchedule, zoneOf } from '../cron.js'
+import { explainZone, parseSchedule, zoneOf } from '../jobs/cron.js'
 import { checkAutoPromotion } from '../data/auto-promotion.js'
 import {
   asksForBackups,

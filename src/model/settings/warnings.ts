@@ -5,7 +5,7 @@ import { ownLabels, PreStartLabel } from './own-labels.js'
 import { valueOf, type Carrier, type Setting } from './setting.js'
 import { findSetting, labelSetsOf, usesIn, type LabelSet, type SettingUse } from './settings.js'
 import type { Labels } from '../data/backup-labels.js'
-import { oneOffServiceLabel } from '../one-off.js'
+import { oneOffServiceLabel } from '../jobs/one-off.js'
 import type { ServiceSpec } from '../service.js'
 
 const warningsMax = 20

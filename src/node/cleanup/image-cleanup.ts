@@ -6,7 +6,7 @@ import type { Builder } from '#engine/build/builder.js'
 import type { ImageUsers } from '#engine/image/image-record.js'
 import type { ImageStore } from '#engine/image/image-store.js'
 import { removeUnusedImages } from '#engine/image/service-images.js'
-import type { ServiceNeeds } from '#model/service-needs.js'
+import type { ServiceNeeds } from '#model/services/service-needs.js'
 
 interface ImageCleanupDeps {
   store: ImageStore

@@ -1,5 +1,5 @@
 import type { Metadata } from '@grpc/grpc-js'
-import type { Actor } from '#model/actor.js'
+import type { Actor } from '#model/access/actor.js'
 
 const kindKey = 'skep-actor'
 /** Binary, because a certificate may have any character in its name. */

@@ -1,5 +1,5 @@
-import type { AlertChannelSpec, AlertOverview } from '#model/alert.js'
-import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/change-plan.js'
+import type { AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
+import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/stacks/change-plan.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
   ClusterEvent,
@@ -20,16 +20,16 @@ import type {
   PromotionRequest,
   VolumeMove,
 } from '#model/data/volume-move.js'
-import type { GrantChange, StackGrants } from '#model/grant.js'
+import type { GrantChange, StackGrants } from '#model/access/grant.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
-import type { OneOff, OneOffRequest } from '#model/one-off.js'
-import type { RebalancePlan } from '#model/rebalance.js'
+import type { OneOff, OneOffRequest } from '#model/jobs/one-off.js'
+import type { RebalancePlan } from '#model/services/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import type { RevisionDetails, StackDetails } from '#model/stack-history.js'
+import type { RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
 import type { Task } from '#model/task.js'
-import type { InvitationRequest, NewUser, Redemption, User, UserChange } from '#model/user.js'
+import type { InvitationRequest, NewUser, Redemption, User, UserChange } from '#model/access/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'

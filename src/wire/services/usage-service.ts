@@ -1,5 +1,5 @@
-import { reportedRequestsMax, type ProxyReport } from '#model/request-figures.js'
-import { reportedTasksMax, type HostUsage, type TaskUsage } from '#model/usage.js'
+import { reportedRequestsMax, type ProxyReport } from '#model/monitoring/request-figures.js'
+import { reportedTasksMax, type HostUsage, type TaskUsage } from '#model/monitoring/usage.js'
 import { skep } from '#wire/gen/skep.js'
 import { codec } from '../encoding/codec.js'
 import { emptyCodec, serverStream, service, unary } from '../service-table.js'

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
 import { StatusError, unavailable } from '#base/errors.js'
-import type { ApiUser } from '#model/api-user.js'
+import type { ApiUser } from '#model/access/api-user.js'
 import {
   breakSession,
   errorHeader,

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { connect, type TLSSocket } from 'node:tls'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
-import type { ApiUser } from '#model/api-user.js'
+import type { ApiUser } from '#model/access/api-user.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
 import type { IdentitySource } from '../grpc/tls-identity.js'
 import {

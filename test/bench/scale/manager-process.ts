@@ -22,7 +22,7 @@ import { profilerCalls } from './profiler.js'
 import { TaskCounts, type Counted } from './task-counts.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
-import { containerSpec, networkSpec, serviceSpec, taskSpec } from '../../support/objects.js'
+import { containerSpec, networkSpec, serviceSpec, taskSpec } from '../../support/cluster/objects.js'
 
 const ids = idSource(systemRng)
 /** Calls of the control API at once. */

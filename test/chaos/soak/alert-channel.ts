@@ -1,5 +1,5 @@
 import type { Lab } from '../../lab/lab.js'
-import type { ReceiverServers } from '../../support/alert-receivers.js'
+import type { ReceiverServers } from '../../support/alerts/alert-receivers.js'
 import { eventually } from '../../support/eventually.js'
 
 /** Has the swarm send its alerts to ntfy. The returned function lists them, and throws if the channel does not work. */

@@ -5,8 +5,8 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { messageOf } from '#base/errors.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { KeptConnection } from '../../support/http-load.js'
-import { connectFrom } from '../../support/sleep-lab.js'
+import { KeptConnection } from '../../support/http/http-load.js'
+import { connectFrom } from '../../support/http/sleep-lab.js'
 import { cycleMs, publishedPort } from './workload.js'
 
 /** Sends a GET, or a POST if there is a body, and returns the answer. */

@@ -1,4 +1,4 @@
-import { nodes } from '../../e2e/support.js'
+import { nodes } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import { eventually } from '../../support/eventually.js'
 

@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { converged, tasks } from '../../e2e/support.js'
+import { converged, tasks } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
-import { createEchoService, waitUntilServed } from '../../support/requests-through-changes.js'
+import { createEchoService, waitUntilServed } from '../../support/http/requests-through-changes.js'
 
 export const publishedPort = 8080
 /** The load of the service `elastic` rises and falls once in this time. */

@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import type { Network } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { network, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { network, service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 import { CommittedState } from './committed-state.js'
 
 describe('the check of a simulated swarm’s state', () => {

@@ -1,9 +1,9 @@
 import { must } from '#base/assert.js'
-import type { ContainerSpec } from '#model/container-spec.js'
+import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
 import type { RestartPolicy } from '#model/service.js'
-import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
 

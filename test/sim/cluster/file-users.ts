@@ -1,5 +1,5 @@
 import type { Control } from '#model/control.js'
-import type { FileReference } from '#model/container-spec.js'
+import type { FileReference } from '#model/containers/container-spec.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { SimCluster } from './cluster.js'
 import { withContainer } from './specs.js'

@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 
 /** A node has room for two of five tasks, and those crash. Throws if it gets more than two at any time. */

@@ -1,5 +1,5 @@
 import type { NetworkConsumer, NetworkUpdate } from '#agent/network-stream.js'
-import type { SleepState } from '#model/network-table.js'
+import type { SleepState } from '#model/networks/network-table.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 
 /** The network tables that a host's kernel would have. A restart of the daemon keeps them until new ones arrive. */

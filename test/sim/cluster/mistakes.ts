@@ -1,5 +1,5 @@
 import type { Rng } from '#base/rng.js'
-import { httpLabel } from '#model/http-route.js'
+import { httpLabel } from '#model/http/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
 import { dependencyOn, hookThatRuns } from './features.js'
 import { anywhere, healthCheck, ingressPort, one, withContainer, withImage, withLabels } from './specs.js'

@@ -1,7 +1,7 @@
 import { delay } from '#base/clock.js'
 import type { ReadTx, StoreEvent } from '#manager/store/store.js'
 import type { Control } from '#model/control.js'
-import { isOneOff, oneOffRenewalPeriodMs } from '#model/one-off.js'
+import { isOneOff, oneOffRenewalPeriodMs } from '#model/jobs/one-off.js'
 import { TaskState } from '#model/task-state.js'
 import type { SimCluster } from './cluster.js'
 import { one } from './specs.js'

@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 
 function publishing(name: string, publishedPort: number, image: string) {

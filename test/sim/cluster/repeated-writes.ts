@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { messageOf } from '#base/errors.js'
 import type { Manager } from '#manager/manager.js'
-import { serviceSpec } from '#test/support/objects.js'
+import { serviceSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 
 const ghost = serviceSpec('ghost', { mode: { kind: 'replicated', replicas: 0 } })

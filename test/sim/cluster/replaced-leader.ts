@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { networkSpec } from '#test/support/objects.js'
+import { networkSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 import { freeze } from './process.js'
 

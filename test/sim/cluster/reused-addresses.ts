@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { networkSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { networkSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 
 /** A service is removed, the leader restarts at once, and another service is created. Throws if it gets their addresses. */

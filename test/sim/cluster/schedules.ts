@@ -1,4 +1,4 @@
-import { decisionsSince } from '#model/decision.js'
+import { decisionsSince } from '#model/services/decision.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'

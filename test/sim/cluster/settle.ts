@@ -1,4 +1,4 @@
-import { autoscaleOf } from '#model/autoscale.js'
+import { autoscaleOf } from '#model/services/autoscale.js'
 import { taskStateName } from '#model/task-state.js'
 import type { SimCluster } from './cluster.js'
 import { nameOf } from './committed-state.js'

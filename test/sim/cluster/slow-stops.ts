@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import type { Control } from '#model/control.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 
 /**

@@ -1,9 +1,9 @@
 import type { Rng } from '#base/rng.js'
-import type { ContainerSpec, MountSpec } from '#model/container-spec.js'
+import type { ContainerSpec, MountSpec } from '#model/containers/container-spec.js'
 import { isJobMode, type ServiceMode, type ServiceSpec, type TaskSpec, type UpdateConfig } from '#model/service.js'
 import type { NetworkSpec } from '#model/network.js'
-import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
-import { containerSpec, networkSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
+import { containerSpec, networkSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 /** The names that users give to services. The name says which mode a service has. */
 export const serviceNames = ['web', 'api', 'db', 'agent', 'batch', 'sweep'] as const

@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import type { ApplyResult, ChangeRequest } from '#model/change-plan.js'
+import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
 import type { Control } from '#model/control.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { SimCluster } from './cluster.js'

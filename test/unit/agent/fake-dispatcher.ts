@@ -12,9 +12,9 @@ import {
 } from '#wire/services/dispatcher-service.js'
 import type { Handlers } from '#wire/service-table.js'
 import { servedMethods, type Transport } from '#wire/transport.js'
-import { joinedMessages } from '../../support/joined-messages.js'
-import type { ManualClock } from '../../support/manual-clock.js'
-import { node as someNode } from '../../support/objects.js'
+import { joinedMessages } from '../../support/cluster/joined-messages.js'
+import type { ManualClock } from '../../support/clocks/manual-clock.js'
+import { node as someNode } from '../../support/cluster/objects.js'
 
 export const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 export const nodeObject = (over: Partial<Node['certificate']> = {}): Node => {

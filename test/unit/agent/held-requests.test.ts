@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { heldPerServiceMax, HeldRequests } from '#agent/network/tables/held-requests.js'
 import { unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
-import type { SleepState } from '#model/network-table.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import type { SleepState } from '#model/networks/network-table.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('held requests', () => {
   const stays = new AbortController().signal

@@ -4,7 +4,7 @@ import { unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Queue } from '#base/queue.js'
 import type { NetworksMessage } from '#wire/services/dispatcher-service.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 describe('the network tables of a node', () => {
   const clock = new ManualClock()

@@ -4,7 +4,7 @@ import type { TaskId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 const status = (state: number): TaskStatus => ({
   state: state as TaskStatus['state'],

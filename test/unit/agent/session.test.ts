@@ -10,8 +10,8 @@ import type { NodeRole } from '#model/node.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentChange, AssignmentsMessage, WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { eventually } from '../../support/eventually.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
-import { task as someTask } from '../../support/objects.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
+import { task as someTask } from '../../support/cluster/objects.js'
 import { FakeDispatcher, meta, nodeObject, transportTo } from './fake-dispatcher.js'
 
 const task = (id: string): Task => ({ ...someTask(id), meta })

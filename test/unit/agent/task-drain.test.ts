@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { drainTask } from '#agent/task-drain.js'
 import { StatusError, unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 describe('draining a task before it ends', () => {
   let clock: ManualClock

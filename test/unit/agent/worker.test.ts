@@ -10,10 +10,10 @@ import type { ServiceId } from '#model/ids.js'
 import type { Secret } from '#model/secret.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { taskOf } from '../../support/agent-task.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
-import { MemoryKeyValue } from '../../support/memory-key-value.js'
-import { ScriptedExecutor, type ScriptedController } from '../../support/scripted-controller.js'
+import { taskOf } from '../../support/cluster/agent-task.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '../../support/cluster/memory-key-value.js'
+import { ScriptedExecutor, type ScriptedController } from '../../support/cluster/scripted-controller.js'
 
 const none = {
   tasks: [],

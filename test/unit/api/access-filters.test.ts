@@ -7,10 +7,10 @@ import { filterTask } from '#api/access/filters/services.js'
 import { filterChanges } from '#api/access/filters/streams.js'
 import { Scope } from '#api/access/scope.js'
 import { RecentMap } from '#base/recent-map.js'
-import type { Finding } from '#model/doctor-report.js'
-import { problemCodes } from '#model/problem-codes.js'
-import type { ProblemJson, SubjectJson } from '#model/problem-json.js'
-import { fakeDeps } from '../../support/fake-backends.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
+import type { ProblemJson, SubjectJson } from '#model/monitoring/problem-json.js'
+import { fakeDeps } from '../../support/api/fake-backends.js'
 
 /** A viewer of the stack `shop`, which owns these ids and names. */
 function viewerOf(owned: string[]): Scope {

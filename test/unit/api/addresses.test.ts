@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { createBody } from '#api/containers/shape.js'
-import type { Check } from '#model/json-check.js'
+import type { Check } from '#model/schema/json-check.js'
 import { encodeClusterNetwork } from '#api/networks/encode.js'
 import { connectBody, createBody as networkBody } from '#api/networks/shape.js'
 import { encodeClusterInfo } from '#api/swarm/encode.js'
 import { initBody } from '#api/swarm/shape.js'
-import { isAddress, isMacAddress, isSubnet } from '#model/address-text.js'
+import { isAddress, isMacAddress, isSubnet } from '#model/networks/address-text.js'
 import { serviceSpec } from '#model/service.js'
 import {
   cluster,
@@ -14,7 +14,7 @@ import {
   networkSpec,
   serviceSpec as serviceSpecOf,
   taskSpec,
-} from '#test/support/objects.js'
+} from '#test/support/cluster/objects.js'
 
 /** A body with this value at a path such as `HostConfig.Dns[0]`. */
 function bodyWith(place: string, value: string): unknown {

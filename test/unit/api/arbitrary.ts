@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import type { ClusterSpec } from '#model/cluster.js'
-import { containerSpec, fileTarget } from '#model/container-spec.js'
+import { containerSpec, fileTarget } from '#model/containers/container-spec.js'
 import * as node from '#model/node.js'
 import type { Fields, Message, ModelOf } from '#model/schema/message.js'
 import * as secret from '#model/secret.js'
 import * as service from '#model/service.js'
 import type { ServiceSpec } from '#model/service.js'
-import { anyOf } from '../../support/arbitrary-fields.js'
+import { anyOf } from '../../support/api/arbitrary-fields.js'
 
 // Specs with any fields that a client may send, for round trips.
 

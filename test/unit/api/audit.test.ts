@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { actionNames, actionOf, recordedReads, unrecordedWrites } from '#api/audit/actions.js'
 import { subjectOfUrl, withBody } from '#api/audit/subject.js'
 import { apiRoutes } from '#api/routes.js'
-import { stackLabel } from '#model/stack.js'
-import { fakeDeps } from '../../support/fake-backends.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { fakeDeps } from '../../support/api/fake-backends.js'
 
 describe('requests in the audit log', () => {
   it('has exceptions only for routes that exist', () => {

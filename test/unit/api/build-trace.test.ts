@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import protobuf from 'protobufjs'
 import { BuildTrace, type TraceMessage } from '#api/build/trace.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 /** The part of BuildKit's definition that clients read. */
 const definition = `syntax = "proto3";

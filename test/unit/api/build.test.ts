@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { request, type IncomingMessage } from 'node:http'
 import { eventually } from '../../support/eventually.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 describe('the build endpoints', () => {
   let daemon: FakeDaemon

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { FakeDaemon } from '#test/support/fake-backends.js'
+import { FakeDaemon } from '#test/support/api/fake-backends.js'
 
 describe('networks with the configuration of another one', () => {
   it('need an existing configuration, and are created by the managers if their scope is the swarm', async () => {

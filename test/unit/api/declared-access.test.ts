@@ -10,10 +10,10 @@ import { LoggedTasks } from '#api/tasks/logged-tasks.js'
 import { systemClock } from '#sys/system-clock.js'
 import { nullLogger } from '#base/log.js'
 import { BuildKitServer, type BuildKitDeps } from '#buildkit/server.js'
-import type { Role } from '#model/user.js'
+import type { Role } from '#model/access/user.js'
 import { methodPath, type CallerRole, type ServiceTable } from '#wire/service-table.js'
-import { fakeDeps } from '../../support/fake-backends.js'
-import { MemoryKeyValue } from '../../support/memory-key-value.js'
+import { fakeDeps } from '../../support/api/fake-backends.js'
+import { MemoryKeyValue } from '../../support/cluster/memory-key-value.js'
 
 const routesOf = (...roles: string[]): string[] =>
   Object.entries(routeAccess).flatMap(([name, { role }]) => (roles.includes(role) ? name : []))

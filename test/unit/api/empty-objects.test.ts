@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { TaskSpec } from '#model/engine-api/swarm.js'
-import { startManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from '../cli/support/run-line.js'
 
 describe('the empty objects of a service', () => {

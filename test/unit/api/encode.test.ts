@@ -28,7 +28,7 @@ import {
   task,
   taskSpec,
   containerSpec,
-} from '../../support/objects.js'
+} from '../../support/cluster/objects.js'
 import * as arbitrary from './arbitrary.js'
 
 /** The value after a round trip as JSON, which leaves out undefined fields. */

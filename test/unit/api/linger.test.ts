@@ -5,7 +5,7 @@ import type { Handler } from '#api/route.js'
 import { ApiServer } from '#api/server.js'
 import { nullLogger } from '#base/log.js'
 import { eventually } from '../../support/eventually.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 describe('a connection that was taken over', () => {
   it('keeps the end of its output for a client that reads it late', async () => {

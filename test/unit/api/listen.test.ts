@@ -8,8 +8,8 @@ import { nullLogger } from '#base/log.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { systemClock } from '#sys/system-clock.js'
-import { fakeDeps } from '../../support/fake-backends.js'
-import { issueCertificate } from '../../support/issue-certificate.js'
+import { fakeDeps } from '../../support/api/fake-backends.js'
+import { issueCertificate } from '../../support/http/issue-certificate.js'
 
 const noSockets = { pid: 1, env: {} }
 

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { FakeDaemon } from '#test/support/fake-backends.js'
+import { FakeDaemon } from '#test/support/api/fake-backends.js'
 
 async function apiOfManager(daemon: FakeDaemon): Promise<EngineApi> {
   const api = new EngineApi(new Client({ host: daemon.host }))

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { request } from 'node:http'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 describe('the platform of a request', () => {
   let daemon: FakeDaemon

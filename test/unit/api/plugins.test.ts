@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import { PluginsClient } from '#client/plugins.js'
 import { Client } from '#client/client.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 describe('the plugin endpoints', () => {
   let daemon: FakeDaemon

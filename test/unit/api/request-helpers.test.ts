@@ -7,9 +7,9 @@ import { Query } from '#api/query.js'
 import { Router } from '#api/router.js'
 import { apiRoutes } from '#api/routes.js'
 import { statusOfKind } from '#api/error-status.js'
-import { count, flag, listOf, mapOf, oneOf, orNull, shape, text, textOrList } from '#model/json-check.js'
+import { count, flag, listOf, mapOf, oneOf, orNull, shape, text, textOrList } from '#model/schema/json-check.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { fakeDeps } from '../../support/fake-backends.js'
+import { fakeDeps } from '../../support/api/fake-backends.js'
 
 const filters = (values: Record<string, string[]>) => new Filters(new Map(Object.entries(values)))
 

@@ -4,8 +4,8 @@ import { EngineApi } from '#client/engine.js'
 import { notFound, StatusError, unavailable } from '#base/errors.js'
 import type { ServiceId } from '#model/ids.js'
 import type { LogMessage, LogOptions } from '#model/control.js'
-import { FakeDaemon } from '#test/support/fake-backends.js'
-import { serviceSpec, task } from '#test/support/objects.js'
+import { FakeDaemon } from '#test/support/api/fake-backends.js'
+import { serviceSpec, task } from '#test/support/cluster/objects.js'
 import { runLine } from '../cli/support/run-line.js'
 
 const line = (taskId: string, text: string, details?: string): LogMessage => ({

@@ -4,8 +4,8 @@ import { json } from 'node:stream/consumers'
 import type { Control } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
-import { task } from '../../support/objects.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
+import { task } from '../../support/cluster/objects.js'
 
 describe('services and tasks in the API', () => {
   const spec = { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'app:v1' } } }

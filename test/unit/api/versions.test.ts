@@ -6,7 +6,7 @@ import { eventFormat } from '#api/events/format.js'
 import { encodeInspect as encodeImage } from '#api/images/encode.js'
 import { statusText, subnetStatuses } from '#api/networks/status.js'
 import { splitVersion, writtenFor } from '#api/versions.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 describe('an API version', () => {
   it('loses removed fields only for clients that name it themselves', () => {

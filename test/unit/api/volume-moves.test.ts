@@ -6,8 +6,8 @@ import type { Control } from '#model/control.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { MoveStep } from '#model/data/volume-move-steps.js'
 import type { NodeId } from '#model/ids.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
-import { containerSpec, service, task, taskSpec } from '../../support/objects.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
+import { containerSpec, service, task, taskSpec } from '../../support/cluster/objects.js'
 
 const moveOf = (fields: Partial<VolumeMove>): VolumeMove => ({
   id: 'm1',

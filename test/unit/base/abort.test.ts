@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { TimeLimit } from '#base/clock.js'
 import { timeoutSignal, unlessAborted } from '#base/abort.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 describe('work with a signal', () => {
   const never = new Promise<never>(() => undefined)

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { EventEmitter } from 'node:events'
 import { ErrorBoundary } from '#base/error-boundary.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 
 describe('an error boundary', () => {
   let failures: string[]

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { RecentEntries } from '#base/recent-entries.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 describe('recent entries', () => {
   it('are stored, and make room by the time of their last write', async () => {

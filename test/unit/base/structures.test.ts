@@ -9,7 +9,7 @@ import { Scope } from '#base/scope.js'
 import { readAtMost } from '#base/streams.js'
 import { StdcopyDecoder, stdcopyFrame, StdStream } from '#base/stdcopy.js'
 import { WatchQueue } from '#base/watch-queue.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 describe('a scope', () => {
   it('aborts its signal, then cleans up in reverse order, once', async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { TimeSlices } from '#base/time-slices.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 describe('time slices', () => {
   it('let work begin in order, and give the event loop a turn after 10 ms of it', async () => {

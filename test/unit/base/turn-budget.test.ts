@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { TurnBudget } from '#base/turn-budget.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 /** Runs jobs of these durations, two steps each. Returns the jobs that ran in each turn of the event loop. */
 async function turnsOf(durationsMs: Record<string, number>): Promise<string[]> {

@@ -4,7 +4,7 @@ import { nullLogger } from '#base/log.js'
 import { buildkit } from '#buildkit/gen/buildkit.js'
 import { BuildHistory, type RecordedJob } from '#buildkit/history.js'
 import { systemClock } from '#sys/system-clock.js'
-import { MemoryKeyValue } from '../../support/memory-key-value.js'
+import { MemoryKeyValue } from '../../support/cluster/memory-key-value.js'
 
 const { BuildHistoryEvent } = buildkit.control
 const { Type } = BuildHistoryEvent

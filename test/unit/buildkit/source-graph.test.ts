@@ -5,7 +5,7 @@ import { readGraph } from '#buildkit/build-graph.js'
 import { inputContext, resultDefinition } from '#buildkit/definition.js'
 import { ResultFiles } from '#buildkit/result-files.js'
 import { dockerfileFor, remoteFiles } from '#buildkit/source-graph.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 
 const { Op } = buildkit.control
 

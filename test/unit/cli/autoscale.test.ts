@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { scaleService } from '#manager/specs/scale-service.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
 describe('automatic scaling on the command line', () => {

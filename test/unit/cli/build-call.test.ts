@@ -5,7 +5,7 @@ import { warningsText } from '#cli/build/display/warnings.js'
 import { BuildProgress } from '#buildkit/progress.js'
 import { decodeStatus } from '#cli/build/display/solve-status.js'
 import { bufferedText } from '../../support/buffered-text.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 const source = { filename: 'Dockerfile', data: Buffer.from('FROM a\nCMD x\n').toString('base64') }
 

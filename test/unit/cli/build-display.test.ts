@@ -9,10 +9,10 @@ import { PlainDisplay } from '#cli/build/display/plain-display.js'
 import { decodeStatus, statusJson } from '#cli/build/display/solve-status.js'
 import { TerminalDisplay } from '#cli/build/display/terminal-display.js'
 import { plainLine, textWidth } from '#cli/terminal-text.js'
-import { excerptOf, DockerfileError } from '#model/dockerfile-error.js'
+import { excerptOf, DockerfileError } from '#model/builds/dockerfile-error.js'
 import type { BuildMessage, StepEvent } from '#model/engine-api/build.js'
 import { bufferedText } from '../../support/buffered-text.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 /** A stream that keeps what is written. */
 class Screen extends PassThrough {

@@ -4,7 +4,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { serveRepositories } from '#test/support/git-server.js'
+import { serveRepositories } from '#test/support/builds/git-server.js'
 import { ProjectFolder } from '../compose/support.js'
 import { runLine } from './support/run-line.js'
 

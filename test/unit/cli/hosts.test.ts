@@ -9,7 +9,7 @@ import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
 import { LoginError } from '#client/config/contexts/login-error.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { PortChoice } from '#node/beside-docker/port-choice.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 async function passTime(clock: ManualClock): Promise<void> {
   for (let second = 0; second < 30; second++) {

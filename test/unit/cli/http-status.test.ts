@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
-import type { HttpRouteStatus, HttpTrace } from '#model/http-status.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import type { HttpRouteStatus, HttpTrace } from '#model/http/http-status.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 

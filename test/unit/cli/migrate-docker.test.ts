@@ -7,7 +7,7 @@ import { DockerManagers } from '#cli/migrate/docker-managers.js'
 import type { Host, Swarms } from '#cli/migrate/hosts.js'
 import { findImageFaults, type ImageCopy } from '#cli/migrate/images.js'
 import { findStoppingInDocker } from '#cli/migrate/wait.js'
-import { QuickClock } from '../../support/quick-clock.js'
+import { QuickClock } from '../../support/clocks/quick-clock.js'
 
 describe("the images of Docker's services", () => {
   const image = { Created: '2024-01-01T00:00:00Z', RootFS: { Layers: ['a'] }, Config: { Cmd: ['serve'] } }

@@ -5,7 +5,7 @@ import { findUnhealthy } from '#cli/migrate/service-checks.js'
 import type { Place, Service } from '#cli/migrate/services.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 const db = (spec: ServiceSpec = {}): Service => ({
   ID: 'db',

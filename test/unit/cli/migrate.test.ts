@@ -12,7 +12,7 @@ import { findGroups, findPlaces, networkIdsOf, type Service } from '#cli/migrate
 import { listShareable, type Survey } from '#cli/migrate/survey.js'
 import type { Remarks } from '#cli/migrate/volumes.js'
 import { keepEquivalents } from '#cli/stack/equivalents.js'
-import { matches, parseConstraints } from '#model/constraint.js'
+import { matches, parseConstraints } from '#model/services/constraint.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 

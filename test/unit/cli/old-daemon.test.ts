@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
 describe('a daemon of 0.1.0', () => {

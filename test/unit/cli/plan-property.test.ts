@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import type { PlannedChange } from '#model/change-plan.js'
+import type { PlannedChange } from '#model/stacks/change-plan.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { groupBySlot, isJob, isWanted } from '#manager/orchestrator/slots.js'
-import { startManagerDaemon } from '#test/support/manager-daemon.js'
-import type { TestManager } from '#test/support/manager-loops.js'
+import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
+import type { TestManager } from '#test/support/cluster/manager-loops.js'
 import { runLine } from './support/run-line.js'
 
 /** A service depends on those before it, whose names sort before and after its own. */

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine, type LineOptions } from './support/run-line.js'
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { shownPlugin } from '../../support/fake-plugins.js'
+import { shownPlugin } from '../../support/api/fake-plugins.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 import { describeTranscript } from './support/transcript.js'

@@ -9,7 +9,7 @@ import type { Context } from '#cli/context.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { eventually } from '../../support/eventually.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 describe('port-forward', () => {
   let daemon: FakeDaemon

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { Availability } from '#model/node.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
 describe('swarm rebalance', () => {

@@ -7,8 +7,8 @@ import { errorText } from '#cli/errors.js'
 import { oneAtATime } from '#cli/hosts/one-at-a-time.js'
 import { ServiceCheck } from '#cli/hosts/service-check.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
-import { formatRebootMark, rebootLabel } from '#model/reboot.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { formatRebootMark, rebootLabel } from '#model/hosts/reboot.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 interface Scene {
   /** The restart condition of a service whose only task does not come back. */

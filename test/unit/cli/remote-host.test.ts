@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { saveContext } from '#cli/commands/swarm/init-host.js'
 import { RemoteHost } from '#cli/hosts/remote-host.js'
 import { ContextStore } from '#client/config/contexts/store.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 describe('a login on a host', () => {
   let folder: string

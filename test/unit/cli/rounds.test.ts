@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import type { Context } from '#cli/context.js'
 import { followAll } from '#cli/progress/converge.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 /** Follows services of one running task each, on a manual clock. Returns the whole seconds that it took. */
 async function secondsToFollow(

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { splitJobs } from '#cli/stack/scheduled-jobs.js'
-import { parseTimes } from '#model/job-schedule.js'
+import { parseTimes } from '#model/jobs/job-schedule.js'
 
 describe('the jobs of a stack', () => {
   it('become replicated jobs with the labels of their schedules', () => {

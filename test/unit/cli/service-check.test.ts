@@ -5,7 +5,7 @@ import { errorText } from '#cli/errors.js'
 import { Faults } from '#cli/hosts/faults.js'
 import { ServiceCheck } from '#cli/hosts/service-check.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 describe('the check of services before a round through the hosts', () => {
   let service: SwarmService

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
 describe('settings on the command line', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { StatusError } from '#base/errors.js'
 import type { Service } from '#model/service.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine, type LineOptions } from './support/run-line.js'
 
 /** Three services with the image `x:VERSION`, a config and a secret. */

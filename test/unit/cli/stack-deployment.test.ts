@@ -5,8 +5,8 @@ import { EngineApi } from '#client/engine.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { findVolumeDriver } from '#node/volume-drivers.js'
-import { nodesAnswering } from '#test/support/asked-nodes.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
 describe('a deployment', () => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { TaskState } from '#model/task-state.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine, type LineOptions } from './support/run-line.js'
 

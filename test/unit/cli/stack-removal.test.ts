@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { StatusError } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { TaskState } from '#model/task-state.js'
-import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
 const file = `

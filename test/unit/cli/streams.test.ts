@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { timeQuery } from '#cli/options/formats.js'
 import { naturalOrder } from '#cli/table.js'
-import { splitReference } from '#model/image-reference.js'
+import { splitReference } from '#model/images/image-reference.js'
 import { DetachScanner, parseDetachKeys } from '#base/detach-keys.js'
 import { goDuration } from '#base/human-duration.js'
 import { goTimeOf } from '#cli/units.js'

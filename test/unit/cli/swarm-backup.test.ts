@@ -7,9 +7,9 @@ import { MemoryStore } from '#manager/store/memory-store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import { readBackup, writeBackup } from '#manager/swarm-backup/backup-file.js'
 import { currentRelease } from '#model/release.js'
-import { FakeDaemon, fakeDeps } from '#test/support/fake-backends.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { cluster } from '#test/support/objects.js'
+import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { cluster } from '#test/support/cluster/objects.js'
 import { runLine } from './support/run-line.js'
 
 /** The real routes and the real file, with a cheap key. */

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { UsageItemJson, UsageJson } from '#model/usage.js'
+import type { UsageItemJson, UsageJson } from '#model/monitoring/usage.js'
 import { FakeDaemon, type Answers } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 

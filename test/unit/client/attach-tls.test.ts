@@ -6,7 +6,7 @@ import { Scope } from '#base/scope.js'
 import { HttpClient } from '#client/http.js'
 import { parseHost } from '#client/host.js'
 import { attachmentOf } from '#client/streams.js'
-import { issueCertificate } from '#test/support/issue-certificate.js'
+import { issueCertificate } from '#test/support/http/issue-certificate.js'
 
 describe('an attachment over TLS', () => {
   it('gets the output that arrives with the upgrade, although its input ends at once', async () => {

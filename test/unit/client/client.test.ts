@@ -10,8 +10,8 @@ import { sshWords } from '#client/config/contexts/shared-ssh.js'
 import { programConnection } from '#sys/exec.js'
 import { serviceSpec as serviceSchema } from '#model/service.js'
 import { StatusError, type ErrorKind } from '#base/errors.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
-import { serviceSpec } from '../../support/objects.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
+import { serviceSpec } from '../../support/cluster/objects.js'
 
 const refused = (kind: ErrorKind, message: RegExp) => (thrown: unknown) =>
   thrown instanceof StatusError && thrown.kind === kind && message.test(thrown.message)

@@ -7,7 +7,7 @@ import { createSharedSshDialer, type SshOptions } from '#client/config/contexts/
 import { parseHost } from '#client/host.js'
 import { HttpClient } from '#client/http.js'
 import { eventually } from '../../support/eventually.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 /** As OpenSSH does: a session logs in unless the login of its ControlPath is complete. */
 const standIn = `#!/bin/sh

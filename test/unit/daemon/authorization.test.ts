@@ -12,9 +12,9 @@ import { EngineApi } from '#client/engine.js'
 import { AuthorizationPlugins } from '#daemon/authorization.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
-import { FakeDaemon, fakeDeps } from '#test/support/fake-backends.js'
-import { issueCertificate } from '#test/support/issue-certificate.js'
-import { PluginServer } from '#test/support/plugin-server.js'
+import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
+import { issueCertificate } from '#test/support/http/issue-certificate.js'
+import { PluginServer } from '#test/support/engine/plugin-server.js'
 
 describe('authorization plugins', () => {
   let plugin: PluginServer

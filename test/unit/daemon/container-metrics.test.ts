@@ -6,7 +6,7 @@ import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
 import { containerMetrics } from '#daemon/metrics/container-metrics.js'
 import { taskStates } from '#engine/containers/view/task-states.js'
 import { LayerSizes } from '#daemon/metrics/layer-sizes.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { helps as healthHelps } from '#daemon/metrics/health-metrics.js'
 import { help } from '#daemon/metrics/metrics-writer.js'
 

@@ -8,7 +8,7 @@ import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
 import { lockFolder, type OwnFolder, lockNetworks } from '#daemon/folder-lock.js'
 import { systemClock } from '#sys/system-clock.js'
-import { QuickClock } from '../../support/quick-clock.js'
+import { QuickClock } from '../../support/clocks/quick-clock.js'
 
 describe('the lock of a daemon on its directories', () => {
   let folder: string

@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { healthMetrics } from '#daemon/metrics/health-metrics.js'
-import type { Problem } from '#model/problem.js'
+import type { Problem } from '#model/monitoring/problem.js'
 import { TaskState } from '#model/task-state.js'
-import { createTestStore } from '../../support/memory-cluster.js'
-import { node, service, task } from '../../support/objects.js'
+import { createTestStore } from '../../support/cluster/memory-cluster.js'
+import { node, service, task } from '../../support/cluster/objects.js'
 
 const down: Omit<Problem, 'meta'> = {
   id: 'node-down/n2',

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { DgramSocket } from 'node-unix-socket'
 import { ServiceManager } from '#daemon/service-manager.js'
 import { eventually } from '../../support/eventually.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 describe('the service manager', () => {
   const warnings: string[] = []

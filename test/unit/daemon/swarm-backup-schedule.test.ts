@@ -9,8 +9,8 @@ import { swarmBackupFindings, swarmBackupMetrics } from '#daemon/swarm-backups/r
 import { listExpired, SwarmBackupSchedule, type SwarmScheduleDeps } from '#daemon/swarm-backups/schedule.js'
 import { swarmBackupLabels, type SwarmBackupFlags } from '#daemon/swarm-backups/settings.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 describe('scheduled backups of the swarm', () => {
   const hourMs = 3_600_000

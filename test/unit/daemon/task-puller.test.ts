@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { notFound, StatusError } from '#base/errors.js'
 import { explainRead, RegistryError } from '#registry/errors.js'
-import { familiarName, parseReference, type Reference } from '#model/image-reference.js'
+import { familiarName, parseReference, type Reference } from '#model/images/image-reference.js'
 import type { PullOptions } from '#engine/image/registry/registries.js'
 
 describe('image pulls for tasks', () => {

@@ -16,8 +16,8 @@ import { lineBytesMax, LineJoiner, type LogLine } from '#dashboard/server/logs/l
 import type { OperationContext } from '#dashboard/server/operation.js'
 import { logOperations, momentLines } from '#dashboard/server/operations/logs.js'
 import type { LogMessage } from '#model/control.js'
-import { FakeDaemon } from '#test/support/fake-backends.js'
-import { QuickClock } from '#test/support/quick-clock.js'
+import { FakeDaemon } from '#test/support/api/fake-backends.js'
+import { QuickClock } from '#test/support/clocks/quick-clock.js'
 
 const timeOf = (second: number): string => rfc3339(1_700_000_000_000 + second * 1000)
 const lineAt = (second: number, text = String(second), origin = 'a'): LogLine => ({

@@ -8,12 +8,12 @@ import {
 import { listNodeFindings, listSwarmFindings } from '#dashboard/page/nodes/node-findings.js'
 import { certificateHealth, routeHealth } from '#dashboard/page/routes/route-health.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/engine-api/swarm.js'
-import type { HttpRouteStatus } from '#model/http-status.js'
-import { PageSocket, startDashboardServer } from '../../support/dashboard-socket.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
-import { startManagerDaemon } from '../../support/manager-daemon.js'
+import type { HttpRouteStatus } from '#model/http/http-status.js'
+import { PageSocket, startDashboardServer } from '../../support/dashboard/dashboard-socket.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
+import { startManagerDaemon } from '../../support/api/manager-daemon.js'
 
 const nodeOf = (ID: string, Hostname: string): Node => ({ ID, Description: { Hostname } })
 const moveOf = (over: Partial<VolumeMoveJson>): VolumeMoveJson => ({

@@ -5,7 +5,7 @@ import {
   withoutKeptProblems,
   type ProblemSources,
 } from '#dashboard/page/overview/problem-list.js'
-import type { Finding, HostReport } from '#model/doctor-report.js'
+import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 
 const finding = (Check: string, Message: string, Level: Finding['Level'] = 'problem'): Finding => ({
   Check,

@@ -6,7 +6,7 @@ import { socketPath, socketProtocol } from '#dashboard/protocol.js'
 import { defineCall, defineStream } from '#dashboard/server/operation.js'
 import { encodeRedacted } from '#dashboard/server/redact.js'
 import type { DashboardServer } from '#dashboard/server/server.js'
-import { PageSocket, signIn, startDashboardServer } from '../../support/dashboard-socket.js'
+import { PageSocket, signIn, startDashboardServer } from '../../support/dashboard/dashboard-socket.js'
 import { eventually } from '../../support/eventually.js'
 
 /** These operations never call the daemon. */

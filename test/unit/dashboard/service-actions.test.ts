@@ -11,8 +11,8 @@ import { operations } from '#dashboard/server/operations.js'
 import type { ActionPlan, ServiceAction } from '#dashboard/server/operations/service-actions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { systemClock } from '#sys/system-clock.js'
-import { PageSocket, startDashboardServer } from '../../support/dashboard-socket.js'
-import { startManagerDaemon, type ManagerDaemon } from '../../support/manager-daemon.js'
+import { PageSocket, startDashboardServer } from '../../support/dashboard/dashboard-socket.js'
+import { startManagerDaemon, type ManagerDaemon } from '../../support/api/manager-daemon.js'
 import { runLine } from '../cli/support/run-line.js'
 
 describe("the dashboard's actions on a service", () => {

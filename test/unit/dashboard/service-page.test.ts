@@ -7,7 +7,7 @@ import { compareSpecs } from '#dashboard/server/spec-changes.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import type { UsageHistoryJson } from '#model/usage.js'
+import type { UsageHistoryJson } from '#model/monitoring/usage.js'
 
 type State = NonNullable<TaskSummary['DesiredState']>
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { repositoryRoot } from '../../lab/lab-paths.js'
-import { measurePageBytes } from '../../support/dashboard-size.js'
+import { measurePageBytes } from '../../support/dashboard/dashboard-size.js'
 
 describe("the dashboard's pages", () => {
   it('are at most 150 kB gzipped before the terminal', async () => {

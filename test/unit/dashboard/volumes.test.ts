@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import type { ClusterBackups } from '#api/volumes/backups-backend.js'
 import { listVolumeRows } from '#dashboard/page/volumes/volume-rows.js'
 import type { HostVolumes, VolumeFacts } from '#dashboard/server/operations/volumes.js'
-import { PageSocket, startDashboardServer } from '../../support/dashboard-socket.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { PageSocket, startDashboardServer } from '../../support/dashboard/dashboard-socket.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 const volumeOf = (name: string, over: Partial<VolumeFacts> = {}): VolumeFacts => ({
   name,

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import type { Readable } from 'node:stream'
 import type { Skep } from '#library/api.js'
 import { connect } from '#library/connect.js'
-import { FakeDaemon } from '../../support/fake-backends.js'
+import { FakeDaemon } from '../../support/api/fake-backends.js'
 
 /**
  * A program that uses all that release 0.1 has. Later releases have to compile it as it is: add to it, and change

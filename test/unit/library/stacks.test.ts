@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { StackSpec } from '#library/api.js'
 import { connect } from '#library/connect.js'
-import { startManagerDaemon } from '#test/support/manager-daemon.js'
+import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { FakeDaemon } from '../cli/support/fake-daemon.js'
 
 const shop = (image: string, ...others: string[]): StackSpec => ({

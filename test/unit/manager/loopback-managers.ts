@@ -12,7 +12,7 @@ import { systemRng } from '#sys/system-rng.js'
 import { fixedIdentity } from '#wire/grpc/tls-identity.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
-import { node } from '../../support/objects.js'
+import { node } from '../../support/cluster/objects.js'
 import { TestCluster } from '../wire/test-cluster.js'
 
 /** Starts a manager with the directory and address of this name, and returns it with the address. */

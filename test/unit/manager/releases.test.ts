@@ -3,10 +3,10 @@ import { must } from '#base/assert.js'
 import { decodeNetworkSpec } from '#api/networks/encode.js'
 import { withFeatureChecks } from '#manager/control/features.js'
 import type { Control } from '#model/control.js'
-import { httpConfig } from '#model/http-settings.js'
+import { httpConfig } from '#model/http/http-settings.js'
 import type { NodeRole } from '#model/node.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './control/fixture.js'
 
 const withFeature = serviceSpec('db', { labels: { 'skep.volume-policy': 'stay' } })

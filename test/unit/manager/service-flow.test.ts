@@ -23,7 +23,7 @@ import { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { logBrokerService, type PublishLogsMessage } from '#wire/services/logbroker-service.js'
 import { clientOf } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'
-import { containerSpec, serviceSpec, taskSpec } from '../../support/objects.js'
+import { containerSpec, serviceSpec, taskSpec } from '../../support/cluster/objects.js'
 
 /** A real manager and real agent sessions over loopback. Only the containers are simulated. */
 describe('a service between the control API and the agents', () => {

@@ -4,9 +4,9 @@ import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { Node } from '#model/node.js'
 import { ask, type AskNode, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { noAnswers } from '#test/support/asked-nodes.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { node } from '#test/support/objects.js'
+import { noAnswers } from '#test/support/cluster/asked-nodes.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { node } from '#test/support/cluster/objects.js'
 
 const id = `sha256:${'a'.repeat(64)}`
 const settings = '"settings":{"schedule":"@daily","repository":"/r","keep":0,"credentialsFrom":"s"}'

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { readFileSync } from 'node:fs'
-import { containerSpec } from '#model/container-spec.js'
+import { containerSpec } from '#model/containers/container-spec.js'
 import { flag, int64, text, texts } from '#model/schema/kinds.js'
 import { field, message, optional, part, stored } from '#model/schema/message.js'
 import { skep } from '#wire/gen/skep.js'

@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { nullLogger } from '#base/log.js'
 import { EventLog } from '#engine/containers/view/events.js'
-import type { GenericResource } from '#model/resources.js'
+import type { GenericResource } from '#model/services/resources.js'
 import { HostWatch } from '#node/host-watch.js'
-import { ManualClock, settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
 function watched() {
   const clock = new ManualClock()

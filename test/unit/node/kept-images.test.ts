@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
-import type { PruneLimits } from '#model/service-needs.js'
+import type { PruneLimits } from '#model/services/service-needs.js'
 import { KeptImages } from '#node/kept-images.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 describe('the images that a node keeps for the swarm', () => {
   const request = (id: string) => ({ id, name: 'web:1', service: 'web' })

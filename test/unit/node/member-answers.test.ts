@@ -12,10 +12,10 @@ import { TaskState } from '#model/task-state.js'
 import { locateCurrentTask } from '#node/remote-nodes.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { systemClock } from '#sys/system-clock.js'
-import { taskOf } from '../../support/agent-task.js'
+import { taskOf } from '../../support/cluster/agent-task.js'
 import { eventually } from '../../support/eventually.js'
-import { loopbackNode, loopbackOptions } from '../../support/loopback-node.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { loopbackNode, loopbackOptions } from '../../support/cluster/loopback-node.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 /** Real nodes over loopback. */
 describe('a member of a swarm', function () {

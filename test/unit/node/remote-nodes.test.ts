@@ -4,8 +4,8 @@ import { TaskState } from '#model/task-state.js'
 import type { Manager } from '#manager/manager.js'
 import type { Store } from '#manager/store/store.js'
 import { connectNode, locateTask } from '#node/remote-nodes.js'
-import { createTestStore } from '../../support/memory-cluster.js'
-import { node, service, task } from '../../support/objects.js'
+import { createTestStore } from '../../support/cluster/memory-cluster.js'
+import { node, service, task } from '../../support/cluster/objects.js'
 
 const idOf = (letter: string): string => letter.repeat(25)
 

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import type { StatsFs } from 'node:fs'
 import { nullLogger } from '#base/log.js'
 import { shortageOf, SpaceWatch } from '#node/space-watch.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 
 /** Sizes in megabytes. */
 function disk(blocks: number, bavail: number, files = 1e6, ffree = files): StatsFs {

@@ -14,8 +14,8 @@ import { defaultClusterSpec } from '#model/defaults.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
-import { loopbackOptions, loopbackNode } from '#test/support/loopback-node.js'
-import { secret, service } from '#test/support/objects.js'
+import { loopbackOptions, loopbackNode } from '#test/support/cluster/loopback-node.js'
+import { secret, service } from '#test/support/cluster/objects.js'
 
 describe('a swarm that is restored from a backup', function () {
   this.timeout(120_000)

@@ -16,8 +16,8 @@ import { issueNodeCertificate } from '#pki/node-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
-import { loopbackNode, loopbackOptions } from '../../support/loopback-node.js'
-import { MemoryKeyValue } from '../../support/memory-key-value.js'
+import { loopbackNode, loopbackOptions } from '../../support/cluster/loopback-node.js'
+import { MemoryKeyValue } from '../../support/cluster/memory-key-value.js'
 
 /** A real manager over loopback, with an agent that does nothing. */
 describe('a swarm node', () => {

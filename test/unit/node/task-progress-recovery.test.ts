@@ -20,8 +20,8 @@ import { TaskState } from '#model/task-state.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
-import { loopbackNode, loopbackOptions } from '#test/support/loopback-node.js'
-import { networkSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { loopbackNode, loopbackOptions } from '#test/support/cluster/loopback-node.js'
+import { networkSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { storeChangeCodec } from '#manager/store/wire-codec.js'
 
 /** Real managers over loopback. Their agents do nothing, so the tests write the statuses of tasks. */

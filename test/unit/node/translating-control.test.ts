@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { notFound, unavailable } from '#base/errors.js'
 import { translatingControl } from '#node/translating-control.js'
 import { NotAManagerError } from '#wire/grpc/error-status.js'
-import { FakeControl } from '../../support/fake-control.js'
+import { FakeControl } from '../../support/api/fake-control.js'
 
 describe('the control API of a manager that may be demoted', () => {
   const refused = new NotAManagerError('/GetNode', 'n1', 'was made a worker')

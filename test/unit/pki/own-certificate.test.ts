@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { checkCoversName, readOwnCertificate } from '#pki/own-certificate.js'
 import { splitPem } from '#pki/root-ca.js'
-import { issueCertificate, type Issued } from '#test/support/issue-certificate.js'
+import { issueCertificate, type Issued } from '#test/support/http/issue-certificate.js'
 
 describe("a user's own certificate", () => {
   let root: Issued

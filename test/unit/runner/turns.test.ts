@@ -9,7 +9,7 @@ describe('the order of the long tests', () => {
     orderByTurn(jobs, { commit, paths }, 0).map(({ name }) => name)
 
   for (const [path, test] of [
-    ['test/long/plugins.test.ts', 'plugins'],
+    ['test/e2e/engine/plugins.test.ts', 'plugins'],
     ['manager/orchestrator/update/canary.ts', 'canary'],
     ['manager/volumes/move-loop.ts', 'volume-moves'],
     ['docs/tutorial.md', 'tutorial'],

@@ -1,16 +1,16 @@
 import fc from 'fast-check'
 import type { Cluster } from '#model/cluster.js'
 import type { CsiDriver } from '#model/data/csi.js'
-import type { Decision, Decisions } from '#model/decision.js'
-import type { Confinement } from '#model/grant.js'
-import type { HttpConfig } from '#model/http-settings.js'
-import type { JobRun, JobRuns, ScheduleCursor, TimeSpan } from '#model/job-runs.js'
+import type { Decision, Decisions } from '#model/services/decision.js'
+import type { Confinement } from '#model/access/grant.js'
+import type { HttpConfig } from '#model/http/http-settings.js'
+import type { JobRun, JobRuns, ScheduleCursor, TimeSpan } from '#model/jobs/job-runs.js'
 import type { LeasedPool, Leases, Network, NetworkSpec } from '#model/network.js'
-import type { EncryptionKey } from '#model/network-table.js'
+import type { EncryptionKey } from '#model/networks/network-table.js'
 import * as nodeSchema from '#model/node.js'
 import { CertificateState, NodeRole, NodeState, Reachability, type Node } from '#model/node.js'
 import { driver as driverSchema, type Annotations, type Meta } from '#model/object.js'
-import { resources as resourcesSchema, type GenericResource } from '#model/resources.js'
+import { resources as resourcesSchema, type GenericResource } from '#model/services/resources.js'
 import type { Fields, Message, ModelOf } from '#model/schema/message.js'
 import * as secretSchema from '#model/secret.js'
 import type { Config, Secret } from '#model/secret.js'
@@ -26,7 +26,7 @@ import {
   type VolumeInfo,
   type VolumePublish,
 } from '#model/volume.js'
-import { anyOf } from '#test/support/arbitrary-fields.js'
+import { anyOf } from '#test/support/api/arbitrary-fields.js'
 
 // Any objects of the model, typed by the model itself, so that a field which is missing in proto/ fails the round trip.
 

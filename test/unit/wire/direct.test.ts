@@ -16,7 +16,7 @@ import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { only, type ServedMethod } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 import { testCluster, type TestCluster } from './test-cluster.js'
 
 const path = '/skep.test/Collect'

@@ -29,7 +29,7 @@ import {
 } from '#wire/service-table.js'
 import { clientOf, only, servedMethods } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 import { testCluster, type ChangingIdentity, type TestCluster } from './test-cluster.js'
 
 const text = codec<{ ref: string }>(skep.v1.RefRequest)

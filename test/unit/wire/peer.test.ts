@@ -19,7 +19,7 @@ import { streamsOfPeerMax } from '#wire/peer/peer-server.js'
 import { PeerStream } from '#wire/peer/peer-stream.js'
 import type { PeerCall, PeerHandler } from '#wire/peer/peers.js'
 import { eventually } from '../../support/eventually.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 import { testCluster, type ChangingIdentity, TestCluster } from './test-cluster.js'
 import { freePort } from '../../support/free-port.js'
 

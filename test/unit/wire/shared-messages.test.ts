@@ -5,8 +5,8 @@ import type { Task } from '#model/task.js'
 import { storeChangeCodec, type WireAction } from '#manager/store/wire-codec.js'
 import { taskCodec } from '#wire/encoding/object-codecs.js'
 import { skep } from '#wire/gen/skep.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
-import { containerSpec, task, taskSpec } from '#test/support/objects.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
+import { containerSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 import { anyTask } from './arbitraries.js'
 
 const meta = { version: 0, createdAtMs: 0, updatedAtMs: 0 }

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { ResultAdditions } from '#model/engine-api/build.js'
-import { parseReference } from '#model/image-reference.js'
+import { parseReference } from '#model/images/image-reference.js'
 import type { ResultImage } from './attestations.js'
 import { findPackages, type ScannedFiles } from '../../packages/package-list.js'
 import { provenance, type BuildOrigin, type Predicate } from './provenance.js'

@@ -1,6 +1,6 @@
 import { rfc3339 } from '#base/clock.js'
 import { formatPlatform, hostPlatform, usualPlatform, type Digest, type Platform } from '../../image/descriptor.js'
-import { familiarRepository, parseReference, withDefaultTag } from '#model/image-reference.js'
+import { familiarRepository, parseReference, withDefaultTag } from '#model/images/image-reference.js'
 
 /** An image that a build took files from. */
 export interface Material {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import { endOfArchive, encodeHeader, entryName, paddingFor, tarEntry } from '#base/tar/writer.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 import type { ImageFiles } from '../output/image-files.js'
 import type { ResultFiles } from '../output/platform-files.js'
 import { statementData, type Predicate, type Subject } from './provenance.js'

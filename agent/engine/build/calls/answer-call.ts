@@ -1,5 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import { withSource } from '#model/dockerfile-error.js'
+import { withSource } from '#model/builds/dockerfile-error.js'
 import { parseDockerfile, type Dockerfile } from '../dockerfile/dockerfile.js'
 import type { CheckedBuild, DockerfileCheck } from '../dockerfile/lint/check-dockerfile.js'
 import { checkFor, type DockerfileUse } from '../warned-build.js'

@@ -1,4 +1,4 @@
-import type { LineRange } from '#model/dockerfile-error.js'
+import type { LineRange } from '#model/builds/dockerfile-error.js'
 
 /** The answer to a question about a Dockerfile, as BuildKit's frontend gives it (frontend/subrequests). */
 export interface CallAnswer {

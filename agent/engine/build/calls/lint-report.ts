@@ -1,5 +1,5 @@
-import type { BuildWarning } from '#model/build-warning.js'
-import { DockerfileError, excerptAt, solveMessageOf, type DockerfileSource } from '#model/dockerfile-error.js'
+import type { BuildWarning } from '#model/builds/build-warning.js'
+import { DockerfileError, excerptAt, solveMessageOf, type DockerfileSource } from '#model/builds/dockerfile-error.js'
 import { locationOf, type CallAnswer } from './answer.js'
 
 /** The warnings of the linter (`frontend.lint`), and the error that the build would fail with. */

@@ -1,4 +1,4 @@
-import type { DockerfileSource } from '#model/dockerfile-error.js'
+import type { DockerfileSource } from '#model/builds/dockerfile-error.js'
 import type { Dockerfile, Stage } from '../dockerfile/dockerfile.js'
 import type { CheckedStage } from '../dockerfile/lint/check-dockerfile.js'
 import { findDescription } from '../dockerfile/lint/instruction-rules.js'

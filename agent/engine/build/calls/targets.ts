@@ -1,4 +1,4 @@
-import type { DockerfileSource } from '#model/dockerfile-error.js'
+import type { DockerfileSource } from '#model/builds/dockerfile-error.js'
 import type { Dockerfile } from '../dockerfile/dockerfile.js'
 import { findDescription } from '../dockerfile/lint/instruction-rules.js'
 import { rangeOf } from '../dockerfile/lint/text-rules.js'

@@ -1,4 +1,4 @@
-import { familiarName, parseReference } from '#model/image-reference.js'
+import { familiarName, parseReference } from '#model/images/image-reference.js'
 
 export interface NamedContext {
   /** As the client wrote it. */

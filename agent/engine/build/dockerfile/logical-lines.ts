@@ -1,4 +1,4 @@
-import { DockerfileError } from '#model/dockerfile-error.js'
+import { DockerfileError } from '#model/builds/dockerfile-error.js'
 import { splitWords } from '../../image/words.js'
 
 /** A here-document: a file in the Dockerfile. */

@@ -1,5 +1,5 @@
 import { invalid, kindOf, messageOf } from '#base/errors.js'
-import { DockerfileError } from '#model/dockerfile-error.js'
+import { DockerfileError } from '#model/builds/dockerfile-error.js'
 import type { Instruction, Stage } from './dockerfile.js'
 import { mountSource } from './mount-options.js'
 

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
 import { invalid } from '#base/errors.js'
-import type { FileChange, FileCopy } from '#model/build-graph.js'
+import type { FileChange, FileCopy } from '#model/builds/build-graph.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { HeldFolder } from '../../snapshot/held-folder.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'

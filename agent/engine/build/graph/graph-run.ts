@@ -2,8 +2,15 @@ import { lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { invalid, StatusError } from '#base/errors.js'
-import type { BuildGraph, FileAction, FileOwner, GraphClient, GraphInput, GraphStep } from '#model/build-graph.js'
-import { solveMessageOf } from '#model/dockerfile-error.js'
+import type {
+  BuildGraph,
+  FileAction,
+  FileOwner,
+  GraphClient,
+  GraphInput,
+  GraphStep,
+} from '#model/builds/build-graph.js'
+import { solveMessageOf } from '#model/builds/dockerfile-error.js'
 import { hostPlatform, parsePlatform } from '../../image/descriptor.js'
 import { makeImage } from '../../image/image-make.js'
 import type { ImageRecord } from '../../image/image-record.js'

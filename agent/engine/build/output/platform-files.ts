@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 import { endOfArchive } from '#base/tar/writer.js'
 
 /** Files of a result. */

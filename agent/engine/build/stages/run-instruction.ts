@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { BuildCommandError } from '#model/dockerfile-error.js'
+import { BuildCommandError } from '#model/builds/dockerfile-error.js'
 import { mountPoints } from '../../containers/files/mount-points.js'
 import { createUserNamespace } from '../../containers/user-namespaces.js'
 import { formatPlatform, hostPlatform, platformPreference, type Platform } from '../../image/descriptor.js'

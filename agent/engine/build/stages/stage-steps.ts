@@ -1,5 +1,5 @@
 import type { StepEvent } from '#model/engine-api/build.js'
-import { canonicalName, parseReference, withDefaultTag } from '#model/image-reference.js'
+import { canonicalName, parseReference, withDefaultTag } from '#model/images/image-reference.js'
 import type { Emit } from '../build-options.js'
 import type { Instruction, Stage } from '../dockerfile/dockerfile.js'
 

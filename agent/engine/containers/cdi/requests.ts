@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
-import { isSameClass, resourceOf, type gpuDeviceKinds } from '#model/device-resource.js'
+import { isSameClass, resourceOf, type gpuDeviceKinds } from '#model/containers/device-resource.js'
 import type { DeviceRequest } from '#model/engine-api/container.js'
-import { gpuResource } from '#model/resources.js'
+import { gpuResource } from '#model/services/resources.js'
 
 /** The capabilities that `--gpus` may request, by the kind of device. */
 const gpus: readonly { kind: (typeof gpuDeviceKinds)[number]; drivers: string[]; capabilities: string[] }[] = [

@@ -1,5 +1,5 @@
 import { parseYamlDocuments } from '#base/yaml-documents.js'
-import { isCdiKind, isCdiName } from '#model/cdi-device-name.js'
+import { isCdiKind, isCdiName } from '#model/containers/cdi-device-name.js'
 import type { OciHook, OciHookName, OciIntelRdt } from '../../runtime/bundle/spec.js'
 
 /**

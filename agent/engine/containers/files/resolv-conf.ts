@@ -1,5 +1,5 @@
 import { readIfPresent } from '#sys/files.js'
-import { httpNetworkName } from '#model/http-network.js'
+import { httpNetworkName } from '#model/http/http-network.js'
 import { resolverAddress } from '../../network/dns/dns-listener.js'
 import { planResolvConf, type HostResolvConf } from '../../network/dns/resolv-conf.js'
 import type { EndpointInfo } from '../../network/types.js'

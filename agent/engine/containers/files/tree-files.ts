@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { rfc3339 } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
-import type { IdMapping } from '#model/id-mapping.js'
+import type { IdMapping } from '#model/containers/id-mapping.js'
 import { unpackArchive, type ArchiveJob } from '../../image/archive-unpacker.js'
 import { identify, type ProcessIdentity } from '../../kernel/process.js'
 import {

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { hostId } from '#model/id-mapping.js'
+import { hostId } from '#model/containers/id-mapping.js'
 import { bindMount, unmountAll } from '../../kernel/mount.js'
 import type { UserNamespace } from '../../kernel/user-namespace.js'
 import type { UserFiles } from '../files/user-files.js'

@@ -10,7 +10,7 @@ import { hostPlatform, parsePlatform, type Descriptor, type Digest, type Platfor
 import type { ImageStore } from '../image-store.js'
 import { isIndex, parseIndex, type ImageConfigFile } from '../manifest.js'
 import type { Progress } from '../progress.js'
-import { familiarName, familiarRepository, withDefaultTag, type Reference } from '#model/image-reference.js'
+import { familiarName, familiarRepository, withDefaultTag, type Reference } from '#model/images/image-reference.js'
 import type { ImageTrust } from '../trust/image-trust.js'
 import { noCredentials, TokenCache } from '#registry/authorizer.js'
 import { RegistryClient, type ClientDeps } from '#registry/client.js'

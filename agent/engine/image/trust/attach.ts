@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { rfc3339 } from '#base/clock.js'
 import { invalid } from '#base/errors.js'
-import { envelopeText, signPredicate, statementType } from '#model/image-signature.js'
+import { envelopeText, signPredicate, statementType } from '#model/images/image-signature.js'
 import { MediaType, type Descriptor } from '../descriptor.js'
 import { digestOf } from '#sys/digest.js'
 import { isObject } from '../manifest.js'

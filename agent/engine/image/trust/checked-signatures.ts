@@ -1,7 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import type { CheckedSignature } from '#model/engine-api/image-signature.js'
 import { isDigest } from '../descriptor.js'
-import { canonicalName } from '#model/image-reference.js'
+import { canonicalName } from '#model/images/image-reference.js'
 import { Certificate } from './certificate.js'
 import type { FoundSignatures } from './found-signatures.js'
 import type { NotationRule } from './notation/trust-policy.js'

@@ -7,7 +7,7 @@ import type {
 } from '#model/engine-api/image-signature.js'
 import { formatPlatform, hostPlatform, parsePlatform } from '../descriptor.js'
 import { attestationMark, isIndex, parseIndex } from '../manifest.js'
-import { canonicalName, familiarName, withDefaultTag, type Reference } from '#model/image-reference.js'
+import { canonicalName, familiarName, withDefaultTag, type Reference } from '#model/images/image-reference.js'
 import type { Credentials } from '#registry/credentials.js'
 import { fetchManifest, resolveManifest } from '../registry/manifests.js'
 import type { Registries } from '../registry/registries.js'

@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { parseReference, repositoryOf, type Reference } from '#model/image-reference.js'
+import { parseReference, repositoryOf, type Reference } from '#model/images/image-reference.js'
 import { fieldsOf, readSmallFile, textOf } from './policy-fields.js'
 import { signerFields, signerRule } from './policy-signer.js'
 import type { SignerRule } from './signer.js'

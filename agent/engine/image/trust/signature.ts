@@ -1,5 +1,5 @@
 import type { Digest } from '../descriptor.js'
-import type { Reference } from '#model/image-reference.js'
+import type { Reference } from '#model/images/image-reference.js'
 
 /** A signature in a format of cosign, as a registry has it. Nothing in it was verified. */
 export interface ImageSignature {

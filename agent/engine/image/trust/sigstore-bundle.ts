@@ -1,4 +1,4 @@
-import { envelopeText } from '#model/image-signature.js'
+import { envelopeText } from '#model/images/image-signature.js'
 import { bytesOf, countOf, listOf, objectOf } from './json-parts.js'
 import type { ImageSignature, LogEntry } from './signature.js'
 

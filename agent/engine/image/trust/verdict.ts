@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { Digest } from '../descriptor.js'
-import { canonicalName, type Reference } from '#model/image-reference.js'
+import { canonicalName, type Reference } from '#model/images/image-reference.js'
 import { matchesIdentity, type SignatureRequirement } from './policy.js'
 import type { ImageSignature } from './signature.js'
 import { signedImage } from './signatures.js'

@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import type { Answer, Question } from 'dns-packet'
 import { formatAddress } from '../../kernel/address-bytes.js'
 import type { Rng } from '#base/rng.js'
-import { containsAddress, parseSubnet } from '#model/subnet.js'
+import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { NameScope, NamedAddresses } from './names.js'
 
 /**

@@ -1,5 +1,5 @@
 import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js'
-import { idCount } from '#model/id-mapping.js'
+import { idCount } from '#model/containers/id-mapping.js'
 import { effectiveCapabilities } from './capabilities.js'
 import { deviceMounts, deviceNodes, deviceRules, type ResolvedDevice } from './devices.js'
 import { mounts, type BundleMount, type SharedMemory } from './mounts.js'

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { defaultCapabilities } from '#model/capabilities.js'
+import { defaultCapabilities } from '#model/containers/capabilities.js'
 
 /** All capabilities by their kernel number (capabilities(7), Linux 5.9 and later). */
 export const allCapabilities: readonly string[] = [

@@ -1,4 +1,4 @@
-import type { IdMapping, IdRange } from '#model/id-mapping.js'
+import type { IdMapping, IdRange } from '#model/containers/id-mapping.js'
 import type { OciIdMapping, OciLinux } from './spec.js'
 
 /** The source of a namespace: a new one, the host's, or the namespace of another process (a file). */

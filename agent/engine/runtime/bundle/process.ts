@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { checkUlimit } from '#model/ulimit.js'
+import { checkUlimit } from '#model/containers/ulimit.js'
 import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js'
 import type { OciCapabilities, OciProcess } from './spec.js'
 import type { ResolvedUser } from './user.js'

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream'
 import { internal, invalid, messageOf, unavailable } from '#base/errors.js'
-import { complete, count, mapOf, text, variants } from '#model/json-check.js'
+import { complete, count, mapOf, text, variants } from '#model/schema/json-check.js'
 import { chunkBytes } from './blocks.js'
 import type { Change } from './changes.js'
 import type { Attributes } from './listing.js'

@@ -1,5 +1,5 @@
 import { STATUS_CODES } from 'node:http'
-import type { AlertChannelSpec } from '#model/alert.js'
+import type { AlertChannelSpec } from '#model/monitoring/alert.js'
 import { connectionFailure } from '#registry/errors.js'
 import type { ProxySettings } from '#registry/proxies.js'
 import { secureContextOf } from '#registry/secure-context.js'

@@ -1,5 +1,5 @@
-import type { HttpLogPage } from '#model/http-log.js'
-import type { HttpProxyProblem, HttpRouteWithoutTasks } from '#model/http-status.js'
+import type { HttpLogPage } from '#model/http/http-log.js'
+import type { HttpProxyProblem, HttpRouteWithoutTasks } from '#model/http/http-status.js'
 import type { Scope } from '../scope.js'
 import { describeInGeneral } from './problems.js'
 import { filterMessages } from './values.js'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
-import type { DoctorReport, Finding } from '#model/doctor-report.js'
-import { problemKindOf, type ProblemCode } from '#model/problem-codes.js'
-import type { ProblemJson, ProblemsJson, SubjectJson } from '#model/problem-json.js'
+import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
+import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
+import type { ProblemJson, ProblemsJson, SubjectJson } from '#model/monitoring/problem-json.js'
 import type { Scope } from '../scope.js'
 import { filterMessages, filterTexts } from './values.js'
 

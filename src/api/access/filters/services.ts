@@ -1,6 +1,6 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import type { StackJson } from '#model/stack-history.js'
-import type { UsageJson } from '#model/usage.js'
+import type { StackJson } from '#model/stacks/stack-history.js'
+import type { UsageJson } from '#model/monitoring/usage.js'
 import type { OwnedObjects } from '../backend.js'
 import type { Scope } from '../scope.js'
 import { filterLabels, filterMessages, filterTexts, pick } from './values.js'

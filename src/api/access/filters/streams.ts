@@ -1,6 +1,6 @@
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import type { SubjectJson } from '#model/problem-json.js'
+import type { SubjectJson } from '#model/monitoring/problem-json.js'
 import type { Scope } from '../scope.js'
 import { seesContainer } from './containers.js'
 import { describeInGeneral, filterFindings, visibilityOf } from './problems.js'

@@ -1,4 +1,4 @@
-import type { DockerfileSource, LineRange } from '#model/dockerfile-error.js'
+import type { DockerfileSource, LineRange } from '#model/builds/dockerfile-error.js'
 
 /**
  * A part of a build's progress in BuildKit's format: `moby.buildkit.v1.StatusResponse` (github.com/moby/buildkit,

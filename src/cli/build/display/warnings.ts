@@ -1,4 +1,4 @@
-import { excerptAt } from '#model/dockerfile-error.js'
+import { excerptAt } from '#model/builds/dockerfile-error.js'
 import { plainLine } from '../../terminal-text.js'
 import type { StepWarning } from './solve-status.js'
 

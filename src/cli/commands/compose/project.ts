@@ -7,7 +7,7 @@ import { Report } from '../../compose/report.js'
 import { projectOf } from '../../compose/target.js'
 import { rootFlags } from '../../compose/root-flags.js'
 import { composeVerb } from '../../compose/verb.js'
-import { splitReference } from '#model/image-reference.js'
+import { splitReference } from '#model/images/image-reference.js'
 
 const build = composeVerb({
   name: 'build',

@@ -8,11 +8,11 @@ import { deviceMappings, deviceRate, deviceRequests, deviceWeight } from '../../
 import { csvFields } from '../../options/csv.js'
 import { environmentOf, labelsOf, linesOfFiles, optionsOf, pairsOf } from '../../options/key-value.js'
 import { parseMount } from '../../options/mount.js'
-import { parsePublish } from '#model/publication.js'
+import { parsePublish } from '#model/networks/publication.js'
 import { portBindings } from '../../options/port.js'
 import { securityOption } from '../../options/security.js'
 import { parseCpus, extraHost } from '../../options/formats.js'
-import { parseUlimit } from '#model/ulimit.js'
+import { parseUlimit } from '#model/containers/ulimit.js'
 
 /** The flags that `run` and `create` share. */
 export const createFlags = {

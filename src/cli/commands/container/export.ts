@@ -3,7 +3,7 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { refuseIrregular, writeArchiveFile } from '../../streams/archive-file.js'
 import { writeAll } from '../../streams/write-all.js'
-import { splitReference } from '#model/image-reference.js'
+import { splitReference } from '#model/images/image-reference.js'
 
 export const exportVerb = verb({
   name: 'export',

@@ -1,4 +1,4 @@
-import { cpuPercent, usedMemoryBytes } from '#model/container-stats.js'
+import { cpuPercent, usedMemoryBytes } from '#model/containers/container-stats.js'
 import type { ContainerNetworkStats, ContainerStatsResponse } from '#model/engine-api/stats.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { delay } from '#base/clock.js'

@@ -22,7 +22,7 @@ import { configFolder } from '#client/config/contexts/endpoint.js'
 import { environmentOf, labelsOf } from '../../options/key-value.js'
 import { proxySettings } from '../../options/proxies.js'
 import { extraHost } from '../../options/formats.js'
-import { parseUlimit } from '#model/ulimit.js'
+import { parseUlimit } from '#model/containers/ulimit.js'
 import { ExitError } from '../../errors.js'
 
 const flags = {

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { refusedChanges } from '#model/change-plan.js'
+import { refusedChanges } from '#model/stacks/change-plan.js'
 import { verb } from '../../command.js'
 import { Sessions } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'

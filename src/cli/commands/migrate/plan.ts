@@ -1,4 +1,4 @@
-import { describeRecovery, serviceNameLabel } from '#model/migration.js'
+import { describeRecovery, serviceNameLabel } from '#model/hosts/migration.js'
 import { verb } from '../../command.js'
 import { listStarted } from '../../migrate/docker-services.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'

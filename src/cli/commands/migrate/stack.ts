@@ -1,6 +1,6 @@
 import { conflict, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { refusedChanges } from '#model/change-plan.js'
+import { refusedChanges } from '#model/stacks/change-plan.js'
 import { verb } from '../../command.js'
 import { pauseOnly } from '../../migrate/docker-services.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'

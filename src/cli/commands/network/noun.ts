@@ -1,4 +1,4 @@
-import { bridgeWarnings, publishesPorts } from '#model/bridge-warnings.js'
+import { bridgeWarnings, publishesPorts } from '#model/networks/bridge-warnings.js'
 import type { Network } from '#model/engine-api/network.js'
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'

@@ -1,7 +1,7 @@
 import { invalid, kindOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { listSome } from '#base/list-some.js'
-import type { ServiceTrace, TracedCheck, TracedNetwork } from '#model/service-trace.js'
+import type { ServiceTrace, TracedCheck, TracedNetwork } from '#model/networks/service-trace.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { renderTable } from '../../table.js'

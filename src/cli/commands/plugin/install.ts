@@ -4,7 +4,7 @@ import type { PluginPull } from '#client/plugins.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
-import { withLatestTag, splitReference } from '#model/image-reference.js'
+import { withLatestTag, splitReference } from '#model/images/image-reference.js'
 import { showProgress } from '../../progress/image-progress.js'
 import { askYesNo } from '../../prune.js'
 

@@ -15,7 +15,7 @@ import {
   printListing,
   type Listing,
 } from '../../formatter.js'
-import { withLatestTag } from '#model/image-reference.js'
+import { withLatestTag } from '#model/images/image-reference.js'
 import { naturalOrder } from '../../table.js'
 import { showProgress } from '../../progress/image-progress.js'
 import { ellipsis } from '../../units.js'

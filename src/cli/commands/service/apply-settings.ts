@@ -1,5 +1,5 @@
 import { autoscaleOfSpec } from '#client/service-updates.js'
-import { awakeReplicasMin } from '#model/autoscale.js'
+import { awakeReplicasMin } from '#model/services/autoscale.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { withSettingFlags } from '../../options/setting-flags.js'
 

@@ -7,7 +7,7 @@ import { parseMount } from '../../options/mount.js'
 import { parseServicePort } from '../../options/port.js'
 import { settingFlags } from '../../options/setting-flags.js'
 import { genericResource, parseCpus } from '../../options/formats.js'
-import { parseUlimit } from '#model/ulimit.js'
+import { parseUlimit } from '#model/containers/ulimit.js'
 import { extensionCreateFlags, extensionFlags, extensionUpdateFlags } from './extension-flags.js'
 
 /** Throws `invalid` for a negative duration. */

@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { checkStackName } from '#model/stack.js'
+import { checkStackName } from '#model/stacks/stack.js'
 import { readTextStream } from '#sys/read-text.js'
 import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'

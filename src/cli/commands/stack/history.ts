@@ -7,9 +7,9 @@ import {
   describeOutcome,
   shortCommit,
   withoutStack,
-} from '#model/revision-text.js'
-import type { RevisionDetailsJson, RevisionJson } from '#model/stack-history.js'
-import { checkStackName } from '#model/stack.js'
+} from '#model/stacks/revision-text.js'
+import type { RevisionDetailsJson, RevisionJson } from '#model/stacks/stack-history.js'
+import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { listFormatHelp, printListing, printOne, type Listing } from '../../formatter.js'

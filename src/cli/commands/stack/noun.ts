@@ -1,5 +1,5 @@
 import { flag } from '#base/flags.js'
-import { checkStackName, stackLabel } from '#model/stack.js'
+import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'

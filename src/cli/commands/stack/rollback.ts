@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseRevision } from '#client/stacks.js'
-import { checkStackName } from '#model/stack.js'
+import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { isJob } from '../../progress/task-states.js'
 import { applyChanges, applyFlags, followStack, printChanges } from '../../stack/apply.js'

@@ -1,7 +1,7 @@
 import { lstatSync, realpathSync, statSync } from 'node:fs'
 import { conflict, errnoOf, invalid, kindOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { parsePassphrase, type SwarmBackupSummary, type SwarmRestoreRequest } from '#model/swarm-backup.js'
+import { parsePassphrase, type SwarmBackupSummary, type SwarmRestoreRequest } from '#model/data/swarm-backup.js'
 import { readPassphraseFile } from '#sys/passphrase-file.js'
 import { readFileWith, writeVerifiedFile } from '#sys/verified-file.js'
 import { verb } from '../../command.js'

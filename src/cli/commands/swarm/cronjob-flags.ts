@@ -1,5 +1,5 @@
 import { flag, type FlagValues } from '#base/flags.js'
-import { explainZone, isTimeZone } from '#model/cron.js'
+import { explainZone, isTimeZone } from '#model/jobs/cron.js'
 import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import type { Context } from '../../context.js'
 

@@ -1,7 +1,7 @@
 import { defaults } from '#model/defaults.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
-import { problemCodes } from '#model/problem-codes.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
 
 /** The ports of a node that keeps off Docker's, such as `2378/tcp, 4790/udp, 7947/udp`. Empty for other nodes. */
 export function listPorts(swarm: SwarmInfo | undefined): string {

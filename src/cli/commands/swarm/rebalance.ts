@@ -1,7 +1,7 @@
 import { delay } from '#base/clock.js'
 import { invalid, kindOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { TaskMoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/rebalance.js'
+import { TaskMoveDecision, type RebalancePlanJson, type RebalanceProgressJson } from '#model/services/rebalance.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'

@@ -1,7 +1,7 @@
 import { withTimeout } from '#base/clock.js'
 import { invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { auditSince, type AuditEntry, type AuditQuery } from '#model/audit-json.js'
+import { auditSince, type AuditEntry, type AuditQuery } from '#model/access/audit-json.js'
 import { limitRequests, listMembers, nodeErrorText, type SwarmMember } from '../../all-nodes.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'

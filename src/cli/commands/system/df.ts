@@ -8,7 +8,7 @@ import { allNodesFlag, printNodeListing, showAnswers, type NodeAnswer } from '..
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, type Listing } from '../../formatter.js'
-import { splitReference } from '#model/image-reference.js'
+import { splitReference } from '#model/images/image-reference.js'
 import { ago, ellipsis } from '../../units.js'
 import { shortId } from '#base/short-id.js'
 import { humanSize } from '#base/byte-size.js'

@@ -1,5 +1,5 @@
 import { flag } from '#base/flags.js'
-import type { KeyJson, WhoamiJson } from '#model/user-json.js'
+import type { KeyJson, WhoamiJson } from '#model/access/user-json.js'
 import { verb } from '../../command.js'
 import { inspectFormatHelp, printOne } from '../../formatter.js'
 

@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { httpRoutesOf, secretsOf } from '#model/http-route.js'
+import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import type { Context } from '../../context.js'
 import { objectsOf, removeObject } from '../remove.js'
 

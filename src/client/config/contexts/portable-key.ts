@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { cleanPasted } from '#model/invitation.js'
+import { cleanPasted } from '#model/access/invitation.js'
 import type { TlsMaterial } from './tls-material.js'
 
 /** A user's key, with all that is needed to reach the swarm. */

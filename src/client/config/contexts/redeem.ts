@@ -5,9 +5,9 @@ import { invalid, kindOf, unavailable } from '#base/errors.js'
 import { parseHost } from '#client/host.js'
 import { HttpClient } from '#client/http.js'
 import { firstToAnswer } from '#client/manager-dialer.js'
-import type { Invitation } from '#model/invitation.js'
-import { complete, text } from '#model/json-check.js'
-import { redeemPath, whoamiPath, type RedemptionJson } from '#model/user-json.js'
+import type { Invitation } from '#model/access/invitation.js'
+import { complete, text } from '#model/schema/json-check.js'
+import { redeemPath, whoamiPath, type RedemptionJson } from '#model/access/user-json.js'
 import type { PortableKey } from './portable-key.js'
 
 const redeemTimeoutMs = 60_000

@@ -1,4 +1,4 @@
-import type { UsageHistoryJson } from '#model/usage.js'
+import type { UsageHistoryJson } from '#model/monitoring/usage.js'
 
 const spanMinSeconds = 60
 

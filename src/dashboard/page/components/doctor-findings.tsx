@@ -1,7 +1,7 @@
 import './doctor-findings.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import type { DoctorReport, Finding } from '#model/doctor-report.js'
+import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
 import { useCall } from '../live/hooks.js'
 import { findings, hasLeader, hasProblemSet } from '../live/state.js'

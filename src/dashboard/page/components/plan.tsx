@@ -1,7 +1,7 @@
 import './plan.css'
 import type { ComponentChildren, VNode } from 'preact'
-import type { ChangePlanJson } from '#model/change-plan.js'
-import { changeLine } from '#model/plan-text.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
+import { changeLine } from '#model/stacks/plan-text.js'
 import { ErrorNote } from './layout.js'
 
 interface PlanProps {

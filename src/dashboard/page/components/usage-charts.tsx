@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import type { UsageItemJson } from '#model/usage.js'
+import type { UsageItemJson } from '#model/monitoring/usage.js'
 import { formatBytes, formatPercent } from '../format.js'
 import { listPoints } from './chart-points.js'
 import { Chart, type ChartSeries } from './chart.js'

@@ -4,7 +4,7 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding, TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
-import { stackLabel } from '#model/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 
 /** The colour of a state. `busy` passes by itself, and `idle` is neither good nor bad. */
 export type Tone = 'good' | 'busy' | 'warning' | 'bad' | 'idle'

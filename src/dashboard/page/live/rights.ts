@@ -1,6 +1,6 @@
 /** What the pages offer. The daemon enforces the rights, and sends a user only the objects of their stacks. */
 import { computed } from '@preact/signals'
-import type { RefusalsJson } from '#model/grant.js'
+import type { RefusalsJson } from '#model/access/grant.js'
 import { isReadOnly } from '../settings.js'
 import { useCall } from './hooks.js'
 import { host } from './state.js'

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import type { HostUsageJson } from '#model/usage.js'
+import type { HostUsageJson } from '#model/monitoring/usage.js'
 import { Meter } from '../components/status.js'
 import { formatBytes, formatPercent } from '../format.js'
 

@@ -1,4 +1,4 @@
-import type { DoctorReport, Finding } from '#model/doctor-report.js'
+import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
 import { isBetweenHosts } from '../overview/problem-list.js'
 

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import type { AmountsJson, UsageItemJson } from '#model/usage.js'
+import type { AmountsJson, UsageItemJson } from '#model/monitoring/usage.js'
 import { listPoints } from '../components/chart-points.js'
 import { Chart } from '../components/chart.js'
 import { Section } from '../components/layout.js'

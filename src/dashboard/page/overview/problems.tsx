@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import type { DoctorReport } from '#model/doctor-report.js'
+import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import { Dot } from '../components/status.js'
 import { Since } from '../components/time.js'
 import { formatCount } from '../format.js'

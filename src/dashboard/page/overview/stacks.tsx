@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
-import { withoutStack } from '#model/revision-text.js'
+import { withoutStack } from '#model/stacks/revision-text.js'
 import { Empty, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { compareNames, formatCount } from '../format.js'

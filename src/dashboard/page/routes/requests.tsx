@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
-import type { RequestsJson } from '#model/request-figures.js'
-import type { UsageItemJson } from '#model/usage.js'
+import type { RequestsJson } from '#model/monitoring/request-figures.js'
+import type { UsageItemJson } from '#model/monitoring/usage.js'
 import { ErrorNote, Section } from '../components/layout.js'
 import { Table, type Column } from '../components/table.js'
 import { formatPercent } from '../format.js'

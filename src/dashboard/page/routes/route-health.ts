@@ -1,4 +1,4 @@
-import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http-status.js'
+import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http/http-status.js'
 import type { Health } from '../live/objects.js'
 
 export function routeHealth({ Error: error, Asleep, HealthyTasks, DesiredTasks }: HttpRouteStatus): Health {

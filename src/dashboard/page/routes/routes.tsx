@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
-import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http-status.js'
+import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http/http-status.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
 import { FilterField, filterRows } from '../components/filter.js'
 import { Empty, ErrorNote, PageHeader } from '../components/layout.js'

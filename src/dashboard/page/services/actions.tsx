@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { RefusalsJson } from '#model/grant.js'
+import type { RefusalsJson } from '#model/access/grant.js'
 import type { ServiceAction } from '../../server/operations/service-actions.js'
 import { ActionDialog } from '../components/dialog.js'
 import { Plan } from '../components/plan.js'

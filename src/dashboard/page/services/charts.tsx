@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { RequestsJson } from '#model/request-figures.js'
+import type { RequestsJson } from '#model/monitoring/request-figures.js'
 import { Chart, type ChartSeries } from '../components/chart.js'
 import { ErrorNote, Section } from '../components/layout.js'
 import { UsageCharts, usageEveryMs } from '../components/usage-charts.js'

@@ -1,5 +1,5 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { currentNameOf } from '#model/file-version.js'
+import { currentNameOf } from '#model/services/file-version.js'
 import { isJob } from '../live/objects.js'
 
 export function imageOf({ Spec }: SwarmService): string {

@@ -1,7 +1,7 @@
 import './services.css'
 import type { VNode } from 'preact'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { UsageItemJson } from '#model/usage.js'
+import type { UsageItemJson } from '#model/monitoring/usage.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'

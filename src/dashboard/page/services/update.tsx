@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { describeCanaryFigures } from '#model/canary-text.js'
+import { describeCanaryFigures } from '#model/services/canary-text.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { SpecChange } from '../../server/spec-changes.js'
 import { ErrorNote, Section } from '../components/layout.js'

@@ -6,8 +6,8 @@ import {
   describeOutcome,
   shortCommit,
   withoutStack,
-} from '#model/revision-text.js'
-import type { RevisionJson, RevisionOutcome } from '#model/stack-history.js'
+} from '#model/stacks/revision-text.js'
+import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.js'
 import { ErrorNote, Facts, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'

@@ -1,7 +1,7 @@
 import './stacks.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import type { StackJson } from '#model/stack-history.js'
+import type { StackJson } from '#model/stacks/stack-history.js'
 import { Empty, ErrorNote, Facts, PageHeader, Section } from '../components/layout.js'
 import { ActionWarnings } from '../components/plan.js'
 import { useCall } from '../live/hooks.js'

@@ -1,5 +1,5 @@
 import { RecentMap } from '#base/recent-map.js'
-import { rememberedTasksMax } from '#model/log-positions.js'
+import { rememberedTasksMax } from '#model/monitoring/log-positions.js'
 import { hashLine } from '../../log-text.js'
 import { streamKey, type JoinedLine, type LogLine } from './line-joiner.js'
 

@@ -1,4 +1,4 @@
-import { cpuPercent, usedMemoryBytes } from '#model/container-stats.js'
+import { cpuPercent, usedMemoryBytes } from '#model/containers/container-stats.js'
 import { defineCall, defineStream } from '../operation.js'
 
 export interface ContainerSample {

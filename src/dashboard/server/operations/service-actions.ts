@@ -8,7 +8,7 @@ import {
   submitUpdate,
   type ServiceUpdate,
 } from '#client/service-updates.js'
-import type { ChangePlanJson } from '#model/change-plan.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { defineCall, type OperationContext } from '../operation.js'
 

@@ -3,9 +3,9 @@ import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { LocalNodeState } from '#model/engine-api/swarm.js'
-import type { UsageQuery } from '#model/usage.js'
-import { deepEqual } from '#model/equality.js'
-import type { Rights } from '#model/user.js'
+import type { UsageQuery } from '#model/monitoring/usage.js'
+import { deepEqual } from '#model/schema/equality.js'
+import type { Rights } from '#model/access/user.js'
 import { defineCall, defineStream, type OperationContext } from '../operation.js'
 
 /** The daemon that the dashboard talks to. */

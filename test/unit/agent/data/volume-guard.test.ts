@@ -13,9 +13,9 @@ import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { VolumeData } from '#model/data/volume-location.js'
 import { lossesMax } from '#model/data/volume-loss.js'
 import type { ServiceId } from '#model/ids.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 describe("the guard of a task's volumes", () => {
   const name = 'pg-wal'

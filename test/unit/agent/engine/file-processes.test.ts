@@ -5,7 +5,7 @@ import { FileProcessPool } from '#engine/file-processes/pool.js'
 import type { Answer, Request } from '#engine/file-processes/protocol.js'
 import { resolveInRoot } from '#engine/snapshot/resolve-in-root.js'
 import type { SpawnedProcess } from '#engine/kernel/spawn.js'
-import { ManualClock, settle } from '../../../support/manual-clock.js'
+import { ManualClock, settle } from '../../../support/clocks/manual-clock.js'
 
 /** A process whose answers and exit the test controls. */
 class FakeProcess implements SpawnedProcess {

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { statusAfterFailure, statusAfterStep, nextStep, statusWhileRetrying } from '#agent/executor/advance.js'
 import { ExitError, TaskError } from '#agent/executor/controller.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
-import { taskOf } from '#test/support/agent-task.js'
+import { taskOf } from '#test/support/cluster/agent-task.js'
 
 const states = Object.values(TaskState)
 

@@ -6,9 +6,9 @@ import type { EndpointInfo, EndpointSettings } from '#engine/network/types.js'
 import { nullLogger } from '#base/log.js'
 import { conflict, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { Task } from '#model/task.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
-import { task } from '#test/support/objects.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
+import { task } from '#test/support/cluster/objects.js'
 
 /** The part of the network controller that attachments use. At first, it knows only the local network `bridge`. */
 class FakeController {

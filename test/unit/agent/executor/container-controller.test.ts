@@ -6,10 +6,10 @@ import type { TaskFile } from '#agent/executor/task-files.js'
 import { nullLogger } from '#base/log.js'
 import type { Secret } from '#model/secret.js'
 import type { Task } from '#model/task.js'
-import { taskOf } from '#test/support/agent-task.js'
-import { FakeEngine } from '#test/support/fake-engine.js'
-import { settle } from '#test/support/manual-clock.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
+import { taskOf } from '#test/support/cluster/agent-task.js'
+import { FakeEngine } from '#test/support/cluster/fake-engine.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
 
 const check = { test: ['CMD', 'true'], intervalNs: 0, timeoutNs: 0, startPeriodNs: 0, startIntervalNs: 0, retries: 0 }
 const never = new AbortController().signal

@@ -1,12 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { containerName, containerRequest } from '#agent/executor/container-spec.js'
 import { taskFiles, type FileSource } from '#agent/executor/task-files.js'
-import { fillIn, taskTemplateValues } from '#model/task-template-values.js'
+import { fillIn, taskTemplateValues } from '#model/services/task-template-values.js'
 import { attach } from '#agent/executor/network-attachment.js'
 import type { Network } from '#model/network.js'
 import type { Config, Secret } from '#model/secret.js'
 import { TemporaryError } from '#agent/executor/controller.js'
-import { taskOf } from '#test/support/agent-task.js'
+import { taskOf } from '#test/support/cluster/agent-task.js'
 
 const node = { id: 'node-id', hostname: 'host-1', platform: { os: 'linux', architecture: 'x86_64' } }
 const plain = { mode: 'default', endpoints: {} }

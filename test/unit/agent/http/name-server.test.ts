@@ -10,10 +10,10 @@ import { ChallengeServer } from '#agent/http/name-server/challenge-server.js'
 import { RateLimit } from '#agent/http/name-server/rate-limit.js'
 import { nullLogger } from '#base/log.js'
 import { LengthPrefixed, withLength } from '#engine/network/dns/tcp-frames.js'
-import { dnsChallengeKeyPrefix, type DnsChallengeRow } from '#model/dns-challenge.js'
+import { dnsChallengeKeyPrefix, type DnsChallengeRow } from '#model/http/dns-challenge.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 const zone = '_acme-challenge.shop.test'
 const row: DnsChallengeRow = { zone, nameServers: ['ns.shop.test'], nodeIds: [], texts: ['marker', 'one'] }

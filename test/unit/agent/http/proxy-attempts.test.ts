@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 import { WebSocket, WebSocketServer } from 'ws'
 import { AccessLog } from '#agent/http/access-log.js'
 import { eventually } from '#test/support/eventually.js'
-import { LoopbackProxy, type Echo } from '#test/support/loopback-proxy.js'
+import { LoopbackProxy, type Echo } from '#test/support/http/loopback-proxy.js'
 
 describe("the proxy's attempts at tasks", () => {
   let proxy: LoopbackProxy

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
 import { AccessLog } from '#agent/http/access-log.js'
 import { eventually } from '#test/support/eventually.js'
-import { LoopbackProxy, type RequestOptions } from '#test/support/loopback-proxy.js'
+import { LoopbackProxy, type RequestOptions } from '#test/support/http/loopback-proxy.js'
 
 const [balancer, tcpBalancer] = ['127.0.0.10', '127.0.0.20']
 const maxHeaderSize = 200_000

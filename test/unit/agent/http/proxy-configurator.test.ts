@@ -8,7 +8,7 @@ import { connect } from 'node:tls'
 import type { ProxyCertificate, ProxyKeyPair, ProxyTask } from '#agent/http/proxy-state.js'
 import { sendCommands } from '#agent/http/runtime-api.js'
 import { execOk } from '#sys/exec.js'
-import { keyPairFor, LoopbackProxy } from '#test/support/loopback-proxy.js'
+import { keyPairFor, LoopbackProxy } from '#test/support/http/loopback-proxy.js'
 
 describe('the configurator of the proxy', () => {
   let proxy: LoopbackProxy

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { LoopbackProxy } from '#test/support/loopback-proxy.js'
+import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
 
 /** The password of ann is "secret". The hash of slow has the highest cost that is allowed. */
 const staff = `ann:$2y$05$abcdefghijklmnopqrstuuOQiyCxlgf/oeuTqixKmWdcYUh4Hjl0a\nslow:$2y$12$${'e'.repeat(53)}\n`

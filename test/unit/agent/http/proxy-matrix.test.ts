@@ -10,9 +10,9 @@ import { text } from 'node:stream/consumers'
 import { createSecureContext } from 'node:tls'
 import { AccessLog } from '#agent/http/access-log.js'
 import { eventually } from '#test/support/eventually.js'
-import { FailingTasks, isInHeaders, sentBefore, type Failure } from '#test/support/failing-tasks.js'
+import { FailingTasks, isInHeaders, sentBefore, type Failure } from '#test/support/http/failing-tasks.js'
 import { freePort } from '#test/support/free-port.js'
-import { LoopbackProxy } from '#test/support/loopback-proxy.js'
+import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
 
 /**
  * What a client can get, from the best to the worst. An error is a status from 500, or an answer that visibly breaks off.

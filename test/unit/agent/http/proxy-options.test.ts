@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
-import { keyPairFor, LoopbackProxy, type RequestOptions } from '#test/support/loopback-proxy.js'
+import { keyPairFor, LoopbackProxy, type RequestOptions } from '#test/support/http/loopback-proxy.js'
 
 /** The password is "secret". */
 const users = new Map([['staff', 'ann:$2y$05$abcdefghijklmnopqrstuuOQiyCxlgf/oeuTqixKmWdcYUh4Hjl0a\n']])

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { createConnection } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
-import { LoopbackProxy, type Echo } from '#test/support/loopback-proxy.js'
+import { LoopbackProxy, type Echo } from '#test/support/http/loopback-proxy.js'
 
 /** Both have the password "secret". */
 const users = new Map([

@@ -2,11 +2,11 @@ import { strict as assert } from 'node:assert'
 import type { ProxyState, ProxyTask } from '#agent/http/proxy-state.js'
 import { WakeSocket } from '#agent/http/wake-socket.js'
 import { nullLogger } from '#base/log.js'
-import type { SleepState } from '#model/network-table.js'
-import { heldForMs } from '#model/sleep.js'
+import type { SleepState } from '#model/networks/network-table.js'
+import { heldForMs } from '#model/services/sleep.js'
 import { eventually } from '#test/support/eventually.js'
-import { LoopbackProxy } from '#test/support/loopback-proxy.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('requests for a sleeping service', () => {
   const label = [

@@ -8,8 +8,8 @@ import { text } from 'node:stream/consumers'
 import * as grpc from '@grpc/grpc-js'
 import { WebSocket, WebSocketServer } from 'ws'
 import { eventually } from '#test/support/eventually.js'
-import { issueCertificate } from '#test/support/issue-certificate.js'
-import { LoopbackProxy, type Echo } from '#test/support/loopback-proxy.js'
+import { issueCertificate } from '#test/support/http/issue-certificate.js'
+import { LoopbackProxy, type Echo } from '#test/support/http/loopback-proxy.js'
 
 describe('traffic through the proxy', () => {
   let proxy: LoopbackProxy

@@ -8,10 +8,10 @@ import { text } from 'node:stream/consumers'
 import { AccessLog, accessLogFile } from '#agent/http/access-log.js'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { RequestMeter } from '#agent/http/request-meter.js'
-import type { HttpLogEntry, HttpLogQuery } from '#model/http-log.js'
-import { attemptCounts } from '#model/request-figures.js'
+import type { HttpLogEntry, HttpLogQuery } from '#model/http/http-log.js'
+import { attemptCounts } from '#model/monitoring/request-figures.js'
 import { eventually } from '../../../support/eventually.js'
-import { LoopbackProxy } from '../../../support/loopback-proxy.js'
+import { LoopbackProxy } from '../../../support/http/loopback-proxy.js'
 
 describe('the access log and the request figures of a proxy', function () {
   this.timeout(30_000)

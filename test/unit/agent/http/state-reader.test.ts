@@ -4,10 +4,10 @@ import { serversOf } from '#agent/http/proxy-backends.js'
 import type { ProxyState } from '#agent/http/proxy-state.js'
 import { ProxyStateReader } from '#agent/http/state-reader.js'
 import { ClusterTables, type TableRow } from '#agent/network/tables/cluster-tables.js'
-import { httpNetworkName, internalLabel } from '#model/http-network.js'
+import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { httpSettingsKey } from '#model/network-table.js'
-import { clusterNetwork, endpointRow, serviceRow } from '../../../support/network-rows.js'
+import { httpSettingsKey } from '#model/networks/network-table.js'
+import { clusterNetwork, endpointRow, serviceRow } from '../../../support/networks/network-rows.js'
 
 const network = clusterNetwork('net', { name: httpNetworkName, labels: { [internalLabel]: 'true' } })
 const settings = { httpPort: 80, httpsPort: 443, trustedProxies: [] }

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { withCanaryWeights } from '#agent/http/task-weights.js'
-import { LoopbackProxy } from '#test/support/loopback-proxy.js'
+import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
 
 describe('the weight of a canary', () => {
   it('is met within half a percent, whatever the number of other tasks that serve', () => {

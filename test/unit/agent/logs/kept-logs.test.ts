@@ -1,12 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { oneOffServiceLabel } from '#model/one-off.js'
+import { oneOffServiceLabel } from '#model/jobs/one-off.js'
 import { TaskState } from '#model/task-state.js'
 import { namesIn } from '#sys/files.js'
-import { taskOf } from '#test/support/agent-task.js'
+import { taskOf } from '#test/support/cluster/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
-import { KeptLogsFixture } from '#test/support/kept-logs.js'
+import { KeptLogsFixture } from '#test/support/cluster/kept-logs.js'
 
 describe('the logs of removed tasks', () => {
   let node: KeptLogsFixture

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { LineSearch, SlowPatternError } from '#agent/logs/line-search.js'
 import { compileLinePattern } from '#sys/line-pattern.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the search in logs', () => {
   const matches = async (pattern: string, line: string): Promise<boolean> =>

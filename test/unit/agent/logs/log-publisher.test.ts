@@ -9,9 +9,9 @@ import { TaskState } from '#model/task-state.js'
 import type { LogBrokerMethods, PublishLogsMessage, SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { Client } from '#wire/service-table.js'
 import { systemClock } from '#sys/system-clock.js'
-import { taskOf } from '#test/support/agent-task.js'
+import { taskOf } from '#test/support/cluster/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
-import { FakeEngine } from '#test/support/fake-engine.js'
+import { FakeEngine } from '#test/support/cluster/fake-engine.js'
 
 describe('logs of tasks', () => {
   let engine: FakeEngine

@@ -2,9 +2,9 @@ import { strict as assert } from 'node:assert'
 import { Readable } from 'node:stream'
 import { logMessages } from '#agent/logs/task-log.js'
 import { logMessageBytesMax } from '#model/control.js'
-import type { LogPosition } from '#model/log-positions.js'
+import type { LogPosition } from '#model/monitoring/log-positions.js'
 import type { Task } from '#model/task.js'
-import { task } from '#test/support/objects.js'
+import { task } from '#test/support/cluster/objects.js'
 
 describe("a task's log", () => {
   const timestamp = '2026-01-01T00:00:00.000000000Z'

@@ -6,7 +6,7 @@ import { addIngressSize, changeIngressPorts, emptyIngressTable } from '#agent/ne
 import { addSize, changeVips } from '#agent/network/vip/vip-ruleset.js'
 import { macOfNode, markOfNode, zoneOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import { wantedEntries, type Reachable } from '#engine/network/drivers/overlay/forwarding.js'
-import { endpointRow } from '#test/support/network-rows.js'
+import { endpointRow } from '#test/support/networks/network-rows.js'
 
 describe('load balancing rules', () => {
   it('have a virtual IP and its backends as elements, and refuse it without backends', () => {

@@ -3,7 +3,7 @@ import { encodeClusterInfo } from '#api/swarm/encode.js'
 import { issuerOfRoot } from '#api/swarm/issuer.js'
 import { subjectOf } from '#pki/issuer.js'
 import { createRootCa, crossSign } from '#pki/root-ca.js'
-import { cluster } from '#test/support/objects.js'
+import { cluster } from '#test/support/cluster/objects.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
 

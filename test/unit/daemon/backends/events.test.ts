@@ -6,9 +6,9 @@ import { EventReader } from '#manager/history/event-reader.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { historyAgeMaxMs } from '#model/history.js'
-import type { TestStore } from '#test/support/memory-cluster.js'
-import { service, serviceSpec } from '#test/support/objects.js'
+import { historyAgeMaxMs } from '#model/monitoring/history.js'
+import type { TestStore } from '#test/support/cluster/memory-cluster.js'
+import { service, serviceSpec } from '#test/support/cluster/objects.js'
 import { createHistoryStore, setManagerRelease } from '../../manager/history/fixture.js'
 
 describe('the events of engine and cluster', () => {

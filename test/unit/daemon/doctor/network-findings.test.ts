@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { networkFindings } from '#daemon/doctor/network-findings.js'
 import type { NodeId } from '#model/ids.js'
-import { httpNetworkRow, serviceRow } from '#test/support/network-rows.js'
+import { httpNetworkRow, serviceRow } from '#test/support/networks/network-rows.js'
 
 function tablesOf(isEncrypted: boolean, nodeIds: string[]): ClusterTables {
   const tables = new ClusterTables()

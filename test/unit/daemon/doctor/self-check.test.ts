@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { SelfCheck } from '#daemon/doctor/self-check.js'
-import type { Finding } from '#model/doctor-report.js'
-import { withoutPrivateText } from '#model/problem-text.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { withoutPrivateText } from '#model/monitoring/problem-text.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe("a node's check of itself", () => {
   it('has a new digest for a new fault or a check that hangs, but not for a new measurement', async () => {

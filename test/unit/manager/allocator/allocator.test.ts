@@ -5,9 +5,9 @@ import { vniOption } from '#model/network.js'
 import type { IpamConfig, Network, NetworkSpec } from '#model/network.js'
 import type { PortConfig, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { testNode, TestManager } from '#test/support/manager-loops.js'
-import { testCodec } from '#test/support/memory-cluster.js'
-import { cluster, network, networkSpec, task, taskSpec } from '#test/support/objects.js'
+import { testNode, TestManager } from '#test/support/cluster/manager-loops.js'
+import { testCodec } from '#test/support/cluster/memory-cluster.js'
+import { cluster, network, networkSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const port = (over: Partial<PortConfig> = {}): PortConfig => ({
   name: '',

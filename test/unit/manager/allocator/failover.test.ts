@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
-import { newestContainerField } from '#model/container-spec.js'
+import { newestContainerField } from '#model/containers/container-spec.js'
 import type { NodeState } from '#model/node.js'
-import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, network, networkSpec, taskSpec } from '#test/support/objects.js'
+import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 describe('the addresses of a node that is down', () => {
   const setState = (manager: TestManager, id: string, state: NodeState): Promise<void> =>

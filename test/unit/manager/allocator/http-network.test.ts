@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { isEncrypted } from '#model/encrypted-option.js'
-import { httpAddressOf } from '#model/http-network.js'
+import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { httpAddressOf } from '#model/http/http-network.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
-import { testNode, TestManager } from '#test/support/manager-loops.js'
-import { network, networkSpec, taskSpec } from '#test/support/objects.js'
+import { testNode, TestManager } from '#test/support/cluster/manager-loops.js'
+import { network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const routed = (name = 'app.test'): Partial<ServiceSpec> => ({ labels: { 'skep.http': `${name}=80` } })
 const on = (target: string) => taskSpec({ networks: [{ target, aliases: [], addresses: [], driverOptions: {} }] })

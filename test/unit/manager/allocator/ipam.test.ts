@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { addressRestMs, Ipam, Subnet } from '#manager/allocator/ipam.js'
 import { VniPool, vniFirst } from '#manager/allocator/vni.js'
 import type { IpamConfig } from '#model/network.js'
-import { overlaps, parseSubnet } from '#model/subnet.js'
+import { overlaps, parseSubnet } from '#model/networks/subnet.js'
 
 const config = (over: Partial<IpamConfig> = {}): IpamConfig => ({
   subnet: '',

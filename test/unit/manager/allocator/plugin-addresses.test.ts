@@ -9,11 +9,11 @@ import { addressesIn, hasAddress, withAddress, withoutAddress } from '#manager/a
 import { Allocations } from '#manager/allocator/allocations.js'
 import { NetworkControl } from '#manager/control/networks.js'
 import type { ControlDeps } from '#manager/control/deps.js'
-import { newestContainerField } from '#model/container-spec.js'
+import { newestContainerField } from '#model/containers/container-spec.js'
 import { askedIpam, type IpamConfig, type NetworkSpec } from '#model/network.js'
-import { AddressPlugin } from '#test/support/address-plugin.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { network, networkSpec, taskSpec } from '#test/support/objects.js'
+import { AddressPlugin } from '#test/support/networks/address-plugin.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 type Fields = Record<string, unknown>
 const never = new Promise<never>(() => undefined)

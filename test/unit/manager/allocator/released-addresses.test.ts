@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import { TaskState } from '#model/task-state.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { network, service, task } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { network, service, task } from '#test/support/cluster/objects.js'
 
 const endpoint = (...addresses: string[]) => ({
   spec: { mode: 'vip' as const, ports: [] },

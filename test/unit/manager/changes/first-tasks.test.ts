@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
-import type { ChangeRequest, FirstTask } from '#model/change-plan.js'
+import type { ChangeRequest, FirstTask } from '#model/stacks/change-plan.js'
 import type { ServiceSpec } from '#model/service.js'
 import { serviceSpec as serviceJson } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/manager-loops.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { controlFixture } from '../control/fixture.js'
 
 const specOf = (Name: string, Mode: object, task: object = {}, container: object = {}): ServiceSpec =>

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { recordDecision } from '#manager/activities/rules/decisions.js'
 import type { Store } from '#manager/store/store.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { serviceSpec } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { serviceSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 const decide = (store: Store, id: string, ...reasons: string[]): Promise<void> =>

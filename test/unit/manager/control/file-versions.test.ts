@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import type { Config } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 const content = (text: string): Config['spec'] => ({ name: 'site', labels: {}, data: Buffer.from(text) })

@@ -4,7 +4,7 @@ import { planChanges } from '#manager/changes/plan.js'
 import { createControl } from '#manager/control/control.js'
 import type { ControlDeps } from '#manager/control/deps.js'
 import { kindOf, type ErrorKind } from '#base/errors.js'
-import { createTestStore, type TestStore } from '#test/support/memory-cluster.js'
+import { createTestStore, type TestStore } from '#test/support/cluster/memory-cluster.js'
 
 /** A control API, with its own store unless one is given. `members` are the nodes in the Raft group. */
 export function controlFixture(test: TestStore = createTestStore(), over: Partial<ControlDeps> = {}) {

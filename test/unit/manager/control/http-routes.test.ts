@@ -1,9 +1,17 @@
 import { strict as assert } from 'node:assert'
 import { ensurePredefinedNetworks } from '#manager/allocator/initial-networks.js'
-import { httpConfig, type HttpConfig } from '#model/http-settings.js'
+import { httpConfig, type HttpConfig } from '#model/http/http-settings.js'
 import type { PortConfig, ServiceSpec } from '#model/service.js'
-import { issueCertificate } from '#test/support/issue-certificate.js'
-import { cluster, containerSpec, network, networkSpec, service, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { issueCertificate } from '#test/support/http/issue-certificate.js'
+import {
+  cluster,
+  containerSpec,
+  network,
+  networkSpec,
+  service,
+  serviceSpec,
+  taskSpec,
+} from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 const routed = (name: string, label: string, over: Partial<ServiceSpec> = {}): ServiceSpec =>

@@ -3,7 +3,7 @@ import { must } from '#base/assert.js'
 import type { NodeId } from '#model/ids.js'
 import type { NodeSpec } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
-import { cluster, containerSpec, node, task, taskSpec } from '#test/support/objects.js'
+import { cluster, containerSpec, node, task, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 const spec = (over: Partial<NodeSpec> = {}): NodeSpec => ({

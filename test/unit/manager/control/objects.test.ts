@@ -13,8 +13,8 @@ import {
   serviceSpec,
   task,
   taskSpec,
-} from '#test/support/objects.js'
-import { testNode } from '#test/support/manager-loops.js'
+} from '#test/support/cluster/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
 import { controlFixture, refused } from './fixture.js'
 
 const noRotation = { workerToken: false, managerToken: false, managerUnlockKey: false }

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { ServiceSpec } from '#model/service.js'
 import { ensurePredefinedNetworks } from '#manager/allocator/initial-networks.js'
-import { network, networkSpec, secret, serviceSpec, taskSpec, containerSpec } from '#test/support/objects.js'
+import { network, networkSpec, secret, serviceSpec, taskSpec, containerSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 import { attach, port, update, withPorts } from './service-specs.js'
 

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { ServiceSpec } from '#model/service.js'
-import { serviceSpec, taskSpec, containerSpec } from '#test/support/objects.js'
+import { serviceSpec, taskSpec, containerSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 import { port, update } from './service-specs.js'
 

@@ -1,5 +1,5 @@
 import type { PortConfig } from '#model/service.js'
-import { serviceSpec } from '#test/support/objects.js'
+import { serviceSpec } from '#test/support/cluster/objects.js'
 
 export const attach = (target: string) => ({ target, aliases: [], addresses: [], driverOptions: {} })
 export const port = (publishedPort: number, over: Partial<PortConfig> = {}): PortConfig => ({

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { UpdateState } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { networkSpec, serviceSpec, task, taskSpec, containerSpec } from '#test/support/objects.js'
+import { networkSpec, serviceSpec, task, taskSpec, containerSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 import { attach, port, withPorts } from './service-specs.js'
 

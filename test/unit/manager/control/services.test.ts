@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { ServiceId, NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
-import { node, serviceSpec, task } from '#test/support/objects.js'
+import { node, serviceSpec, task } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 describe('the control API for services', () => {

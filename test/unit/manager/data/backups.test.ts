@@ -9,9 +9,9 @@ import type { Labels } from '#model/data/backup-labels.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
-import { nodesAnswering } from '#test/support/asked-nodes.js'
-import { containerSpec } from '#test/support/objects.js'
-import { ScheduledHost } from '#test/support/scheduled-backups.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { containerSpec } from '#test/support/cluster/objects.js'
+import { ScheduledHost } from '#test/support/data/scheduled-backups.js'
 import { MoveFixture, type Settings } from './moves/fixture.js'
 
 const periodMs = 60_000

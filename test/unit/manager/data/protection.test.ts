@@ -3,7 +3,7 @@ import { listProtection } from '#manager/data/copies/list-protection.js'
 import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { describeLoss } from '#model/data/protection.js'
 import { questions } from '#model/questions/questions.js'
-import { nodesAnswering } from '#test/support/asked-nodes.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { StandbyFixture, twoCopies, withLabels } from './standby/fixture.js'
 
 describe("the protection of a service's volume", () => {

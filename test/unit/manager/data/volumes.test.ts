@@ -8,9 +8,9 @@ import type { CsiAnswer, CsiRequest } from '#model/data/csi.js'
 import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
 import { PublishState, type Volume, type VolumeAccess, type VolumeSpec } from '#model/volume.js'
-import { nodesAnswering } from '#test/support/asked-nodes.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { secret, taskSpec } from '#test/support/objects.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { secret, taskSpec } from '#test/support/cluster/objects.js'
 
 const access: VolumeAccess = { scope: 'single', sharing: 'none', mount: true, fsType: '', mountFlags: [] }
 

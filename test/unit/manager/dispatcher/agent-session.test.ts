@@ -10,11 +10,11 @@ import { TaskState } from '#model/task-state.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { dispatcherService } from '#wire/services/dispatcher-service.js'
 import { servedMethods, type Transport } from '#wire/transport.js'
-import { joinedMessages } from '#test/support/joined-messages.js'
-import { settle } from '#test/support/manual-clock.js'
-import { node, secret } from '#test/support/objects.js'
+import { joinedMessages } from '#test/support/cluster/joined-messages.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { node, secret } from '#test/support/cluster/objects.js'
 import { description, dispatcherFixture } from './fixture.js'
-import { alwaysConnected } from '../../../support/session-connections.js'
+import { alwaysConnected } from '../../../support/cluster/session-connections.js'
 
 /** Calls a dispatcher as node `n1`, with encoded messages as over the network. */
 function transportTo(dispatcher: Dispatcher): Transport {

@@ -10,9 +10,9 @@ import type { NodeId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import { eventually } from '#test/support/eventually.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
-import { cluster, node } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
+import { cluster, node } from '#test/support/cluster/objects.js'
 import { systemClock } from '#sys/system-clock.js'
 
 const container = (digit: string): string => digit.repeat(64)

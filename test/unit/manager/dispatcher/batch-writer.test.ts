@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { BatchWriter } from '#manager/dispatcher/batch-writer.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
-import { task } from '#test/support/objects.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
+import { task } from '#test/support/cluster/objects.js'
 
 describe('the writer of reports', () => {
   it('answers each transaction by itself, and has several under way while items pile up', async () => {

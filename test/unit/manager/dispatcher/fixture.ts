@@ -7,9 +7,9 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { AssignmentsMessage, HeartbeatResponse, SessionMessage } from '#wire/services/dispatcher-service.js'
 import type { CallContext } from '#wire/service-table.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { settle } from '#test/support/manual-clock.js'
-import { cluster, node, task } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { cluster, node, task } from '#test/support/cluster/objects.js'
 
 export const description: NodeDescription = {
   hostname: 'host1',

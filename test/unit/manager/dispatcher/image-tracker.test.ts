@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { BlobSource, TransferReport } from '#wire/services/images-service.js'
-import { TrackerFixture } from '#test/support/image-swarm.js'
-import { settle } from '#test/support/manual-clock.js'
+import { TrackerFixture } from '#test/support/images/image-swarm.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
 
 const digestOf = (digit: string): string => `sha256:${digit.repeat(64)}`
 const [id, manifest, digest] = [digestOf('1'), digestOf('2'), digestOf('3')]

@@ -4,9 +4,9 @@ import type { ServiceId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworkChange, NetworksMessage } from '#wire/services/dispatcher-service.js'
-import { settle } from '#test/support/manual-clock.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
-import { service, task } from '#test/support/objects.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
+import { service, task } from '#test/support/cluster/objects.js'
 import { dispatcherFixture, Reader, type FakeAgent } from './fixture.js'
 
 const ids = Array.from({ length: 125 }, (_, at) => `n${at}`)

@@ -5,9 +5,9 @@ import type { NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworksMessage } from '#wire/services/dispatcher-service.js'
-import { settle } from '#test/support/manual-clock.js'
-import { clusterNetwork, httpNetworkRow } from '#test/support/network-rows.js'
-import { node, service, serviceSpec, task } from '#test/support/objects.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork, httpNetworkRow } from '#test/support/networks/network-rows.js'
+import { node, service, serviceSpec, task } from '#test/support/cluster/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
 
 const ids = Array.from({ length: 300 }, (_, at) => `n${String(at).padStart(3, '0')}`)

@@ -4,7 +4,7 @@ import { finishSteps } from '#manager/store/steps.js'
 import type { StoreEvent } from '#manager/store/store.js'
 import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
-import { networkSpec, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { networkSpec, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../control/fixture.js'
 
 describe('a network that is allocated after its services are stored', () => {

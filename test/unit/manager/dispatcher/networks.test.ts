@@ -4,9 +4,9 @@ import type { ServiceId, TaskId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { NetworksMessage } from '#wire/services/dispatcher-service.js'
-import { settle } from '#test/support/manual-clock.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
-import { node, service, task } from '#test/support/objects.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
+import { node, service, task } from '#test/support/cluster/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
 
 /** The changed rows of each message, such as `incremental +t1! -t2`. `!` marks tasks that receive connections, `?` starting ones. */

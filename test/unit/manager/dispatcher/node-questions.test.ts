@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { NodeQuestions } from '#manager/dispatcher/node-questions.js'
 import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 
 function setUp() {
   const clock = new ManualClock()

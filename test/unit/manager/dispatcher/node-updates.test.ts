@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
 import { hostSubnetsMax } from '#model/node.js'
 import { systemClock } from '#sys/system-clock.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { node } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { node } from '#test/support/cluster/objects.js'
 import { description } from './fixture.js'
 
 describe('the description that a node sends', () => {

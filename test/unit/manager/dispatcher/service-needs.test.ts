@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
 import type { Cluster } from '#model/cluster.js'
-import { containerSpec as containerFields } from '#model/container-spec.js'
+import { containerSpec as containerFields } from '#model/containers/container-spec.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 import { dispatcherFixture } from './fixture.js'
 
 function specOf(image: string, ...sources: string[]): ServiceSpec {

@@ -2,9 +2,9 @@ import { must } from '#base/assert.js'
 import { recordEvents } from '#manager/history/record.js'
 import type { Store } from '#manager/store/store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { createTestStore, type TestStore } from '#test/support/memory-cluster.js'
-import { cluster } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { createTestStore, type TestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster } from '#test/support/cluster/objects.js'
 
 /** A store that records events, as a manager's does. */
 export async function createHistoryStore(): Promise<TestStore> {

@@ -7,16 +7,16 @@ import {
   type AcmeAccount,
   type HttpCertificate,
   type IssuedCertificate,
-} from '#model/http-certificate.js'
-import { httpLabel } from '#model/http-route.js'
-import { fallbackCertificateName } from '#model/http-secret-rows.js'
-import { httpConfig, type HttpConfig } from '#model/http-settings.js'
+} from '#model/http/http-certificate.js'
+import { httpLabel } from '#model/http/http-route.js'
+import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
+import { httpConfig, type HttpConfig } from '#model/http/http-settings.js'
 import { codec } from '#wire/encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
 import { eventually } from '#test/support/eventually.js'
-import { issueCertificate } from '#test/support/issue-certificate.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { cluster, secret, service, serviceSpec } from '#test/support/objects.js'
+import { issueCertificate } from '#test/support/http/issue-certificate.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { cluster, secret, service, serviceSpec } from '#test/support/cluster/objects.js'
 
 export const dayMs = 24 * 3600_000
 

@@ -3,8 +3,8 @@ import { SecretRowReader, type ProxySecrets } from '#agent/http/secret-row-reade
 import { AssignmentSequence } from '#manager/dispatcher/assignment-messages.js'
 import { httpRowSources } from '#manager/dispatcher/http-rows.js'
 import { listRoutes } from '#manager/http/status.js'
-import { fallbackCertificateName } from '#model/http-secret-rows.js'
-import { httpSettingsOf } from '#model/http-settings.js'
+import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
+import { httpSettingsOf } from '#model/http/http-settings.js'
 import { eventually } from '#test/support/eventually.js'
 import { acmeAccount, bcrypt, CertificateFixture, fromAcme, ownPem } from './fixture.js'
 

@@ -6,9 +6,9 @@ import { loopMetrics } from '#daemon/metrics/loop-metrics.js'
 import { Leader, type LeaderLoop } from '#manager/leadership/leader.js'
 import { StoreLoop, type LoopDeps } from '#manager/store/store-loop.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { node } from '#test/support/objects.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { node } from '#test/support/cluster/objects.js'
 
 const never = new Promise<void>(() => undefined)
 

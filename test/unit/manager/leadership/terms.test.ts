@@ -4,7 +4,7 @@ import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { followTerms } from '#manager/leadership/terms.js'
 import type { Leadership } from '#manager/raft/node-types.js'
-import { ManualClock, settle } from '../../../support/manual-clock.js'
+import { ManualClock, settle } from '../../../support/clocks/manual-clock.js'
 
 function setUp() {
   const clock = new ManualClock()

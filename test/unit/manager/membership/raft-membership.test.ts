@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { RaftGroup, reachabilityOf } from '#manager/membership/raft-membership.js'
 import type { RaftNode } from '#manager/raft/node.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the reachability of a Raft member', () => {
   it('is unknown until the member has a vote', () => {

@@ -4,9 +4,9 @@ import { seededRng } from '#base/rng.js'
 import { roleManagerLoop, roleStep, type RaftMember, type RaftMembership } from '#manager/membership/role-manager.js'
 import type { WriteTx } from '#manager/store/store.js'
 import type { Node } from '#model/node.js'
-import { settle } from '../../../support/manual-clock.js'
-import { createTestStore } from '../../../support/memory-cluster.js'
-import { cluster, node } from '../../../support/objects.js'
+import { settle } from '../../../support/clocks/manual-clock.js'
+import { createTestStore } from '../../../support/cluster/memory-cluster.js'
+import { cluster, node } from '../../../support/cluster/objects.js'
 import { description } from '../dispatcher/fixture.js'
 
 class FakeRaft implements RaftMembership {

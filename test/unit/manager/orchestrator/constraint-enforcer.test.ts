@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert'
 import type { Node } from '#model/node.js'
-import type { Resources } from '#model/resources.js'
+import type { Resources } from '#model/services/resources.js'
 import type { TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 
 const onLabel = taskSpec({
   placement: { constraints: ['node.labels.zone==east'], preferences: [], maxReplicas: 0, platforms: [] },

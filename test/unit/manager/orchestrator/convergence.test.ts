@@ -3,8 +3,8 @@ import fc from 'fast-check'
 import type { Availability } from '#model/node.js'
 import type { ServiceSpec, UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { containerSpec, network, taskSpec } from '#test/support/objects.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, network, taskSpec } from '#test/support/cluster/objects.js'
 
 const image = (name: string) =>
   taskSpec({

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
-import { hostShutDown } from '#model/host-shutdown.js'
+import { hostShutDown } from '#model/hosts/host-shutdown.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 
 async function changeLeader(manager: TestManager): Promise<void> {
   await manager.stop()

@@ -2,11 +2,11 @@ import { strict as assert } from 'node:assert'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { NodeState } from '#model/node.js'
 import type { RestartPolicy, ServiceSpec } from '#model/service.js'
-import { stopOnDisconnectLabel, stoppedOnDisconnect } from '#model/stop-on-disconnect.js'
+import { stopOnDisconnectLabel, stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 describe('tasks of a node that is cut off', () => {
   let manager: TestManager

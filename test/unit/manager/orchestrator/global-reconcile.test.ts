@@ -5,8 +5,8 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { service, serviceSpec, task } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { service, serviceSpec, task } from '#test/support/cluster/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 const global: Service = { ...service('agent', { spec: serviceSpec('agent', { mode: { kind: 'global' } }) }), meta }

@@ -3,7 +3,7 @@ import { inFlight } from '#manager/orchestrator/init-tasks.js'
 import type { Service } from '#model/service.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { service, task, taskSpec } from '#test/support/objects.js'
+import { service, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const restart = { condition: 'any', delayNs: 5e9, maxAttempts: 3, windowNs: 0 } as const
 function made(id: string, createdAtMs: number, states: `${TaskStateName}>${TaskStateName}`, specVersion = 1): Task {

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { unknownActor } from '#model/actor.js'
+import { unknownActor } from '#model/access/actor.js'
 import { rollBackService } from '#manager/specs/services.js'
 import type { ServiceSpec, StartCondition } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Behaviour } from '#test/support/fake-agent.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { containerSpec, taskSpec } from '#test/support/objects.js'
+import type { Behaviour } from '#test/support/cluster/fake-agent.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const replicated = { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 2 } as const
 const global = { kind: 'globalJob' } as const

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 
 const count = (manager: TestManager, state: TaskState) =>
   manager.tasks('job').filter((task) => task.status.state === state).length

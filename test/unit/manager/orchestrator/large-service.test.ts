@@ -10,10 +10,10 @@ import type { StoreChange } from '#manager/store/store-loop.js'
 import { reconcileReplicated } from '#manager/orchestrator/replicated/reconcile.js'
 import { LoopScope } from '#manager/store/loop-scope.js'
 import type { LoopDeps } from '#manager/store/store-loop.js'
-import { settle } from '#test/support/manual-clock.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster, node, service, serviceSpec, task } from '#test/support/objects.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster, node, service, serviceSpec, task } from '#test/support/cluster/objects.js'
 
 const kindWith = (over: Partial<ServiceKind>): ServiceKind => ({
   name: 'counted',

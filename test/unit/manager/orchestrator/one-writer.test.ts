@@ -6,8 +6,8 @@ import type { TaskId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, service, taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, service, taskSpec } from '#test/support/cluster/objects.js'
 
 describe('a slot whose old task stops slowly', () => {
   let manager: TestManager

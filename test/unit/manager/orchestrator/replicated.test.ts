@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { Availability } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const image = (name: string) => taskSpec({ container: containerSpec({ image: name }) })
 

@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { newestContainerField } from '#model/container-spec.js'
+import { newestContainerField } from '#model/containers/container-spec.js'
 import type { TaskId } from '#model/ids.js'
 import type { ServiceDependency, ServiceSpec, StartCondition, UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { containerSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const after = (
   service: string,

@@ -6,8 +6,8 @@ import type { NodeId, ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { pendingScheduling, waitsForStartOrder } from '#model/task.js'
 import { taskReaperLoop } from '#manager/orchestrator/task-reaper.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster, node, service, task } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster, node, service, task } from '#test/support/cluster/objects.js'
 
 describe('task reaper', () => {
   it('leaves no task pending that was given up, and keeps one that says why it had no node', async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { LateAppends } from '#manager/raft/late-appends.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('what a Raft leader holds back', () => {
   /** The virtual milliseconds until it is sent, while an entry is committed in each of the first `busyMs`. */

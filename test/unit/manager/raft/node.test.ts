@@ -7,7 +7,7 @@ import type { Leadership } from '#manager/raft/node-types.js'
 import { raftSettingsDefault } from '#manager/raft/settings.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
-import { node as nodeObject } from '#test/support/objects.js'
+import { node as nodeObject } from '#test/support/cluster/objects.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { LoopbackGroup, type LoopbackMember } from './loopback-group.js'
 

@@ -8,8 +8,8 @@ import type { Filter } from '#manager/scheduler/filters/filter.js'
 import { NodeSet } from '#manager/scheduler/node-set.js'
 import { defaultFilters } from '#manager/scheduler/pipeline.js'
 import { place } from '#manager/scheduler/place.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { task } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { task } from '#test/support/cluster/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 

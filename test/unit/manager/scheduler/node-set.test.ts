@@ -4,8 +4,8 @@ import type { NodeId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { task } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { task } from '#test/support/cluster/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 const node = (id: string): Node => ({ ...testNode(id), meta })

@@ -1,17 +1,17 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { seededRng } from '#base/rng.js'
-import { containerSpec, newestContainerField } from '#model/container-spec.js'
+import { containerSpec, newestContainerField } from '#model/containers/container-spec.js'
 import type { Node } from '#model/node.js'
-import type { GenericResource } from '#model/resources.js'
+import type { GenericResource } from '#model/services/resources.js'
 import type { TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { NodeInfo } from '#manager/scheduler/node-info.js'
 import { defaultFilters, Pipeline } from '#manager/scheduler/pipeline.js'
 import { confirm, place, type Decision } from '#manager/scheduler/place.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { network, task, taskSpec } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { network, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 const info = (id: string, over: Parameters<typeof testNode>[1] = {}): NodeInfo =>

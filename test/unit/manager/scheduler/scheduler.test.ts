@@ -8,10 +8,10 @@ import { Forecast } from '#manager/changes/forecast.js'
 import { batch } from '#manager/store/batch.js'
 import { Scheduler, schedulerLoop } from '#manager/scheduler/scheduler.js'
 import { LoopScope } from '#manager/store/loop-scope.js'
-import { settle } from '#test/support/manual-clock.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { containerSpec, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const reserving = (nanoCpus: number) =>
   taskSpec({ resources: { reservations: { nanoCpus, memoryBytes: 0, generic: [] } } })

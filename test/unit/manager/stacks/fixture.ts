@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert'
-import type { ApplyResult, ChangeRequest } from '#model/change-plan.js'
-import type { ContainerSpec } from '#model/container-spec.js'
+import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
+import type { ContainerSpec } from '#model/containers/container-spec.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { stackLabel } from '#model/stack.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../control/fixture.js'
 
 export const ofShop = { [stackLabel]: 'shop' }

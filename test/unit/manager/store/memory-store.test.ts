@@ -6,9 +6,18 @@ import type { Service } from '#model/service.js'
 import { batch } from '#manager/store/batch.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import type { StoreEvent } from '#manager/store/store.js'
-import { createTestStore, testCodec } from '#test/support/memory-cluster.js'
-import { settle } from '#test/support/manual-clock.js'
-import { containerSpec, network, node, secret, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { createTestStore, testCodec } from '#test/support/cluster/memory-cluster.js'
+import { settle } from '#test/support/clocks/manual-clock.js'
+import {
+  containerSpec,
+  network,
+  node,
+  secret,
+  service,
+  serviceSpec,
+  task,
+  taskSpec,
+} from '#test/support/cluster/objects.js'
 
 function labels(service: Service, labels: Record<string, string>): Service {
   return { ...service, spec: { ...service.spec, labels } }

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import type { Steps } from '#manager/store/steps.js'
 import type { WriteTx } from '#manager/store/store.js'
-import { createTestStore, testCodec } from '#test/support/memory-cluster.js'
-import { service } from '#test/support/objects.js'
+import { createTestStore, testCodec } from '#test/support/cluster/memory-cluster.js'
+import { service } from '#test/support/cluster/objects.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 
 /** A store, and a transaction that creates services and takes so long for each that it pauses after it. */

@@ -4,8 +4,8 @@ import { MemoryStore } from '#manager/store/memory-store.js'
 import type { ReadTx, WriteTx } from '#manager/store/store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { network, service, task, taskSpec } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { network, service, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const pick = (...values: string[]) => fc.constantFrom(...values)
 const write = fc.oneof(

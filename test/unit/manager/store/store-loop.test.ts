@@ -7,9 +7,9 @@ import type { JobKind } from '#manager/store/loop-jobs.js'
 import type { Loop } from '#manager/store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler } from '#manager/store/store-loop.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { node, task } from '#test/support/objects.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { node, task } from '#test/support/cluster/objects.js'
 
 /** Work that ends when the test says so. */
 function hold() {

@@ -5,8 +5,8 @@ import { storeChangeCodec, wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster, task } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster, task } from '#test/support/cluster/objects.js'
 
 /** A leader and a follower with the task t1. */
 async function startSwarm(managerReleaseMin: string | undefined) {

@@ -4,8 +4,8 @@ import { MemoryStore } from '#manager/store/memory-store.js'
 import type { Service } from '#model/service.js'
 import { tableNames } from '#manager/store/tables.js'
 import { storeChangeCodec, wireChangeCodec } from '#manager/store/wire-codec.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster, config, network, node, secret, service, task } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster, config, network, node, secret, service, task } from '#test/support/cluster/objects.js'
 
 describe('the wire codec of changes', () => {
   const meta = { version: 7, createdAtMs: 1, updatedAtMs: 2 }

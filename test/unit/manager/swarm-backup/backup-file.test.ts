@@ -8,8 +8,8 @@ import { MemoryStore } from '#manager/store/memory-store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import { readBackup, writeBackup, type BackupHeader } from '#manager/swarm-backup/backup-file.js'
 import { currentRelease } from '#model/release.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { cluster, secret } from '#test/support/objects.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { cluster, secret } from '#test/support/cluster/objects.js'
 
 describe('the file of a backup of the swarm', () => {
   const passphrase = 'pässword with spaces'

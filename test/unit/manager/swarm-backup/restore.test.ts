@@ -27,8 +27,8 @@ import { issueNodeCertificate, verifyNodeCertificate } from '#pki/node-certifica
 import { parseCertificate } from '#pki/root-ca.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { network, task, taskSpec } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { network, task, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../control/fixture.js'
 import { member, request } from '../stacks/fixture.js'
 

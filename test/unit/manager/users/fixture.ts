@@ -1,12 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
-import type { Actor } from '#model/actor.js'
-import { parseInvitation } from '#model/invitation.js'
-import type { NewUser, UserChange } from '#model/user.js'
+import type { Actor } from '#model/access/actor.js'
+import { parseInvitation } from '#model/access/invitation.js'
+import type { NewUser, UserChange } from '#model/access/user.js'
 import { parseCertificate } from '#pki/root-ca.js'
 import { fingerprintOf } from '#pki/user-certificate.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster } from '#test/support/objects.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../control/fixture.js'
 
 export const socket: Actor = { kind: 'socket' }

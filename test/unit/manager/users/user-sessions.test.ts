@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { ReadLease } from '#manager/users/read-lease.js'
 import { UserSessions } from '#manager/users/user-sessions.js'
-import { rightsLeaseMs } from '#model/user.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { rightsLeaseMs } from '#model/access/user.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 import { hourMs, newUser, socket, usersFixture, type UsersFixture } from './fixture.js'
 
 describe('the lease on rights', () => {

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
-import type { BuildWarning } from '#model/build-warning.js'
-import type { LineRange } from '#model/dockerfile-error.js'
+import type { BuildWarning } from '#model/builds/build-warning.js'
+import type { LineRange } from '#model/builds/dockerfile-error.js'
 import { pageOf, type Rule } from './rules.js'
 
 const warningsMax = 1000

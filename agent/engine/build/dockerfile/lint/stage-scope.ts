@@ -1,4 +1,4 @@
-import type { LineRange } from '#model/dockerfile-error.js'
+import type { LineRange } from '#model/builds/dockerfile-error.js'
 import { expand, type ExpansionBudget, type LookUp } from '../../../image/words.js'
 
 /** A word with its variables replaced. */

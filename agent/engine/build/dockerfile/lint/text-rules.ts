@@ -1,4 +1,4 @@
-import type { LineRange } from '#model/dockerfile-error.js'
+import type { LineRange } from '#model/builds/dockerfile-error.js'
 import type { Dockerfile, Instruction } from '../dockerfile.js'
 import { argWords } from '../build-args.js'
 import type { Linter } from './linter.js'

@@ -1,4 +1,4 @@
-import { httpDevice } from '#model/http-network.js'
+import { httpDevice } from '#model/http/http-network.js'
 import { parseAddress } from '../../../kernel/address-bytes.js'
 import { formatMac } from '../../../kernel/address-bytes.js'
 import type { Links } from '../../../kernel/link.js'

@@ -1,6 +1,6 @@
 import { internal } from '#base/errors.js'
-import { familyOf, isMacAddress, isSubnet } from '#model/address-text.js'
-import { parseSubnet, prefixText } from '#model/subnet.js'
+import { familyOf, isMacAddress, isSubnet } from '#model/networks/address-text.js'
+import { parseSubnet, prefixText } from '#model/networks/subnet.js'
 import type { StaticRoute } from '../../endpoint.js'
 import type { Family } from '../../types.js'
 

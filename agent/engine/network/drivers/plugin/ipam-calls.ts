@@ -1,6 +1,6 @@
 import { internal } from '#base/errors.js'
 import type { GivenPool, PoolRequest } from '#model/network.js'
-import { addressNumber, addressText, containsAddress, parseSubnet } from '#model/subnet.js'
+import { addressNumber, addressText, containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import { UnknownMethodError } from '../../../plugin-protocol/plugin-client.js'
 import type { Plugins } from '../../../plugin-protocol/plugins.js'
 import { readAddress, readPool, type AddressInSubnet } from './answers.js'

@@ -1,7 +1,7 @@
 import { internal, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { GivenPool } from '#model/network.js'
-import { containsAddress, overlaps, parseSubnet, type Prefix } from '#model/subnet.js'
+import { containsAddress, overlaps, parseSubnet, type Prefix } from '#model/networks/subnet.js'
 import { familyOf } from '#base/ip-family.js'
 import type { Plugins } from '../../../plugin-protocol/plugins.js'
 import type { EndpointAddresses } from '../../address-book.js'

@@ -2,7 +2,7 @@ import { withTimeout, type Clock, type Timer } from '#base/clock.js'
 import { messageOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
-import type { NodeEncryption } from '#model/network-table.js'
+import type { NodeEncryption } from '#model/networks/network-table.js'
 import type { Peer } from './device.js'
 import {
   choosePaths,

@@ -1,4 +1,4 @@
-import type { EncryptionKey } from '#model/network-table.js'
+import type { EncryptionKey } from '#model/networks/network-table.js'
 
 /**
  * Moves traffic from old keys to new ones without losing a packet. Each key of a node has its own interface and

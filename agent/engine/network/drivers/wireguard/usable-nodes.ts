@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { encryptionKeysMax } from '#model/network-table.js'
+import { encryptionKeysMax } from '#model/networks/network-table.js'
 import type { EncryptedNode } from './handover.js'
 import { isKey } from './keys.js'
 

@@ -1,7 +1,7 @@
 import { unavailable } from '#base/errors.js'
 import { describeMove, moveHasEnded } from '#model/data/volume-move-json.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { passingObstacles, TaskMoveDecision } from '#model/rebalance.js'
+import { passingObstacles, TaskMoveDecision } from '#model/services/rebalance.js'
 import type { Context } from '../../../context.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
 import { report, waitForHost } from '../../../hosts/one-at-a-time.js'

@@ -1,7 +1,7 @@
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
-import { formatRebootMark, rebootGraceMs, rebootLabel, rebootMarkOf, type RebootMark } from '#model/reboot.js'
+import { formatRebootMark, rebootGraceMs, rebootLabel, rebootMarkOf, type RebootMark } from '#model/hosts/reboot.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
 import { retryUpdate } from '../../../retry-update.js'
 

@@ -1,7 +1,7 @@
 import { delay, withTimeout, type Timer } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Node } from '#model/engine-api/swarm.js'
-import { rebootGraceMs } from '#model/reboot.js'
+import { rebootGraceMs } from '#model/hosts/reboot.js'
 import type { Context } from '../../../context.js'
 import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'

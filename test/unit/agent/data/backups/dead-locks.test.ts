@@ -4,7 +4,7 @@ import { DeadLocks, lockWatchMs } from '#agent/data/backups/dead-locks.js'
 import { LockOwners } from '#agent/data/backups/lock-owners.js'
 import { idSource } from '#base/id.js'
 import { systemRng } from '#sys/system-rng.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 // The kernel tests have the real restic, whose clock cannot be set.
 describe('a lock of restic that is dated long ago', () => {

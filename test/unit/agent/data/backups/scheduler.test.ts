@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { ScheduledHost } from '#test/support/scheduled-backups.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { ScheduledHost } from '#test/support/data/scheduled-backups.js'
 
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs

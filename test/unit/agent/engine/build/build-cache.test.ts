@@ -6,8 +6,8 @@ import { BuildCache, type CacheFolder } from '#engine/build/cache/build-cache.js
 import { pruneParts } from '#engine/build/cache/cache-prune.js'
 import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 describe('the build cache', () => {
   const signal = new AbortController().signal

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { CacheGc, defaultRules } from '#engine/build/cache/cache-gc.js'
 import { keptBytes, pruneParts, type CachePart, type CachePruneOptions } from '#engine/build/cache/cache-prune.js'
 import { cacheGcSettings } from '#daemon/builder-config.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the limits of the build cache', () => {
   const parts = (removed: string[]): CachePart[] =>

@@ -19,7 +19,7 @@ import { gitAddress, type GitAddress } from '#sys/git-source.js'
 import { fetchGit } from '#engine/build/context/remote-sources.js'
 import type { BuildSession } from '#engine/build/context/session.js'
 import { Proxies } from '#registry/proxies.js'
-import { serveRepositories } from '#test/support/git-server.js'
+import { serveRepositories } from '#test/support/builds/git-server.js'
 
 describe('git repositories for builds', () => {
   const { signal } = new AbortController()

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { ContextIndex } from '#engine/build/context/context-index.js'
 import { KnownContexts, type ContextContents } from '#engine/build/context/known-contexts.js'
 import { tarEntry } from '#base/tar/writer.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the known contexts', () => {
   const contents = (files: number): ContextContents => {

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { shortWarning } from '#model/build-warning.js'
+import { shortWarning } from '#model/builds/build-warning.js'
 import { answerCall } from '#engine/build/calls/answer-call.js'
 import { answerParts } from '#engine/build/calls/answer.js'
 import { parseDockerfile } from '#engine/build/dockerfile/dockerfile.js'

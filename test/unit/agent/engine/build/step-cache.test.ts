@@ -18,7 +18,7 @@ import { listImages } from '#engine/image/image-view.js'
 import type { Snapshotter } from '#engine/snapshot/snapshotter.js'
 import { Filters } from '#api/filters.js'
 import { systemClock } from '#sys/system-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 describe('the cache of steps', () => {
   const platform = { os: 'linux', architecture: 'amd64' }

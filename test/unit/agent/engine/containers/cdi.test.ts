@@ -8,7 +8,7 @@ import { gpuDevices, otherDevices, requestedDevices } from '#engine/containers/c
 import { parseCdiSpec } from '#engine/containers/cdi/spec-file.js'
 import { userFilesHere } from '#engine/containers/files/user-files.js'
 import type { OciSpec } from '#engine/runtime/bundle/spec.js'
-import { parseCdiDeviceName } from '#model/cdi-device-name.js'
+import { parseCdiDeviceName } from '#model/containers/cdi-device-name.js'
 
 const device = { name: 'foo', containerEdits: { env: ['FOO=injected'] } }
 const described = { cdiVersion: '0.3.0', kind: 'vendor.com/device', devices: [device] }

@@ -22,10 +22,10 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { taskOf } from '#test/support/agent-task.js'
+import { taskOf } from '#test/support/cluster/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { PluginServer } from '#test/support/plugin-server.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { PluginServer } from '#test/support/engine/plugin-server.js'
 
 const id = 'c'.repeat(64)
 

@@ -19,7 +19,7 @@ import { parsePsArgs, selectProcesses } from '#engine/containers/view/top.js'
 import { validateConfig } from '#engine/containers/validate.js'
 import { seededRng } from '#base/rng.js'
 import type { Mount } from '#model/engine-api/container.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 const state = (more: Partial<StateRecord>): StateRecord => ({
   status: 'running',

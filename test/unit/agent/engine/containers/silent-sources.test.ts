@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { whileSourcesAnswer } from '#engine/containers/life/silent-sources.js'
-import { ManualClock } from '../../../../support/manual-clock.js'
+import { ManualClock } from '../../../../support/clocks/manual-clock.js'
 
 describe('creating a container while a disk does not answer', () => {
   const never = new Promise<never>(() => undefined)

@@ -4,7 +4,7 @@ import { StatsSampler } from '#engine/containers/view/stats-sampler.js'
 import type { CgroupStats } from '#engine/runtime/cgroup/stats.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 function fakeContainer(id: string) {
   const removals = new Set<() => void>()

@@ -3,7 +3,7 @@ import { Container } from '#engine/containers/container.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { OutputQueue } from '#engine/containers/io/output-queue.js'
 import { waitContainer } from '#engine/containers/life/wait.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('waiting for a container', () => {
   const ended = (): { container: Container; queue: OutputQueue } => {

@@ -4,10 +4,10 @@ import type { ContentStore } from '#engine/image/content-store.js'
 import { hostPlatform, MediaType, type Descriptor } from '#engine/image/descriptor.js'
 import { digestOf } from '#sys/digest.js'
 import { ImageStore } from '#engine/image/image-store.js'
-import { parseReference } from '#model/image-reference.js'
+import { parseReference } from '#model/images/image-reference.js'
 import type { Snapshotter } from '#engine/snapshot/snapshotter.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 describe('the attestations of an image', () => {
   const provenance = 'https://slsa.dev/provenance/v1'

@@ -7,7 +7,7 @@ import { decompress } from 'fzstd'
 import { asLayer, decompressStream, decompressArchive, detectCompression } from '#engine/image/compression.js'
 import { compressZstd } from '#engine/image/zstd-compress.js'
 import { decompressZstd } from '#engine/image/zstd.js'
-import { zstdStored } from '../../../../support/zstd-stored.js'
+import { zstdStored } from '../../../../support/images/zstd-stored.js'
 
 /** `printf 'hello hello hello hello hello hello\n' | zstd`, with its checksum. */
 const hello = Buffer.from('KLUv/QRYbQAAOGhlbGxvIAoBALlLEWsfCGc=', 'base64')

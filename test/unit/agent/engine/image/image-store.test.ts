@@ -3,10 +3,10 @@ import type { ContentStore } from '#engine/image/content-store.js'
 import { hostPlatform, MediaType } from '#engine/image/descriptor.js'
 import type { ImageEvent, ImageRecord } from '#engine/image/image-record.js'
 import { ImageStore } from '#engine/image/image-store.js'
-import { parseReference } from '#model/image-reference.js'
+import { parseReference } from '#model/images/image-reference.js'
 import type { Snapshotter } from '#engine/snapshot/snapshotter.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 
 const content = { takeWritten: () => undefined } as unknown as ContentStore
 

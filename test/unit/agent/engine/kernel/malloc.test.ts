@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { cFunction } from '#engine/kernel/ffi.js'
 import { returnFreeMemory } from '#engine/kernel/malloc.js'
-import { ManualClock } from '../../../../support/manual-clock.js'
+import { ManualClock } from '../../../../support/clocks/manual-clock.js'
 
 const malloc = cFunction<[number], number>('uintptr_t malloc(size_t size)')
 const memset = cFunction<[number, number, number], number>('uintptr_t memset(uintptr_t block, int byte, size_t size)')

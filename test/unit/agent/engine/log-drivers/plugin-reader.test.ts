@@ -4,8 +4,8 @@ import { buffer } from 'node:stream/consumers'
 import protobuf from 'protobufjs/minimal.js'
 import { readPluginLog, readsLogs, type PluginLogRequest } from '#engine/log-drivers/plugin-reader.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { PluginServer } from '#test/support/plugin-server.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { PluginServer } from '#test/support/engine/plugin-server.js'
 
 /** Docker's `LogEntry` after its length, at 2026-11-22T01:02:03.123456789Z. */
 function entry(source: string, line: string): Buffer {

@@ -8,7 +8,7 @@ import { pluginTarget, streamsFolder } from '#engine/log-drivers/targets/plugin.
 import type { LogTarget } from '#engine/log-drivers/targets/target.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
-import { PluginServer } from '#test/support/plugin-server.js'
+import { PluginServer } from '#test/support/engine/plugin-server.js'
 
 interface Entry {
   source: string

@@ -1,12 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { AddressBook } from '#engine/network/address-book.js'
 import { storedNetwork } from '#agent/network/tables/stored-network.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
 import fc from 'fast-check'
 import { AddressSpace, defaultAddressPools, planSubnets, releaseRestMs } from '#engine/network/ipam.js'
 import type { SubnetRequest } from '#engine/network/ipam.js'
-import { overlaps, parseSubnet } from '#model/subnet.js'
+import { overlaps, parseSubnet } from '#model/networks/subnet.js'
 
 const space = (
   subnet: string,

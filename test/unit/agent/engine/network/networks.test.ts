@@ -8,8 +8,8 @@ import { Networks, type NetworksDeps } from '#engine/network/networks.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { systemRng } from '#sys/system-rng.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
-import { clusterNetwork } from '#test/support/network-rows.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
+import { clusterNetwork } from '#test/support/networks/network-rows.js'
 
 /** Networks without a kernel. The removal of a network is only recorded. */
 class Fixture {

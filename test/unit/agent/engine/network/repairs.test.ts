@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { Repairs, type Part } from '#engine/network/repairs.js'
 import { nullLogger, type Logger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 
 describe('network parts that the kernel refuses', () => {
   let clock: ManualClock

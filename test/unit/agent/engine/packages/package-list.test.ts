@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { readJar } from '#engine/packages/jar-packages.js'
 import { findPackages, type ScannedFiles } from '#engine/packages/package-list.js'
 import { spdxDocument } from '#engine/build/attestations/spdx.js'
-import type { BuiltFile } from '#model/built-file.js'
-import { zipOf } from '#test/support/zip.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
+import { zipOf } from '#test/support/images/zip.js'
 
 describe('the list of packages of an image', () => {
   const filesOf = (contents: Record<string, string | Buffer>): ScannedFiles => ({

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib'
 import { cycloneDxDocument } from '#engine/build/attestations/cyclonedx.js'
 import { findPackages, type ScannedFiles } from '#engine/packages/package-list.js'
 import { readRpm } from '#engine/packages/rpm/packages.js'
-import type { BuiltFile } from '#model/built-file.js'
+import type { BuiltFile } from '#model/builds/built-file.js'
 
 /**
  * Databases with `openssl` (of which the header fills several pages), `openssl-libs` and `tzdata`. rpm 4.18 wrote the one

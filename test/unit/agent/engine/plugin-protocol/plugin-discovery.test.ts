@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { findPlugin } from '#engine/plugin-protocol/plugin-discovery.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the description of a plugin', () => {
   let folder: string

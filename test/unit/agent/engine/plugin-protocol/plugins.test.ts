@@ -6,9 +6,9 @@ import { seededRng } from '#base/rng.js'
 import { VolumePlugins } from '#engine/volume/volume-plugins.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { PluginServer } from '#test/support/plugin-server.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { PluginServer } from '#test/support/engine/plugin-server.js'
 
 describe('lists of plugins and their volumes', () => {
   it('do not wait for a plugin that hangs at its activation, and have it as soon as it answers', async () => {

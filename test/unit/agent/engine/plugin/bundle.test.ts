@@ -3,7 +3,7 @@ import { pluginBundle } from '#engine/plugin/bundle.js'
 import { parsePluginConfig } from '#engine/plugin/plugin-config.js'
 import { type PluginRecord } from '#engine/plugin/plugin-record.js'
 import { initialSettings } from '#engine/plugin/settings.js'
-import { volumePluginConfig } from '#test/support/volume-plugin.js'
+import { volumePluginConfig } from '#test/support/data/volume-plugin.js'
 
 function record(id: string, name: string, over: Record<string, unknown> = {}): PluginRecord {
   const config = parsePluginConfig(Buffer.from(JSON.stringify(volumePluginConfig(over))))

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { parsePluginConfig, privilegesOf, refusalOf } from '#engine/plugin/plugin-config.js'
 import { carriedSettings, changedSettings, initialSettings } from '#engine/plugin/settings.js'
 import type { PluginConfig } from '#model/engine-api/plugin.js'
-import { volumePluginConfig } from '#test/support/volume-plugin.js'
+import { volumePluginConfig } from '#test/support/data/volume-plugin.js'
 
 const parse = (value: unknown): PluginConfig => parsePluginConfig(Buffer.from(JSON.stringify(value)))
 

@@ -10,9 +10,9 @@ import { PluginStore } from '#engine/plugin/plugin-store.js'
 import { initialSettings } from '#engine/plugin/settings.js'
 import { restartDelay } from '#engine/runtime/restart-delay.js'
 import { nullLogger } from '#base/log.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { volumePluginConfig } from '#test/support/volume-plugin.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { volumePluginConfig } from '#test/support/data/volume-plugin.js'
 
 function recordOf(over: Partial<PluginRecord> = {}): PluginRecord {
   const config = parsePluginConfig(Buffer.from(JSON.stringify(volumePluginConfig())))

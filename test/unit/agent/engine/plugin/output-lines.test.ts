@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { LineLimit, OutputLines } from '#engine/plugin/output-lines.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the output of plugins', () => {
   it('is logged line by line for each stream, with long lines in parts', () => {

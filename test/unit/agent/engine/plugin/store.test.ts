@@ -3,8 +3,8 @@ import { parsePluginConfig } from '#engine/plugin/plugin-config.js'
 import { contentKeys, type PluginRecord } from '#engine/plugin/plugin-record.js'
 import { PluginStore } from '#engine/plugin/plugin-store.js'
 import { initialSettings } from '#engine/plugin/settings.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { volumePluginConfig } from '#test/support/volume-plugin.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { volumePluginConfig } from '#test/support/data/volume-plugin.js'
 
 function record(id: string, name: string, over: Record<string, unknown> = {}): PluginRecord {
   const config = parsePluginConfig(Buffer.from(JSON.stringify(volumePluginConfig(over))))

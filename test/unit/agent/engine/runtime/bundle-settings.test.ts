@@ -11,7 +11,7 @@ import { customSeccomp, defaultSeccomp } from '#engine/runtime/bundle/seccomp.js
 import type { OciSeccomp } from '#engine/runtime/bundle/spec.js'
 import { resolveUser } from '#engine/runtime/bundle/user.js'
 import { execFailure, tailOfOutput, runtimeError } from '#engine/runtime/runtime-error.js'
-import { defaultCapabilities } from '#model/capabilities.js'
+import { defaultCapabilities } from '#model/containers/capabilities.js'
 
 describe('the runtime', () => {
   it('gives capabilities as Docker does', () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { buildBundle } from '#engine/runtime/bundle/build.js'
 import { allCapabilities } from '#engine/runtime/bundle/capabilities.js'
 import { resolveUser } from '#engine/runtime/bundle/user.js'
-import type { IdRange } from '#model/id-mapping.js'
+import type { IdRange } from '#model/containers/id-mapping.js'
 import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js'
 
 const folder = join(import.meta.dirname, '../../../../data/bundle')

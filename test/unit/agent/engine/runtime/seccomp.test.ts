@@ -9,8 +9,8 @@ import { decodeProgram, encodeProgram } from '#engine/runtime/classic-bpf.js'
 import { newerSyscallsStub } from '#engine/runtime/newer-syscalls.js'
 import { compileSeccomp, compileWithLibrary } from '#engine/runtime/seccomp-filter.js'
 import { shortenFilter } from '#engine/runtime/shorten-filter.js'
-import { defaultCapabilities } from '#model/capabilities.js'
-import { runFilter } from '#test/support/bpf.js'
+import { defaultCapabilities } from '#model/containers/capabilities.js'
+import { runFilter } from '#test/support/engine/bpf.js'
 import { skipBecause } from '#test/support/skip.js'
 
 /** Docker's published profile. It is kept beside the project, like the definitions of the Engine API. */

@@ -6,7 +6,7 @@ import type { Distribution, FoundPackage } from '#engine/packages/package-list.j
 import { findGaps } from '#engine/scan/coverage.js'
 import { openIndex } from '#engine/scan/index-writer.js'
 import { findVulnerabilities } from '#engine/scan/scan.js'
-import { zipOf } from '#test/support/zip.js'
+import { zipOf } from '#test/support/images/zip.js'
 
 describe('vulnerabilities of packages', () => {
   let folder: string

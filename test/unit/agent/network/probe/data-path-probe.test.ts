@@ -5,9 +5,9 @@ import { DataPathProbe, type ProbeResult } from '#agent/network/probe/data-path-
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import type { NodeId } from '#model/ids.js'
-import type { NetworkPeer } from '#model/network-table.js'
+import type { NetworkPeer } from '#model/networks/network-table.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 /** The nodes have loopback addresses. Each has its own clock, which the test advances. */
 describe('the probe of the data path', () => {

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
 import { answerProbeHost, probeHost } from '#agent/network/probe/host-probe.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('a probe of a host', () => {
   const { signal } = new AbortController()

@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { createSocket } from 'node:dgram'
 import type { Socket } from 'node:dgram'
 import { checkPort, checkUdp } from '#agent/network/trace/trace-checks.js'
-import type { TracedCheck } from '#model/service-trace.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import type { TracedCheck } from '#model/networks/service-trace.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('a traced UDP port', () => {
   const clock = new ManualClock()

@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { decideScaling, type Peaks, type ScalingInput } from '#manager/activities/autoscale/decide.js'
 import { recommend, type RunningTask } from '#manager/activities/autoscale/recommend.js'
-import { parseAutoscale } from '#model/autoscale.js'
-import { taskSpec } from '#test/support/objects.js'
+import { parseAutoscale } from '#model/services/autoscale.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 
 const hourMs = 3_600_000
 const reserved = taskSpec({ resources: { reservations: { nanoCpus: 1e9, memoryBytes: 100, generic: [] } } })

@@ -12,9 +12,9 @@ import { finishSteps } from '#manager/store/steps.js'
 import type { ReadTx, Store } from '#manager/store/store.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 
 interface World {
   nodes: { zone: string; rack: string }[]

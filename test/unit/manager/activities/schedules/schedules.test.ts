@@ -4,8 +4,8 @@ import type { Control } from '#model/control.js'
 import type { Availability } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { serviceSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from '../../control/fixture.js'
 
 const minuteMs = 60_000

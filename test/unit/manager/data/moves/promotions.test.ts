@@ -3,7 +3,7 @@ import { must } from '#base/assert.js'
 import { moveEvents } from '#manager/history/move-events.js'
 import type { ClusterEvent } from '#model/control.js'
 import type { NodeId } from '#model/ids.js'
-import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
+import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import type { MoveFixture, Settings } from './fixture.js'
 import { StandbyFixture, twoCopies, withLabels } from '../standby/fixture.js'
 

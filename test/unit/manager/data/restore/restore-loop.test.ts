@@ -14,9 +14,9 @@ import type { Node, NodeState } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { inJson, nodesAnswering } from '#test/support/asked-nodes.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { inJson, nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../../control/fixture.js'
 
 describe('the volumes of a swarm that was restored', () => {

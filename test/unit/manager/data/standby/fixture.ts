@@ -9,9 +9,9 @@ import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyStep } from '#model/data/volume-standby-steps.js'
 import type { NodeState } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
-import { inJson } from '#test/support/asked-nodes.js'
-import { FakeStandbyNode } from '#test/support/fake-standby-node.js'
-import { containerSpec } from '#test/support/objects.js'
+import { inJson } from '#test/support/cluster/asked-nodes.js'
+import { FakeStandbyNode } from '#test/support/data/fake-standby-node.js'
+import { containerSpec } from '#test/support/cluster/objects.js'
 import { MoveFixture, type Settings } from '../moves/fixture.js'
 
 /** Settings for a service whose first volume has these labels. */

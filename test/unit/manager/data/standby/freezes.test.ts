@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { freezeFaults } from '#manager/monitoring/problems/round-faults.js'
 import { standbyStatusOf, type StandbyStatus } from '#model/data/standby-status.js'
-import type { Fault } from '#model/problem.js'
+import type { Fault } from '#model/monitoring/problem.js'
 import { StandbyFixture, twoCopies, withLabels } from './fixture.js'
 
 const minuteMs = 60_000

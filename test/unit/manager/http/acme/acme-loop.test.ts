@@ -4,7 +4,7 @@ import { renewalIdOf } from '#manager/http/acme/chain.js'
 import { signRequest } from '#manager/http/acme/jws.js'
 import { dropBody, Transport, type Call } from '#registry/transport.js'
 import { eventually } from '#test/support/eventually.js'
-import { isCurrentPebble, type PebbleOptions } from '#test/support/pebble.js'
+import { isCurrentPebble, type PebbleOptions } from '#test/support/http/pebble.js'
 import { AcmeSwarm, answerWith, payloadOf } from './acme-swarm.js'
 import { skipWithout } from '#test/support/skip.js'
 

@@ -13,8 +13,8 @@ import {
   renewalInfoAtMs,
   type Authority,
 } from '#manager/http/acme/schedule.js'
-import type { AcmeAccount, HttpCertificate, IssuedCertificate } from '#model/http-certificate.js'
-import { httpConfig, httpSettingsOf } from '#model/http-settings.js'
+import type { AcmeAccount, HttpCertificate, IssuedCertificate } from '#model/http/http-certificate.js'
+import { httpConfig, httpSettingsOf } from '#model/http/http-settings.js'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs

@@ -6,12 +6,12 @@ import { noLeaderLoop, type Outage } from '#manager/monitoring/alerts/no-leader-
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
-import type { Problem, ProblemSubject } from '#model/problem.js'
-import { stackLabel } from '#model/stack.js'
+import type { Problem, ProblemSubject } from '#model/monitoring/problem.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { MemoryDisk } from '#test/sim/memory-disk.js'
-import { testNode } from '#test/support/manager-loops.js'
-import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster, service, serviceSpec } from '#test/support/objects.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
+import { cluster, service, serviceSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../../control/fixture.js'
 
 /** The loops and the control API for alerts on a manual clock. Tests write the problems, and play the receivers. */

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { OutgoingAlert } from '#manager/monitoring/alerts/notification.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { execOk } from '#sys/exec.js'
-import { ReceiverServers, startAlertReceivers, type AlertReceivers } from '#test/support/alert-receivers.js'
+import { ReceiverServers, startAlertReceivers, type AlertReceivers } from '#test/support/alerts/alert-receivers.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
 

@@ -1,13 +1,13 @@
 import { must } from '#base/assert.js'
 import { problemLoop, type ProblemLoopDeps } from '#manager/monitoring/problems/problem-loop.js'
-import type { Finding } from '#model/doctor-report.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
-import { isOpenProblem, type Problem } from '#model/problem.js'
-import { digestOfFindings } from '#model/problem-text.js'
+import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
+import { digestOfFindings } from '#model/monitoring/problem-text.js'
 import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
-import { noAnswers } from '#test/support/asked-nodes.js'
-import { TestManager } from '#test/support/manager-loops.js'
+import { noAnswers } from '#test/support/cluster/asked-nodes.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
 
 /** A leader with its problem loop, and nodes that report what a test gives them. */
 export class WatchedSwarm implements AsyncDisposable {

@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
 import type { NodeAnswer } from '#manager/monitoring/problems/node-answers.js'
 import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
-import type { HostReport } from '#model/doctor-report.js'
+import type { HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
-import { findingOf } from '#model/problem-json.js'
+import { findingOf } from '#model/monitoring/problem-json.js'
 
 describe('the comparison of hosts', () => {
   const node = (name: string, more: Partial<Node['status']> = {}, manager?: 'reachable' | 'unreachable'): Node =>

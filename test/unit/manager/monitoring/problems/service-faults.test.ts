@@ -4,7 +4,7 @@ import type { Node } from '#model/node.js'
 import type { Service, ServiceMode } from '#model/service.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
-import { node, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+import { node, service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const nowMs = 10_000_000
 const nodes = new Map([

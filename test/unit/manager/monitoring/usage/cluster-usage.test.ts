@@ -4,17 +4,23 @@ import { unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { ClusterUsage } from '#manager/monitoring/usage/cluster-usage.js'
 import type { Node, NodeDescription } from '#model/node.js'
-import type { ProxyReport } from '#model/request-figures.js'
+import type { ProxyReport } from '#model/monitoring/request-figures.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { reportedTasksMax, type HostUsage, type TaskUsage, type UsageQuery, type UsageScope } from '#model/usage.js'
+import {
+  reportedTasksMax,
+  type HostUsage,
+  type TaskUsage,
+  type UsageQuery,
+  type UsageScope,
+} from '#model/monitoring/usage.js'
 import type { CallContext } from '#wire/service-table.js'
 import { usageService } from '#wire/services/usage-service.js'
 import { clientOf, servedMethods, type Transport } from '#wire/transport.js'
 import { requestMetrics } from '../../../../../src/daemon/metrics/request-metrics.js'
 import { usageMetrics } from '../../../../../src/daemon/metrics/usage-metrics.js'
-import { createTestStore } from '../../../../support/memory-cluster.js'
-import { node, service, task, taskSpec } from '../../../../support/objects.js'
+import { createTestStore } from '../../../../support/cluster/memory-cluster.js'
+import { node, service, task, taskSpec } from '../../../../support/cluster/objects.js'
 
 const figures = (taskId: string, cpus: number): TaskUsage => ({
   taskId,

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { History, historyMs } from '#manager/monitoring/usage/history.js'
-import { ManualClock } from '../../../../support/manual-clock.js'
+import { ManualClock } from '../../../../support/clocks/manual-clock.js'
 
 const valuesOf = (history: History, key = 'a'): number[] => must(history.read(key), 'the series exists').values
 

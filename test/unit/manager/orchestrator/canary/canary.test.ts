@@ -7,8 +7,8 @@ import { defaultUpdateConfig } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { containerSpec, secret, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, secret, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from '../../control/fixture.js'
 
 const route = { 'skep.http': 'web.internal=80 https=off' }

@@ -6,7 +6,7 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { node, service, serviceSpec, task } from '#test/support/objects.js'
+import { node, service, serviceSpec, task } from '#test/support/cluster/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 

@@ -1,14 +1,14 @@
 import { strict as assert } from 'node:assert'
 import { mayLeaveEarly } from '#manager/orchestrator/restart/early-replacement.js'
-import type { MountSpec } from '#model/container-spec.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
 import { defaultRestartPolicy } from '#model/defaults.js'
 import type { NodeState } from '#model/node.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
-import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
+import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
-import { hostUnreachable } from '#model/unreachable-host.js'
-import { TestManager, testNode } from '#test/support/manager-loops.js'
-import { task, taskSpec } from '#test/support/objects.js'
+import { hostUnreachable } from '#model/hosts/unreachable-host.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { task, taskSpec } from '#test/support/cluster/objects.js'
 
 type Container = NonNullable<TaskSpec['container']>
 

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { RestartHistory } from '#manager/orchestrator/restart/history.js'
-import { restartDelayMs } from '#model/restart-policy.js'
+import { restartDelayMs } from '#model/services/restart-policy.js'
 import { shouldRestart, updatableTasks } from '#manager/orchestrator/restart/policy.js'
 import type { RestartPolicy, Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { service, task, taskSpec } from '#test/support/objects.js'
+import { service, task, taskSpec } from '#test/support/cluster/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 function ended(state: TaskState, restart?: Partial<RestartPolicy>, over: Partial<Task> = {}): Task {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { Placement, ServiceSpec, UpdateConfig } from '#model/service.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, taskSpec } from '#test/support/objects.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 export const config = (over: Partial<UpdateConfig> = {}): UpdateConfig => ({
   parallelism: 1,

@@ -1,12 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { endpointsOf } from '#manager/dispatcher/network-tables.js'
-import { newestContainerField } from '#model/container-spec.js'
+import { newestContainerField } from '#model/containers/container-spec.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { ServiceSpec, UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Behaviour } from '#test/support/fake-agent.js'
-import { TestManager } from '#test/support/manager-loops.js'
-import { containerSpec, network, networkSpec, taskSpec } from '#test/support/objects.js'
+import type { Behaviour } from '#test/support/cluster/fake-agent.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const update = (over: Partial<UpdateConfig> = {}): UpdateConfig => ({ ...defaultUpdateConfig, monitorNs: 1e9, ...over })
 const task = taskSpec({

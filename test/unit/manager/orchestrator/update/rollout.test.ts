@@ -4,7 +4,7 @@ import { isWanted } from '#manager/orchestrator/slots.js'
 import type { Service, UpdateConfig, UpdateStatus } from '#model/service.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { service, serviceSpec, task } from '#test/support/objects.js'
+import { service, serviceSpec, task } from '#test/support/cluster/objects.js'
 
 /**
  * Steps a rollout by hand. Each line of a script is an event: `+2s` lets time pass, `b1 running` moves a task to a

@@ -4,7 +4,7 @@ import { TaskState } from '#model/task-state.js'
 import { waitsForPredecessor } from '#model/task.js'
 import { newTask } from '#manager/orchestrator/task-factory.js'
 import { schedulerLoop } from '#manager/scheduler/scheduler.js'
-import { TestManager } from '#test/support/manager-loops.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { config, image, images, placement, reservations, status, toImage, web } from './fixture.js'
 
 describe('a rolling update with start-first', () => {

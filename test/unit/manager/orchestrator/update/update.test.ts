@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/manager-loops.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { config, image, images, placement, status, toImage, web } from './fixture.js'
 
 describe('a rolling update', () => {

@@ -3,7 +3,7 @@ import { Peer, type PeerChannel } from '#manager/raft/transport/peer.js'
 import type { Message } from '#manager/raft/core/message.js'
 import { nullLogger } from '#base/log.js'
 import { systemRng } from '#sys/system-rng.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 
 const heartbeat: Message = { kind: 'heartbeat', from: 1, to: 2, term: 1, commit: 0, context: 0 } as unknown as Message
 

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { imageAccess } from '#manager/specs/access/owners.js'
 import { checkMayEnter } from '#manager/specs/access/services.js'
-import { covers, parseGrant } from '#model/grant.js'
-import { networkSpec } from '#test/support/objects.js'
+import { covers, parseGrant } from '#model/access/grant.js'
+import { networkSpec } from '#test/support/cluster/objects.js'
 import { refused } from '../../control/fixture.js'
 import { admin, changes, ci, fileOf, grantsIn, labelsOf, refusalOf, specOf, startTeam, volume } from './team.js'
 

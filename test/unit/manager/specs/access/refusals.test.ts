@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import type { NetworkSpec } from '#model/network.js'
-import { networkSpec } from '#test/support/objects.js'
+import { networkSpec } from '#test/support/cluster/objects.js'
 import { admin, changes, ci, labelsOf, refusalOf, specOf, startTeam, volume, type Parts } from './team.js'
 
 const container = (fields: object): Parts => ({ container: fields })

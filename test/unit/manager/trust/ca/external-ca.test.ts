@@ -21,9 +21,9 @@ import { createRootCa, parseCertificate } from '#pki/root-ca.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryCluster, testCodec } from '#test/support/memory-cluster.js'
-import { node } from '#test/support/objects.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryCluster, testCodec } from '#test/support/cluster/memory-cluster.js'
+import { node } from '#test/support/cluster/objects.js'
 
 interface SigningRequest {
   certificate_request: string

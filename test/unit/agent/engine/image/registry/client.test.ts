@@ -9,7 +9,7 @@ import { connectionError } from '#registry/errors.js'
 import type { Answer, Call } from '#registry/transport.js'
 import { uploadData } from '#registry/upload.js'
 import { seededRng } from '#base/rng.js'
-import { ManualClock } from '../../../../../support/manual-clock.js'
+import { ManualClock } from '../../../../../support/clocks/manual-clock.js'
 
 type Reply = { status: number; headers?: Record<string, string>; body?: string }
 

@@ -8,7 +8,7 @@ import { LayerProgress, progressBar } from '#engine/image/registry/progress-text
 import { humanSize } from '#base/byte-size.js'
 import { problemsOf } from '#registry/refusal.js'
 import type { ProgressMessage } from '#engine/image/progress.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the registry client', () => {
   it('parses authentication challenges', () => {

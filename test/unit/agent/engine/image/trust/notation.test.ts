@@ -6,11 +6,11 @@ import { ImageTrust, type Proof } from '#engine/image/trust/image-trust.js'
 import { readEnvelope, type Envelope } from '#engine/image/trust/notation/envelope.js'
 import { readNotationPolicy } from '#engine/image/trust/notation/trust-policy.js'
 import { requireNotation } from '#engine/image/trust/notation/verify.js'
-import { parseReference } from '#model/image-reference.js'
-import { FakeRegistry } from '#test/support/fake-registry.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { addSignedImage, checkImage, signatureFile } from '#test/support/signed-image.js'
+import { parseReference } from '#model/images/image-reference.js'
+import { FakeRegistry } from '#test/support/registries/fake-registry.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { addSignedImage, checkImage, signatureFile } from '#test/support/images/signed-image.js'
 
 /**
  * The signers are `builder`, with a certificate by `Example CA`, and `laptop`, which signed its own certificate. Both

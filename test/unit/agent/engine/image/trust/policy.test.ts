@@ -2,13 +2,13 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseReference } from '#model/image-reference.js'
+import { parseReference } from '#model/images/image-reference.js'
 import { ImageTrust, type Proof } from '#engine/image/trust/image-trust.js'
 import { matchesIdentity, readPolicy, requirementsFor, type ImagePolicy } from '#engine/image/trust/policy.js'
 import { marksOf } from '#engine/image/trust/signer.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { signatureFile } from '#test/support/signed-image.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { signatureFile } from '#test/support/images/signed-image.js'
 
 const digest = `sha256:${'a'.repeat(64)}`
 const accept = [{ type: 'insecureAcceptAnything' }]

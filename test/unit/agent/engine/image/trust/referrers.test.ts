@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { MediaType } from '#engine/image/descriptor.js'
 import { digestOf } from '#sys/digest.js'
 import { fetchReferrers } from '#engine/image/trust/referrers.js'
-import { FakeRegistry, json } from '#test/support/fake-registry.js'
-import { TestRegistryClient } from '#test/support/registry-client.js'
+import { FakeRegistry, json } from '#test/support/registries/fake-registry.js'
+import { TestRegistryClient } from '#test/support/registries/registry-client.js'
 
 describe('the referrers of a manifest', () => {
   /** Lists them at a registry that has one on each page. */

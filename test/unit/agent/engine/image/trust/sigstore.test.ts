@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ImageTrust, type Proof } from '#engine/image/trust/image-trust.js'
 import { readPolicy } from '#engine/image/trust/policy.js'
-import { parseReference } from '#model/image-reference.js'
-import { FakeRegistry } from '#test/support/fake-registry.js'
-import { ManualClock } from '#test/support/manual-clock.js'
-import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { addSignedImage, checkImage, signatureFile, signedAt } from '#test/support/signed-image.js'
+import { parseReference } from '#model/images/image-reference.js'
+import { FakeRegistry } from '#test/support/registries/fake-registry.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { addSignedImage, checkImage, signatureFile, signedAt } from '#test/support/images/signed-image.js'
 
 /** The certificates of the keyless signatures were valid for minutes, so that only their times can vouch for them. */
 const now = Date.parse('2030-01-01')

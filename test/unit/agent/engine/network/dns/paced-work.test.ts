@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { PacedWork } from '#engine/network/dns/paced-work.js'
-import { ManualClock } from '#test/support/manual-clock.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('paced work', () => {
   it('runs soon after a quiet time, and then pauses in proportion to its duration', async () => {

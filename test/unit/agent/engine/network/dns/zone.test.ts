@@ -10,7 +10,7 @@ import type { NameScope } from '#engine/network/dns/names.js'
 import { addressOfReverse, resolve } from '#engine/network/dns/zone.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
 import { seededRng } from '#base/rng.js'
-import { clusterNetwork, endpointRow, serviceRow } from '#test/support/network-rows.js'
+import { clusterNetwork, endpointRow, serviceRow } from '#test/support/networks/network-rows.js'
 
 describe('names on networks', () => {
   const tables = new ClusterTables()

@@ -11,7 +11,7 @@ import { newKeyPair, tunnelAddressOf } from '#engine/network/drivers/wireguard/k
 import type { TunnelSpace } from '#engine/network/drivers/wireguard/tunnel-space.js'
 import { nullLogger } from '#base/log.js'
 import { eventually } from '#test/support/eventually.js'
-import { ManualClock, settle } from '#test/support/manual-clock.js'
+import { ManualClock, settle } from '#test/support/clocks/manual-clock.js'
 
 const hourMs = 3_600_000
 

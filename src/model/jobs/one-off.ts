@@ -1,0 +1,45 @@
+import type { ServiceId, TaskId } from '../ids.js'
+import type { Annotations } from '../object.js'
+
+/*
+ * A one-off is the command of `skep service run SERVICE COMMAND`: a job with one task, made from the service's spec. The
+ * task is prepared, and starts when its client has attached. The client renews it, or else the leader removes the job.
+ */
+
+export const oneOffsSince = '0.3.0'
+export const oneOffFeature = 'a one-off command'
+
+/** On the job and its task: the id of the service that they are made from. */
+export const oneOffServiceLabel = 'skep.one-off.service'
+/** On the task: other tasks may write to its volumes meanwhile. */
+export const oneOffSharesLabel = 'skep.one-off.shares-volumes'
+
+export const oneOffRenewalPeriodMs = 5_000
+/** A one-off is removed if it was not renewed for this long. */
+export const oneOffExpiryMs = 30_000
+
+export interface OneOffRequest {
+  /** The id or name of the service. */
+  ref: string
+  /** Replaces the service's arguments. Its entrypoint stays. */
+  command: string[]
+  tty: boolean
+  openStdin: boolean
+  sharesVolumes: boolean
+}
+
+export interface OneOff {
+  /** The id of the job. */
+  serviceId: ServiceId
+  taskId: TaskId
+  warnings: string[]
+}
+
+/** The service that a one-off is made from, by the job's spec or the task's `serviceAnnotations`. Undefined for others. */
+export function oneOffServiceId({ labels }: Pick<Annotations, 'labels'>): ServiceId | undefined {
+  return labels[oneOffServiceLabel] as ServiceId | undefined
+}
+
+export function isOneOff(annotations: Pick<Annotations, 'labels'>): boolean {
+  return oneOffServiceId(annotations) !== undefined
+}

@@ -1,0 +1,22 @@
+import { defaults } from '../defaults.js'
+import { RestartCondition } from '../service.js'
+import { TaskState } from '../task-state.js'
+import type { Task } from '../task.js'
+
+/** How long a replacement waits before it starts. */
+export function restartDelayMs(task: Pick<Task, 'spec'>): number {
+  return (task.spec.restart?.delayNs ?? defaults.restartDelayNs) / 1e6
+}
+
+/** Whether the condition allows a replacement, regardless of the attempts. */
+export function conditionAllows(task: Pick<Task, 'spec'> & { status: { state: TaskState } }, job: boolean): boolean {
+  switch (task.spec.restart?.condition ?? RestartCondition.any) {
+    case RestartCondition.none:
+      return false
+    case RestartCondition.onFailure:
+      return task.status.state !== TaskState.complete
+    case RestartCondition.any:
+      // Repeating a completed task of a job would never end.
+      return !job || task.status.state !== TaskState.complete
+  }
+}

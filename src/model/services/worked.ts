@@ -1,0 +1,35 @@
+import { hasActivity } from './activity.js'
+import { isJobMode, isUpdateOver, mayStart, type Service, type ServiceSpec, type Worked } from '../service.js'
+import { maySleep } from './sleep.js'
+
+export interface ServiceVersion {
+  spec: ServiceSpec
+  specVersion: number
+}
+
+/** A manager of 0.2.0 drops the record. It takes a version for good unless its update is still open. */
+export function workedOf(service: Service): Worked {
+  if (service.worked) return service.worked
+  const isOpen = service.canary !== undefined || !isUpdateOver(service.updateStatus?.state)
+  return { current: !isOpen && !hasActivity(service, 'held'), previous: true }
+}
+
+/**
+ * The version that new tasks get in place of the current one, while that is held, has failed or is a canary. Undefined if
+ * they get the current one.
+ */
+export function fallbackOf(service: Service): ServiceVersion | undefined {
+  const { previousSpec: spec, previousSpecVersion: specVersion = 0 } = service
+  if (!spec) return undefined
+  if (service.canary) return { spec, specVersion }
+  const isHeld = hasActivity(service, 'held')
+  if (!isHeld && !hasActivity(service, 'failed')) return undefined
+  // Each version of a job without a schedule is a run of its own.
+  if (isJobMode(spec.mode) && !service.runs) return undefined
+  // A user has stopped that version, perhaps so that it does not run beside the new one's migration.
+  if (spec.mode.kind === 'replicated' && spec.mode.replicas === 0 && !maySleep(spec) && !service.runs) return undefined
+  const { current, previous } = workedOf(service)
+  // A version that is allowed to start, but has had no occasion yet, is better than one that is not.
+  const isBetter = previous || (isHeld && mayStart(service, specVersion))
+  return isBetter && !current ? { spec, specVersion } : undefined
+}

@@ -1,0 +1,152 @@
+import { conflict, invalid, type StatusError } from '#base/errors.js'
+import type { NetworkSpec } from '../network.js'
+import type { ConfigSpec, SecretSpec } from '../secret.js'
+import type { ServiceSpec } from '../service.js'
+
+/**
+ * Objects to create, or to update if there are some of that name. Networks that exist stay as they are. Services may
+ * refer to secrets, configs and networks by name.
+ */
+export interface ChangeRequest {
+  secrets: SecretSpec[]
+  configs: ConfigSpec[]
+  networks: NetworkSpec[]
+  services: ServiceSpec[]
+  /** Names of services to remove. */
+  removedServices: string[]
+  /** Names of those `services` that get their previous spec by a rollback. */
+  rolledBackServices?: string[]
+  /**
+   * The stack that the objects belong to. They get its label. Services and networks of others are refused, and secrets and
+   * configs of others stay theirs.
+   */
+  stack?: string
+  /** Removes what the stack has and the request does not: services, and other objects unless something needs them. */
+  prune?: boolean
+  /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
+  external?: string[]
+  /** The git commit that the stack is deployed from, for its history. */
+  commit?: string
+  /**
+   * In place of any objects: gives the stack the state of this revision again. 0 stands for the last earlier one that has
+   * worked.
+   */
+  rollbackTo?: number
+  firstTasks?: FirstTask[]
+}
+
+/** A task that a new service had in another swarm. It starts on the same node, unless it has completed. */
+export interface FirstTask {
+  service: string
+  /** 0 in a global service. */
+  slot: number
+  nodeId: string
+  isComplete: boolean
+}
+
+/** What plans and results say about a stack as a whole. */
+export interface StackRemarks {
+  /** The revision that a rollback brings back. */
+  rollbackTo?: number
+  /** Sentences about what a rollback leaves as it is. */
+  notes?: string[]
+}
+
+/** All changes of a request were made, or none because of the errors. */
+export interface ApplyResult extends StackRemarks {
+  /** In the order of their writes. */
+  changes: AppliedChange[]
+  errors: string[]
+  /** The stack's new revision. Absent if nothing has changed, or the swarm keeps no history yet. */
+  revision?: number
+}
+
+export interface AppliedChange {
+  kind: PlannedChange['kind']
+  name: string
+  id: string
+  /** A secret or config counts as unchanged if its content is, and a service if its spec and its tasks are. */
+  action: PlannedChange['action'] | 'unchanged'
+  warnings: string[]
+}
+
+/** The effects that a change would have on the cluster now. */
+export interface ChangePlan extends StackRemarks {
+  /** Equal for the same changes of the same objects. It differs once somebody else has changed one of the objects. */
+  id: string
+  changes: PlannedChange[]
+  /** Why the managers would refuse the changes. */
+  errors: string[]
+}
+
+export interface PlannedChange {
+  kind: 'secret' | 'config' | 'network' | 'service'
+  name: string
+  action: 'create' | 'update' | 'remove'
+  /** The differences, such as `image web:1 → web:2`. */
+  differences: string[]
+  /** Numbers of tasks. Tasks that are replaced count neither as started nor as stopped. */
+  replaced: number
+  started: number
+  stopped: number
+  /** Only if the update stops at a canary: the tasks that are replaced after its promotion. */
+  afterCanary?: number
+  /** Slots that are updated at the same time. 0 is all. */
+  parallelism: number
+  startFirst: boolean
+  /** Whether tasks with volumes are replaced or stopped. */
+  hasVolumes: boolean
+  /** Why there is no node for some of the new tasks, in the scheduler's words. Empty if there is. */
+  problem: string
+  /** The condition for the start of the new tasks, such as `waits until db is healthy`. Empty if there is none. */
+  waitsFor: string
+  /** Warnings that a user should read before agreeing, such as a task that would start with an empty volume. */
+  warnings: string[]
+}
+
+type Capitalized<T> = { [K in keyof T as Capitalize<K & string>]: T[K] }
+
+/** A `ChangePlan` in the API's JSON. */
+export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes'>> {
+  Changes: Capitalized<PlannedChange>[]
+}
+
+/** The changes of an `ApplyResult` in the API's JSON. Errors are the answer's status and message. */
+export interface AppliedChangesJson extends Capitalized<Omit<ApplyResult, 'changes' | 'errors'>> {
+  Changes: Capitalized<AppliedChange>[]
+}
+
+/** The plan as JSON. */
+export function encodeChangePlan({ changes, ...plan }: ChangePlan): ChangePlanJson {
+  return { ...capitalizeKeys(plan), Changes: changes.map(capitalizeKeys) }
+}
+
+export function encodeAppliedChanges({ changes, errors: _, ...result }: ApplyResult): AppliedChangesJson {
+  return { ...capitalizeKeys(result), Changes: changes.map(capitalizeKeys) }
+}
+
+function capitalizeKeys<T extends object>(change: T): Capitalized<T> {
+  return Object.fromEntries(
+    Object.entries(change).map(([key, value]) => [
+      key.replace(/^./, (letter) => letter.toUpperCase()),
+      value as unknown,
+    ]),
+  ) as Capitalized<T>
+}
+
+/** Part of each refusal of a request as a whole. */
+export const nothingChanged = 'Nothing was changed.'
+
+/** The error with all reasons why the managers refuse a request. */
+export function refusedChanges(errors: readonly string[]): StatusError {
+  return invalid(`${errors.join('\n')}\n${nothingChanged}`)
+}
+
+/** The error for a request whose plan is no longer the one that the user has seen. */
+export function outdatedPlan(seenId: string, presentId?: string): StatusError {
+  const remedy =
+    presentId === undefined ? 'See the new plan with --plan' : `The plan is now ${presentId}: see it with --plan`
+  return conflict(
+    `this is no longer plan ${seenId}: the cluster, the file or an image has changed since. ${nothingChanged} ${remedy}`,
+  )
+}

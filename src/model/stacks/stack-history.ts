@@ -1,0 +1,151 @@
+import { describeActor, type Actor } from '../access/actor.js'
+import type { PlannedChange } from './change-plan.js'
+
+/**
+ * How a revision came about:
+ * - `deploy`, `rollback`: one request for the whole stack.
+ * - `requests`: requests for single objects in quick succession, as from Docker's client or `service update`.
+ * - `found`: the stack as it was when its history began.
+ */
+export type RevisionCause = 'deploy' | 'rollback' | 'requests' | 'found'
+
+/**
+ * How a revision has ended:
+ * - `running`: it has not yet.
+ * - `completed`: the services that it has changed have run.
+ * - `failed`: an update is paused, or tasks fail. The newest revision may still complete.
+ * - `rolled_back`: a service went back to its previous spec by itself.
+ * - `superseded`: the next revision came while it was running.
+ */
+export type RevisionOutcome = 'running' | 'completed' | 'failed' | 'rolled_back' | 'superseded'
+
+/** A state that users have given to a stack. */
+export interface Revision {
+  /** From 1. */
+  number: number
+  timeMs: number
+  actor: Actor
+  cause: RevisionCause
+  /** The revision that a rollback has brought back. */
+  rollbackTo?: number
+  /** The git commit that the client has named. */
+  commit?: string
+  outcome: RevisionOutcome
+  /** What has failed, what a running revision waits for, or what is still wrong after a completed one. May be empty. */
+  message: string
+  endedAtMs?: number
+  /** The changes in one short line. */
+  summary: string
+}
+
+/** What a revision did to one object, in the words of a plan. */
+export type RevisionChange = Pick<PlannedChange, 'kind' | 'name' | 'action' | 'differences'>
+
+export interface RevisionDetails {
+  revision: Revision
+  changes: RevisionChange[]
+  /** The image of each service that the stack had then, by the service's name. */
+  images: Record<string, string>
+  /** The services for whose images a rollback to it needs a registry, because no node has them. */
+  servicesToPull: string[]
+}
+
+/** A stack with the names of what it owns. */
+export interface StackDetails {
+  name: string
+  services: string[]
+  networks: string[]
+  secrets: string[]
+  configs: string[]
+  volumes: string[]
+  /** Oldest first. */
+  revisions: Revision[]
+  /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
+  rollbackTo?: number
+  /** Why there are no revisions, if there are none. */
+  whyNoHistory?: string
+}
+
+/** A `Revision` in the API's JSON. Times are in RFC 3339. */
+export interface RevisionJson {
+  Number: number
+  CreatedAt: string
+  /** `Kind` is `user`, `socket`, `tls` or `unknown`. `Text` is for people, such as `TLS client ci`. */
+  Actor: { Kind: Actor['kind']; Name?: string; Text: string }
+  Cause: RevisionCause
+  RollbackTo?: number
+  Commit?: string
+  Outcome: RevisionOutcome
+  Message: string
+  EndedAt?: string
+  Summary: string
+}
+
+/** The answer of `GET /skep/v1/stacks/{name}/revisions/{number}`. */
+export interface RevisionDetailsJson extends RevisionJson {
+  Changes: { Kind: RevisionChange['kind']; Name: string; Action: RevisionChange['action']; Differences: string[] }[]
+  Images: Record<string, string>
+}
+
+/** The answer of `GET /skep/v1/stacks/{name}`. In the list of `GET /skep/v1/stacks`, each has only its newest revision. */
+export interface StackJson {
+  Name: string
+  Services: string[]
+  Networks: string[]
+  Secrets: string[]
+  Configs: string[]
+  Volumes: string[]
+  Revisions: RevisionJson[]
+  RollbackTo?: number
+  WhyNoHistory?: string
+}
+
+export function encodeStack(stack: StackDetails): StackJson {
+  return {
+    Name: stack.name,
+    Services: stack.services,
+    Networks: stack.networks,
+    Secrets: stack.secrets,
+    Configs: stack.configs,
+    Volumes: stack.volumes,
+    Revisions: stack.revisions.map(encodeRevision),
+    ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
+    ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),
+  }
+}
+
+export function encodeRevisionDetails({ revision, changes, images }: RevisionDetails): RevisionDetailsJson {
+  return {
+    ...encodeRevision(revision),
+    Changes: changes.map(({ kind, name, action, differences }) => ({
+      Kind: kind,
+      Name: name,
+      Action: action,
+      Differences: differences,
+    })),
+    Images: images,
+  }
+}
+
+function encodeRevision(revision: Revision): RevisionJson {
+  const { actor, rollbackTo, commit, endedAtMs } = revision
+  return {
+    Number: revision.number,
+    CreatedAt: new Date(revision.timeMs).toISOString(),
+    Actor: { Kind: actor.kind, ...('name' in actor && { Name: actor.name }), Text: describeActor(actor) },
+    Cause: revision.cause,
+    ...(rollbackTo !== undefined && { RollbackTo: rollbackTo }),
+    ...(commit !== undefined && { Commit: commit }),
+    Outcome: revision.outcome,
+    Message: revision.message,
+    ...(endedAtMs !== undefined && { EndedAt: new Date(endedAtMs).toISOString() }),
+    Summary: revision.summary,
+  }
+}
+
+/** The answer to the removal of a stack's volumes. */
+export interface RemovedVolumesJson {
+  Removed: { Name: string; Node: string }[]
+  /** The volumes that stay, and the nodes that did not answer. */
+  Errors: string[]
+}

@@ -1,0 +1,52 @@
+import type { AppliedChange } from './change-plan.js'
+import type { NetworkSpec } from '../network.js'
+import type { Meta } from '../object.js'
+import type { ServiceSpec } from '../service.js'
+import type { Revision } from './stack-history.js'
+
+/** The first release that keeps the history of stacks. */
+export const stacksSince = '0.3.0'
+export const stacksFeature = 'the history of stacks'
+
+/** The most revisions that a swarm can be set to keep of each stack. */
+export const stackHistoryLimitMax = 50
+
+/** A stack as the store has it. Its objects are in its entries. */
+export interface Stack {
+  /** Its name. */
+  id: string
+  meta: Meta
+  /** Oldest first, and at least one. */
+  revisions: StoredRevision[]
+  /** Until then, further requests for single objects may join the newest revision. */
+  openUntilMs: number
+}
+
+export interface StoredRevision extends Omit<Revision, 'summary'> {
+  /** Single requests that have changed only replicas. Users do not think of those as a version of their stack. */
+  isScaling?: boolean
+}
+
+/**
+ * One object of a stack, from a revision on until the object's next entry. So a revision writes only what it changes:
+ * with entries of `web` for revisions 1 and 4, revision 3 has the first of them.
+ */
+export interface StackEntry {
+  id: string
+  meta: Meta
+  stack: string
+  revision: number
+  kind: AppliedChange['kind']
+  name: string
+  /** `unchanged`: the revision has only found the object so, as after an automatic rollback. */
+  action: AppliedChange['action']
+  differences: string[]
+  /** Empty if the stack no longer has the object. The id of a secret or config stands for its content. */
+  objectId: string
+  /** Whether a deployment has removed it. Such an object comes back with a rollback, unlike one that a user has removed. */
+  isPruned: boolean
+  service?: ServiceSpec
+  /** The names of the service's networks, by their ids. */
+  networkNames: Record<string, string>
+  network?: NetworkSpec
+}

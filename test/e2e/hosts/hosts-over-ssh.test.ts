@@ -1,0 +1,225 @@
+import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { currentRelease } from '#model/release.js'
+import { converged, printLogs } from '../../lab/swarm.js'
+import { Lab } from '../../lab/lab.js'
+import { builtDaemon, environment, type LabHost } from '../../lab/lab-host.js'
+import { SshHosts } from '../../lab/ssh-hosts.js'
+import { backupToolOrSkip } from '../../support/data/backup-tools.js'
+import { busyboxArchive } from '../../support/images/busybox-image.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { eventually } from '../../support/eventually.js'
+import { skipBecause, skipWithout } from '../../support/skip.js'
+
+describe('bare hosts, managed over ssh', function () {
+  this.timeout(600_000)
+  this.bail(true)
+  let lab: Lab
+  let ssh: SshHosts
+  let older: string
+  let newer: string
+
+  before(async function () {
+    const sshd = backupToolOrSkip(this, 'sshd')
+    if (!existsSync('/usr/bin/apt-get')) skipWithout(this, 'apt-get', 'use Debian or Ubuntu')
+    if (!isInHistory('0.2.0')) skipBecause(this, 'the upgrade from 0.2.0 needs the git history: git fetch --unshallow')
+    lab = await Lab.create({ hosts: 4 })
+    ssh = await SshHosts.create(lab, sshd)
+    older = `--package=${await ssh.makePackage(`the "old" one's $(file).deb`, '0.2.0', await earlierDaemon('0.2.0'))}`
+    newer = `--package=${await ssh.makePackage('new.deb', currentRelease, builtDaemon)}`
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab, 15)
+  })
+  after(async () => {
+    ssh?.[Symbol.dispose]()
+    await lab?.close()
+  })
+
+  /** Runs skep outside of the hosts, and returns both of its outputs. */
+  async function laptop(expectedCode: number, ...words: string[]): Promise<string> {
+    const options = { env: ssh.env, input: 'a long passphrase', timeoutMs: 500_000 }
+    const { code, stdout, stderr } = await lab.outside.run('skep', words, options)
+    assert.equal(code, expectedCode, `${stdout}${stderr}`)
+    return `${stdout}${stderr}`
+  }
+  const listNodes = async (format: string): Promise<string[]> =>
+    (await lab.host(1).skep('node', 'ls', `--format={{.Hostname}} ${format}`)).split('\n').sort()
+  const isUntouched = (host: LabHost): boolean => !existsSync(ssh.path(host, 'var/cache/skep'))
+  const drop = (host: LabHost, ...rules: string[]): Promise<string> =>
+    host.runOk('nft', [
+      `table inet wall { chain in { type filter hook input priority 0; ${rules.map((rule) => `${rule} drop;`).join(' ')} }; }`,
+    ])
+
+  it('refuses an incomplete package and an unknown interface before it installs', async () => {
+    const cut = join(lab.folder, 'cut.deb')
+    writeFileSync(cut, readFileSync(newer.replace('--package=', '')).subarray(0, -20))
+    const said = await laptop(1, 'swarm', 'init', `--package=${cut}`, "--advertise-addr=it's $(none)", 'ssh://host1')
+    assert.match(said, /cut.deb: the package is incomplete/)
+    assert.match(said, /host1: it has no address on "it's \$\(none\)".*10.77.0.1 on eth0/)
+    assert.ok(isUntouched(lab.host(1)))
+  })
+
+  it('creates a swarm and its context after an interrupt, and keeps both when the command is repeated', async () => {
+    const env = { ...environment(lab.outside.folder), ...ssh.env }
+    const interrupted = lab.outside.spawn('skep', ['swarm', 'init', older, 'ssh://root@host1'], {
+      env,
+      stdio: 'ignore',
+    })
+    ssh.beforeRestart = () => interrupted.kill('SIGINT')
+    assert.deepEqual(await once(interrupted, 'exit'), [130, null])
+    const init = (): Promise<string> => laptop(0, 'swarm', 'init', older, '--autolock', 'ssh://root@host1')
+    assert.match(await init(), /host1: creating the swarm\n[^]*SWMKEY-[^]*host1: ready as a manager/)
+    const id = await laptop(0, 'node', 'ls', '-q')
+    assert.doesNotMatch(await init(), /installing|creating/)
+    assert.equal(await laptop(0, '--context=host1', 'node', 'ls', '-q'), id)
+    const stranger = `--config=${join(lab.folder, 'stranger')}`
+    assert.match(await laptop(1, stranger, 'swarm', 'init', 'ssh://root@host1'), /host1: it manages another swarm/)
+  })
+
+  it("reaches the host's daemon although a shared home directory gives it the same context", async () => {
+    const shared = ssh.path(lab.host(1), 'root/.skep')
+    cpSync(join(lab.outside.folder, 'skep-config'), shared, { recursive: true })
+    ssh.write(lab.host(1), { 'usr/local/bin/ssh': '#!/bin/sh\necho "a second login" >&2\nexit 1' })
+    assert.equal(await laptop(0, 'info', '--format={{.Name}}'), 'h1\n')
+    rmSync(shared, { recursive: true })
+  })
+
+  it('ends its login and removes the socket also when it is killed', async () => {
+    const env = { ...environment(lab.outside.folder), ...ssh.env }
+    const earlier = ssh.commands.length
+    const child = lab.outside.spawn('skep', ['events'], { env, stdio: 'ignore' })
+    const socket = await eventually('it has logged in', () => {
+      const path = /ControlPath=(\S+)/.exec(ssh.commands.slice(earlier))?.[1] ?? ''
+      return existsSync(path) && path
+    }).finally(() => child.kill('SIGKILL'))
+    await eventually('the directory is gone', () => !existsSync(dirname(socket)))
+    assert.ok(ssh.commands.includes(`-S ${socket} -O exit`))
+  })
+
+  it('names all faults of all hosts at once, and changes nothing', async () => {
+    await laptop(0, `--config=${join(lab.folder, 'stranger')}`, 'swarm', 'init', older, 'ssh://host4')
+    await drop(lab.host(1), 'ip saddr 10.77.0.3 udp dport 4789')
+    await drop(lab.host(2), 'tcp dport 2377', 'udp dport 51820')
+    ssh.write(lab.host(3), { 'usr/local/bin/dpkg': '#!/bin/sh\necho riscv64' })
+    const urls = ['host2', 'host3', 'host4', 'guest@h2', 'stranger3', 'h3'].map((name) => `ssh://${name}`)
+    const said = await laptop(1, 'node', 'add', '--role=manager', older, ...urls, 'host5')
+    const faults = said.split('\n').filter((line) => line.startsWith('  '))
+    assert.deepEqual(
+      faults.map((line) => /^ {2}(\w+: .*?)(?:: | \()/.exec(line)?.[1]),
+      [
+        'h1: port 4789/udp of 10.77.0.1 is closed to host3',
+        'h2: the user cannot become root',
+        'h3: its CPU is riscv64',
+        'h3: its address 10.77.0.3 is also that of host3',
+        'host2: port 2377/tcp of 10.77.0.2 is closed to host3, h1',
+        'host2: port 51820/udp of 10.77.0.2 is closed to host3, h1',
+        'host3: its CPU is riscv64',
+        'host4: it is a node of another swarm, or was removed from this one',
+        'host5: "host5" is no ssh address',
+        'stranger3: its host key is unknown',
+      ],
+    )
+    assert.ok(isUntouched(lab.host(2)) && isUntouched(lab.host(3)))
+    for (const n of [1, 2]) await lab.host(n).runOk('nft', ['delete table inet wall'])
+    rmSync(ssh.path(lab.host(3), 'usr/local/bin/dpkg'))
+    await lab.host(4).skep('swarm', 'leave', '--force')
+  })
+
+  it('installs hosts side by side, goes on after a failure, and puts no token on a command line', async () => {
+    const installing = new Set<LabHost>()
+    ssh.beforeRestart = async (host) => {
+      installing.add(host)
+      await eventually('both hosts are being installed', () => installing.size === 2, { timeoutMs: 60_000 })
+      if (host.n === 3) throw new Error('the service cannot start')
+    }
+    const add = ['node', 'add', '--role=manager', older, 'ssh://host2', 'ssh://host3']
+    assert.match(await laptop(1, ...add), /host2: ready as a manager[^]*host3: [^]*the service cannot start/)
+    ssh.beforeRestart = () => undefined
+    assert.doesNotMatch(await laptop(0, ...add), /host2: (installing|joining)/)
+    assert.match(await laptop(0, 'node', 'add', older, 'ssh://host4'), /host4: ready as a worker/)
+    assert.deepEqual(await listNodes('{{.Status}}'), ['h1 Ready', 'h2 Ready', 'h3 Ready', 'h4 Ready'])
+    assert.match(await lab.host(1).skep('node', 'inspect', 'h3'), /"skep.ssh": "ssh:\/\/host3"/)
+    assert.doesNotMatch(ssh.commands, /SWMTKN/)
+  })
+
+  it('upgrades no host if an address leads to another one', async () => {
+    await lab.host(1).skep('node', 'update', '--label-add=skep.ssh=ssh://host2', 'h4')
+    const said = await laptop(1, 'swarm', 'upgrade', newer, '--passphrase-file=/missing')
+    assert.match(said, /Nothing was changed.*\n {2}backup: .*\n {2}h4: .*\n.*host2: this host is not the node/)
+    // From here on, it is found as a node that was joined by hand is.
+    await lab.host(1).skep('node', 'update', '--label-rm=skep.ssh', 'h4')
+  })
+
+  it('stops an upgrade at a failure with a way back that works, and then ends it with the same tasks', async () => {
+    const images = join(lab.folder, 'images.tar')
+    writeFileSync(images, await busyboxArchive([{ name: 'busybox:latest', command: ['sleep', '9999'] }]))
+    for (const host of lab.hosts) await host.skep('load', '-i', images)
+    await lab
+      .host(1)
+      .skep(
+        'service',
+        'create',
+        '-d',
+        '--name=web',
+        '--mode=global',
+        '--publish=8080:80',
+        '--stop-signal=KILL',
+        '--no-resolve-image',
+        'busybox',
+      )
+    const listTasks = async (): Promise<string[]> => (await converged(lab.host(1), 'web', 4)).map(({ ID }) => ID).sort()
+    const tasks = await listTasks()
+    const restarted: string[] = []
+    ssh.beforeRestart = ({ name }) => assert.notEqual(restarted.push(name), 2, 'the service cannot start')
+    const said = await laptop(1, 'swarm', 'upgrade', newer)
+    const [upgraded = '', failed = '', ...others] = restarted
+    assert.deepEqual(others, [])
+    assert.match(said, new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not upgraded yet: h\\d, h4.\nThe way on`))
+
+    const back = /The way back: run "(.*?)"/.exec(said)?.[1] ?? 'false'
+    await lab.outside.runOk('ssh', [failed, back], { env: ssh.env })
+    const key = await eventually('the swarm answers', () =>
+      lab.host(Number(upgraded[1])).skep('swarm', 'unlock-key', '-q'),
+    )
+    await lab.outside.runOk('ssh', [failed, 'skep swarm unlock'], { env: ssh.env, input: key })
+    await eventually('the manager is back', async () => {
+      const rows = (await listNodes('{{.Status}} {{.ManagerStatus}}')).join()
+      return !/Down|Unknown|Unreachable/.test(rows)
+    })
+
+    const unplaceable = 'service create -d --name=broken --constraint=node.hostname==none --no-resolve-image busybox'
+    await lab.host(1).skep(...unplaceable.split(' '))
+    assert.match(
+      await laptop(1, 'swarm', 'upgrade', newer, '--timeout=1s'),
+      /Nothing was changed.*\n {2}service broken: it runs 0 of 1 tasks/,
+    )
+    await laptop(0, 'swarm', 'upgrade', newer, '--allow-degraded=broken')
+    await lab.host(1).skep('service', 'rm', 'broken')
+    assert.equal(restarted.lastIndexOf(upgraded), 0)
+    assert.equal(restarted.indexOf('h4'), 5)
+    assert.deepEqual(
+      await listNodes('{{.EngineVersion}}'),
+      lab.hosts.map(({ name }) => `${name} ${currentRelease}`),
+    )
+    assert.deepEqual(await listTasks(), tasks)
+    assert.doesNotMatch(ssh.commands, /SWMKEY|a long passphrase/)
+    const backups = readdirSync(join(lab.outside.folder, 'skep-config/backups'))
+    assert.deepEqual(
+      backups.map((name) => name.split('-')[1]),
+      ['0.2.0', '0.2.0'],
+    )
+  })
+
+  it('finds a port open while the kernel uses it for VXLAN', async () => {
+    assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:4789 /)
+    assert.match(await laptop(0, 'node', 'add', 'ssh://host4'), /Checking the ports between 4 hosts/)
+  })
+
+  it('leaves an upgraded swarm alone, and refuses an older package', async () => {
+    assert.doesNotMatch(await laptop(0, 'swarm', 'upgrade', newer), /Backed up|installing/)
+    assert.match(await laptop(1, 'swarm', 'upgrade', older), /h1: it runs skep \S+, which is newer than 0.2.0/)
+  })
+})

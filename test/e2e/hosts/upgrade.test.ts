@@ -1,0 +1,122 @@
+import { strict as assert } from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { allWell, leaderOf } from '../../lab/faults.js'
+import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
+import type { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { eventually } from '../../support/eventually.js'
+import { skipBecause } from '../../support/skip.js'
+
+/** Each test goes on with the swarm of the one before. */
+describe('a stack on two managers and a worker that are upgraded from 0.2.0', function () {
+  this.timeout(180_000)
+  let lab: Lab
+  let first: LabHost
+  let second: LabHost
+
+  before(async function () {
+    if (!isInHistory('0.2.0')) skipBecause(this, 'the upgrade from 0.2.0 needs the git history: git fetch --unshallow')
+    this.timeout(600_000)
+    lab = await startSwarm({ hosts: 3, managers: 2, daemon: await earlierDaemon('0.2.0') })
+    first = await leaderOf(lab, lab.host(1))
+    second = lab.host(first === lab.host(1) ? 2 : 1)
+    writeFileSync(
+      join(lab.folder, 'shop.yml'),
+      `services:
+  web:
+    image: busybox
+    command: httpd -f -h /
+    stop_signal: SIGKILL
+    ports: ["8090:80"]
+    secrets: [key]
+    deploy: {mode: global, update_config: {parallelism: 0, monitor: 100ms}}
+secrets: {key: {file: ./key}}
+`,
+    )
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  const deploy = async (host: LabHost, key: string): Promise<void> => {
+    writeFileSync(join(lab.folder, 'key'), key)
+    const file = join(lab.folder, 'shop.yml')
+    await host.skep('stack', 'deploy', '-q', '--detach=false', '--resolve-image', 'never', '-c', file, 'shop')
+    await waitForKey(key)
+  }
+  const waitForKey = async (key: string): Promise<void> => {
+    for (const host of lab.hosts) {
+      const isServed = async (): Promise<boolean> =>
+        (await lab.outside.http(`http://${host.ipv4}:8090/run/secrets/key`)).body === key
+      await eventually(`${host.name} serves ${key}`, isServed)
+    }
+  }
+  const taskIds = async (): Promise<string[]> => (await converged(second, 'shop_web', 3)).map(({ ID }) => ID).sort()
+  const causes = (): Promise<string> => second.skep('stack', 'history', '--format', '{{.Cause}}', 'shop')
+  const events = (host: LabHost, filter: string): Promise<string> =>
+    host.skep('events', '--since', '1h', '--until', '0s', '--filter', filter)
+
+  it('is deployed by the new client', async () => {
+    await deploy(first, 'old')
+    assert.match((await first.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0/)
+  })
+
+  it('is deployed through either manager while only one is upgraded, and says why it has no history', async () => {
+    await second.upgrade()
+    await allWell(second, 60_000)
+    await deploy(second, 'through the new')
+    await deploy(first, 'through the old')
+    // The reason depends on which manager has won the election after the restart.
+    assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0|leader .* runs an older release/)
+  })
+
+  it('gets no users while a manager would ignore them, and says which nodes keep no audit log', async () => {
+    for (const host of [first, second])
+      for (const line of ['user create ada --role admin', 'swarm update --api-port 2378'])
+        await assert.rejects(host.skep(...line.split(' ')), /upgrade the managers|needs skep 0\.3\.0 on all managers/)
+    await assert.rejects(second.skep('audit'), /user create +ada +failed.*node h3 keeps no audit log/s)
+  })
+
+  it('has events and a doctor under a new leader, which stores nothing that rules out its downgrade', async () => {
+    // Either manager may win the election after a restart.
+    while ((await leaderOf(lab, second)) !== second) {
+      await first.restart()
+      await allWell(second, 60_000)
+    }
+    await second.skep('service', 'create', '-d', '--name', 'stuck', '--constraint', 'node.labels.a==b', 'busybox')
+    await eventually('doctor names it', async () => (await second.trySkep('doctor')).stdout.includes('stuck'))
+    await second.skep('service', 'rm', 'stuck')
+    for (const host of [first, second])
+      await eventually('it has the events', async () => /create.*remove/s.test(await events(host, 'service=stuck')))
+    await second.downgrade(await earlierDaemon('0.2.0'))
+    await allWell(second, 60_000)
+    await second.upgrade()
+    await allWell(second, 60_000)
+  })
+
+  it('keeps its tasks, and gets a history that begins with what 0.2.0 stored', async () => {
+    const before = await taskIds()
+    await first.upgrade()
+    await allWell(second, 60_000)
+    await eventually('the stack has a history', async () => (await causes()) === 'found')
+    assert.deepEqual(await taskIds(), before)
+  })
+
+  it('is rolled back to that revision after a restart of the managers, also on the old worker', async () => {
+    await deploy(first, 'new')
+    await Promise.all([first.restart(), second.restart()])
+    await allWell(second, 60_000)
+    await second.skep('stack', 'rollback', '-q', '--detach=false', 'shop')
+    await waitForKey('through the old')
+    assert.equal(await causes(), 'found\ndeploy\nrollback')
+  })
+
+  it('has kept its events since the upgrade, and takes no older manager any more', async () => {
+    assert.match(await events(second, 'type=node'), /version.new=0\.3\.0\S*, version.old=0\.2\.0/)
+    assert.match(await events(second, 'event=deploy'), /actor=socket, cause=deploy, .*outcome=running, revision=2/)
+    assert.match((await second.trySkep('node', 'promote', 'h3')).stderr, /runs skep 0\.2\.0.* cannot be a manager/)
+  })
+})

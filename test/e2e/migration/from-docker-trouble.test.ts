@@ -1,0 +1,186 @@
+import { strict as assert } from 'node:assert'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { findProgram } from '#engine/runtime/programs.js'
+import type { Side } from '#model/hosts/migration.js'
+import { Lab } from '../../lab/lab.js'
+import { signal } from '../../lab/lab-paths.js'
+import { TwoSwarms } from '../../support/hosts/docker-swarm.js'
+import { eventually } from '../../support/eventually.js'
+import { startLabRegistry, type LabRegistry } from '../../support/registries/lab-registry.js'
+import { rebootingDaemon } from '../../support/hosts/rebooting-hosts.js'
+import { skipBecause, skipWithout } from '../../support/skip.js'
+import { boot, cutPower, mountDisks, syncDisks } from './power.js'
+import { Shop, traefikProgram, waiting } from './shop.js'
+
+const allHosts = [1, 2, 3]
+/** The line of output at which the power fails, the hosts that lose it, and whose daemon starts first. */
+const powerCuts: [string, number[], Side][] = [
+  ['Stopping', [2], 'docker'],
+  ['Copying the last', [2], 'skep'],
+  ['Starting', allHosts, 'docker'],
+  ['Waiting', allHosts, 'skep'],
+]
+
+describe('trouble during a move from Docker, with three managers in each swarm', function () {
+  this.timeout(900_000)
+  let lab: Lab
+  let swarms: TwoSwarms
+  let registry: LabRegistry
+
+  const folderInDocker = (volume: string): string => join(swarms.engine(1).host.dataRoot, 'volumes', volume, '_data')
+
+  /** A service of Docker on the first host, which works in a volume of its name. */
+  async function createService(name: string, image: string, script: string, ...flags: string[]): Promise<void> {
+    const id = await swarms.docker('info', '-f', '{{.Swarm.NodeID}}')
+    await swarms.docker(
+      ...['service', 'create', '--no-resolve-image', '--name', name, '--constraint', `node.id==${id}`],
+      ...['--mount', `src=${name},dst=/data`, '-w', '/data', ...flags],
+      ...[image, 'sh', '-c', `trap exit TERM; ${script}; sleep 10000 & wait`],
+    )
+  }
+
+  async function findDockersLeader(asked: number): Promise<number> {
+    const { host } = swarms.engine(asked)
+    const ids = (await host.docker('node', 'ls', '-q')).split('\n')
+    const format = '{{if .ManagerStatus.Leader}}{{.ManagerStatus.Addr}}{{end}}'
+    const address = await host.docker('node', 'inspect', '-f', format, ...ids)
+    return lab.hosts.find(({ ipv4 }) => address.includes(`${ipv4}:`))?.n ?? assert.fail('Docker has no leader')
+  }
+
+  before(async function () {
+    if (Number(process.env['TROUBLE_MINUTES'] ?? 10) < 10) skipBecause(this, 'it takes longer than TROUBLE_MINUTES')
+    if (!(await findProgram('dockerd', process.env))) skipWithout(this, 'dockerd', 'run scripts/setup.sh --long')
+    if (!existsSync(traefikProgram)) skipWithout(this, 'traefik', 'run scripts/setup.sh --long')
+    lab = await Lab.create({ hosts: 3, daemon: rebootingDaemon })
+    registry = await startLabRegistry(lab.outside, join(lab.folder, 'registry'), { needsLogin: true })
+    swarms = new TwoSwarms(lab, ['--insecure-registry', registry.address])
+    mountDisks(swarms)
+    await swarms.start(3)
+    await swarms.loadIntoDocker([{ name: 'shell:1', command: ['sh'] }], [1])
+  })
+  after(async () => {
+    registry?.stop()
+    await swarms?.close()
+  })
+
+  it('undoes a move only when a slow task has stopped in Docker', async () => {
+    const stop = 'echo stopping >>log; until [ -e may-stop ]; do sleep 0.2; done; echo stopped >>log; exit'
+    await createService('slow', 'shell:1', `trap '${stop}' TERM; echo started >>log`, '--stop-grace-period', '5m')
+    const readLog = (): string => readFileSync(join(folderInDocker('slow'), 'log'), 'utf8')
+    const move = swarms.startMigrate(['stack', 'slow'])
+    await eventually('the task is stopping', () => readLog().includes('stopping'), waiting)
+    move.child.kill('SIGKILL')
+    await move.ended
+    const back = swarms.startMigrate(['back', 'slow'])
+    await Promise.race([back.ended, back.reached('has not stopped').catch(() => undefined)])
+    writeFileSync(join(folderInDocker('slow'), 'may-stop'), '')
+    assert.match((await back.ended).output, /Returned slow/)
+    assert.equal(readLog(), 'started\nstopping\nstopped\nstarted\n')
+  })
+
+  it('pulls with the login in both swarms, also after Docker has pruned the image and the volume', async () => {
+    const name = `${registry.address}/private`
+    await swarms.loadIntoDocker([{ name: `${name}:1`, command: ['true'] }], [1])
+    await swarms.docker('login', '-u', 'ann', '-p', 'secret', registry.address)
+    await lab.host(1).docker('login', '-u', 'ann', '-p', 'secret', registry.address)
+    const image = `${name}@${/sha256:\w+/.exec(await swarms.docker('push', `${name}:1`))?.[0]}`
+    await createService('private', image, 'echo started >>log')
+    await swarms.migrate(0, 'stack', '--with-registry-auth', 'private')
+    assert.ok(registry.sentBytes() > 0)
+    await swarms.docker('container', 'prune', '-f')
+    await swarms.docker('volume', 'rm', 'private')
+    await swarms.docker('rmi', `${name}:1`)
+    await assert.rejects(swarms.docker('image', 'inspect', image))
+    await swarms.migrate(0, 'back', 'private')
+    assert.equal(readFileSync(join(folderInDocker('private'), 'log'), 'utf8'), 'started\n'.repeat(3))
+  })
+
+  it('returns a volume while a backup reads it, and says that its standby copy ends', async () => {
+    const host = lab.host(1)
+    const credentials = join(lab.folder, 'restic.env')
+    writeFileSync(credentials, 'RESTIC_PASSWORD=secret\n')
+    await createService('files', 'shell:1', '[ -e 10000 ] || seq 10000 | xargs touch')
+    await swarms.migrate(0, 'stack', 'files')
+    await host.skep('volume', 'update', '--copies', '2', 'files')
+    const back = swarms.startMigrate(['back', 'files'])
+    await back.reached('Stopping')
+    back.child.kill('SIGSTOP')
+    const flags = ['--to', join(lab.folder, 'backups'), '--credentials-file', credentials]
+    const backup = host.trySkep('volume', 'backup', ...flags, 'files')
+    const moments = join(host.dataRoot, 'volumes', '.moments')
+    await eventually('the backup reads', () => readdirSync(moments).length > 0, waiting).finally(() =>
+      back.child.kill('SIGCONT'),
+    )
+    assert.match((await back.ended).output, /files gets no standby copies in Docker.*Returned files/s)
+    assert.equal(readdirSync(folderInDocker('files')).length, 10_000)
+    // The return waits for the capture, but not for the rest of the backup. One that loses its volume has to say so.
+    const { code, stdout, stderr } = await backup
+    assert.match(stdout + stderr, code === 0 ? /Backed up files/ : /files: no such volume/)
+  })
+
+  it('returns a service while Docker elects another leader', async () => {
+    await createService('voter', 'shell:1', 'true')
+    await swarms.migrate(0, 'stack', 'voter')
+    const leader = await findDockersLeader(1)
+    const pids = swarms.engine(leader).daemonPids()
+    const back = swarms.startMigrate(['back', 'voter'])
+    await back.reached('Starting')
+    for (const pid of pids) signal(pid, 'SIGSTOP')
+    try {
+      await eventually('another leads', async () => (await findDockersLeader((leader % 3) + 1)) !== leader, waiting)
+    } finally {
+      for (const pid of pids) signal(pid, 'SIGCONT')
+    }
+    assert.match((await back.ended).output, /Returned voter/)
+    await swarms.waitForNodes()
+  })
+
+  it("goes on with Docker's data on its host if asked, although the volume has moved in skep", async () => {
+    const host = lab.host(1)
+    await createService('mover', 'shell:1', 'echo started >>log')
+    await swarms.migrate(0, 'stack', 'mover')
+    const id = await swarms.docker('info', '-f', '{{.Swarm.NodeID}}')
+    await host.skep('service', 'update', '--constraint-rm', `node.id==${id}`, 'mover')
+    await host.skep('volume', 'move', 'mover', 'h2')
+    assert.match(await swarms.migrate(0, 'back', '--data', 'docker', 'mover'), /skep keeps the old copy mover\S+ on h2/)
+    assert.equal(readFileSync(join(folderInDocker('mover'), 'log'), 'utf8'), 'started\n'.repeat(2))
+  })
+
+  describe('with PostgreSQL under a writer', function () {
+    this.bail(true)
+    let shop: Shop
+
+    before(async () => {
+      shop = new Shop(swarms)
+      await shop.open()
+      // Docker itself would replace the database of a lost host with an empty one.
+      const id = await swarms.engine(3).host.docker('info', '-f', '{{.Swarm.NodeID}}')
+      await swarms.docker('node', 'update', '--label-rm', 'disk', id)
+      syncDisks(swarms)
+    })
+    after(() => shop?.close())
+
+    for (const [step, hosts, first] of powerCuts)
+      it(`loses no order in a power cut at "${step}", there and back`, async () => {
+        for (const verb of ['stack', 'back']) {
+          const command = swarms.startMigrate([verb, 'proxy', 'shop'])
+          await command.reached(step)
+          command.child.kill('SIGKILL')
+          if (step === 'Waiting') await shop.waitForOrder()
+          await cutPower(swarms, hosts)
+          await boot(swarms, hosts, first)
+          // For a moment after a boot, nodes seem ready although they do not answer yet.
+          await eventually('the repeated command succeeds', () => swarms.migrate(0, verb, 'proxy', 'shop'), waiting)
+          await shop.checkServedBy(verb === 'stack' ? 'skep' : 'docker')
+        }
+      })
+
+    it("goes on serving when the hosts leave Docker's swarm", async () => {
+      await swarms.migrate(0, 'stack', 'proxy', 'shop')
+      for (const n of allHosts) await swarms.engine(n).host.docker('swarm', 'leave', '--force')
+      await shop.checkServedBy('skep')
+      assert.match(await swarms.migrate(1, 'back', 'proxy', 'shop'), /not active in a swarm.*Nothing was changed/s)
+    })
+  })
+})

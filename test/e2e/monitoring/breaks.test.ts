@@ -1,0 +1,37 @@
+import { existsSync } from 'node:fs'
+import { Scope } from '#base/scope.js'
+import { skipWithout } from '../../support/skip.js'
+import { networkdProgram } from './breaks/faults.js'
+import { startWatchedSwarm } from './breaks/swarm.js'
+import { breaks } from './breaks/table.js'
+import { tryBreak, type Break, type Lane } from './breaks/trial.js'
+
+/** All rows start before the first test, so mocha's --grep cannot select them. */
+const rows = breaks.filter(({ what }) => new RegExp(process.env['BREAKS'] ?? '').test(what))
+
+describe('a swarm that is broken from outside', function () {
+  this.timeout(900_000)
+  const scope = new Scope()
+  const trials = new Map<Break, Promise<string>>()
+  const lanes = new Map<Lane, Promise<void>>()
+
+  before(async function () {
+    if (!existsSync(networkdProgram)) skipWithout(this, 'systemd-networkd')
+    // The larger swarms have the longer lanes, so they start first.
+    for (const shape of new Set(rows.map(({ lane }) => lane.swarm).sort((a, b) => b.hosts - a.hosts))) {
+      const swarm = await startWatchedSwarm(this, scope, shape)
+      for (const row of rows.filter(({ lane }) => lane.swarm === shape)) {
+        const trial = Promise.resolve(lanes.get(row.lane)).then(() => tryBreak(row, swarm, 8000 + breaks.indexOf(row)))
+        const print = (outcome: unknown): void => console.log(`      ${row.what}: ${String(outcome)}`)
+        trials.set(row, trial)
+        lanes.set(row.lane, trial.then(print, print))
+      }
+    }
+  })
+  after(async () => {
+    await Promise.all(lanes.values())
+    await scope[Symbol.asyncDispose]()
+  })
+
+  for (const row of rows) it(`${row.alerts ? 'alerts' : 'recovers'} when ${row.what}`, () => trials.get(row))
+})

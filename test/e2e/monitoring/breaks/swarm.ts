@@ -1,0 +1,65 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Scope } from '#base/scope.js'
+import { joinSwarm } from '../../../lab/swarm.js'
+import { Lab, type LabOptions } from '../../../lab/lab.js'
+import { startAlertReceivers, type AlertReceiver } from '../../../support/alerts/alert-receivers.js'
+import { busyboxArchive } from '../../../support/images/busybox-image.js'
+import { createRoutedService, waitForRoute } from '../../../support/http/http-lab.js'
+import { nginxImage } from '../../../support/images/nginx-image.js'
+
+export interface SwarmShape extends Pick<LabOptions, 'hosts' | 'disks'> {
+  managers: number
+}
+
+export interface WatchedSwarm {
+  lab: Lab
+  receivers: AlertReceiver[]
+}
+
+/** It fills several packets, so that a wrong MTU shows. */
+export const page = 'nginx '.repeat(3_000)
+
+/** A configuration of nginx that writes only below `folder`. */
+export const nginxConfig = (folder: string, server: string): string => `daemon off;
+user root;
+error_log stderr crit;
+pid ${folder}/nginx.pid;
+events {}
+http {
+  access_log off;
+  ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((kind) => `${kind}_temp_path ${folder};`).join(' ')}
+  server { ${server} }
+}
+`
+
+export const siteConfig = nginxConfig('/tmp', 'listen 80; root /www; dav_methods PUT;')
+
+/** Starts a swarm with default settings, which alerts receivers on the lab's outside machine. `scope` removes both. */
+export async function startWatchedSwarm(
+  context: Mocha.Context,
+  scope: Scope,
+  shape: SwarmShape,
+): Promise<WatchedSwarm> {
+  const lab = scope.use(await Lab.create(shape))
+  const { all: receivers } = scope.use(await startAlertReceivers(context, lab.outside))
+  const archive = join(lab.folder, 'site.tar')
+  const files = {
+    ...(await nginxImage('site', '1')).files,
+    '/etc/nginx/nginx.conf': { content: siteConfig },
+    '/www/index.html': { content: page },
+  }
+  writeFileSync(archive, await busyboxArchive([{ name: 'site', command: ['nginx', '-e', 'stderr'], files }]))
+  const first = lab.host(1)
+  for (const host of lab.hosts) {
+    await host.startDaemon()
+    await host.skep('load', '-q', '-i', archive)
+    if (host === first) await host.skep('swarm', 'init')
+    else await joinSwarm(host, first, host.n <= shape.managers ? 'manager' : 'worker')
+  }
+  for (const { name, url } of receivers) await first.skep('alert', 'add', name, url)
+  // This route keeps the proxies running between two rows.
+  await createRoutedService(first, 'other', 'other.test=80', '--constraint', 'node.role==manager', 'site')
+  for (const host of lab.hosts) await waitForRoute(lab, host, 'https://other.test/')
+  return { lab, receivers }
+}

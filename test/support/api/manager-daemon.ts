@@ -1,0 +1,49 @@
+import type { Reviewer } from '#api/review.js'
+import { watchSwarm } from '#daemon/backends/swarm-watch.js'
+import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
+import type { Control } from '#model/control.js'
+import { currentRelease } from '#model/release.js'
+import { systemClock } from '#sys/system-clock.js'
+import { FakeDaemon, fakeDeps } from './fake-backends.js'
+import { TestManager } from '../cluster/manager-loops.js'
+import { controlFixture } from '../../unit/manager/control/fixture.js'
+
+/** The API of a leading manager with its real control API, store and loops, and fake agents. */
+export interface ManagerDaemon extends AsyncDisposable {
+  host: string
+  manager: TestManager
+  control: Control
+  /** The fakes of everything but the swarm. */
+  backends: ReturnType<typeof fakeDeps>
+}
+
+/** `around` may replace the control API that clients reach. `reviewer` sees each request, as an authorization plugin does. */
+export async function startManagerDaemon(
+  nodes: number,
+  around: (control: Control) => Control = (control) => control,
+  reviewer?: Reviewer,
+): Promise<ManagerDaemon> {
+  const manager = await TestManager.lead(nodes)
+  const { store, raft, clock, ids } = manager
+  const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
+  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images })
+  const deps = fakeDeps()
+  const version = { ...(await deps.system.version()), Version: currentRelease }
+  deps.system.version = () => Promise.resolve(version)
+  const reached = around(control)
+  Object.assign(deps.swarm, { state: 'manager', control: () => reached })
+  deps.swarm.planDrainedTasks = (nodeId) => planDrainedTasks(store.view(), nodeId)
+  // In real time, because the reader is a client that cannot move the manual clock.
+  deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)
+  const daemon = await FakeDaemon.start(deps, reviewer)
+  return {
+    host: daemon.host,
+    manager,
+    control,
+    backends: deps,
+    async [Symbol.asyncDispose]() {
+      await daemon[Symbol.asyncDispose]()
+      await manager[Symbol.asyncDispose]()
+    },
+  }
+}

@@ -1,0 +1,122 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import axe from 'axe-core'
+import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import { programsFolder } from '../../lab/lab-paths.js'
+import { eventually } from '../eventually.js'
+
+/** The built `skep dashboard` as a process. */
+export interface DashboardProcess extends AsyncDisposable {
+  origin: string
+  pid: number
+  /** The address with the token that has not been used yet. */
+  takeSignInUrl(): Promise<string>
+}
+
+/** `host` is the daemon's address, such as `unix:///path`. */
+export async function startDashboard(
+  host: string,
+  flags: readonly string[] = [],
+  env: NodeJS.ProcessEnv = {},
+): Promise<DashboardProcess> {
+  const child = spawn(process.execPath, [join(programsFolder, 'skep'), '-H', host, 'dashboard', ...flags], {
+    env: { ...process.env, BROWSER: 'none', ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+  const closed = once(child, 'close')
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()))
+  const waitForUrl = (index: number): Promise<string> =>
+    eventually('an address with a token', () => {
+      const url = output.match(/http:\S+token=\S+(?=\n)/g)?.[index]
+      if (url === undefined) throw new Error(`skep dashboard has printed no address: ${output}`)
+      return url
+    })
+  const stop = async (): Promise<void> => {
+    child.kill()
+    await closed
+  }
+  let taken = 0
+  try {
+    const { origin } = new URL(await waitForUrl(0))
+    return { origin, pid: child.pid ?? 0, takeSignInUrl: () => waitForUrl(taken++), [Symbol.asyncDispose]: stop }
+  } catch (thrown) {
+    await stop()
+    throw thrown
+  }
+}
+
+/** Headless Chromium that resolves no names, so that it reaches only 127.0.0.1. */
+export function launchBrowser(): Promise<Browser> {
+  const candidates = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, 'chromium'))
+  const executablePath = candidates.find((path) => existsSync(path))
+  if (executablePath === undefined) throw new Error('chromium is not installed: run scripts/setup.sh')
+  return chromium.launch({ executablePath, args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] })
+}
+
+export interface DashboardSession extends AsyncDisposable {
+  dashboard: DashboardProcess
+  /** Signed in, on the overview. `page.goto('/nodes')` opens another page. */
+  page: Page
+  /** Uncaught errors and violations of the content security policy. */
+  errors: string[]
+}
+
+/** Starts the dashboard and a browser, and signs in. */
+export async function openDashboard(
+  host: string,
+  { flags, env, ...options }: BrowserContextOptions & { flags?: readonly string[]; env?: NodeJS.ProcessEnv } = {},
+): Promise<DashboardSession> {
+  const dashboard = await startDashboard(host, flags, env)
+  let browser: Browser | undefined
+  const stop = async (): Promise<void> => {
+    await browser?.close()
+    await dashboard[Symbol.asyncDispose]()
+  }
+  try {
+    browser = await launchBrowser()
+    const context = await browser.newContext({ baseURL: dashboard.origin, viewport: wide, ...options })
+    const page = await context.newPage()
+    const errors: string[] = []
+    page.on('pageerror', (error) => errors.push(error.message))
+    page.on(
+      'console',
+      (message) => /Content Security Policy|Trusted/.test(message.text()) && errors.push(message.text()),
+    )
+    await page.goto(await dashboard.takeSignInUrl())
+    await page.getByRole('heading', { level: 1 }).waitFor()
+    return { dashboard, page, errors, [Symbol.asyncDispose]: stop }
+  } catch (thrown) {
+    await stop()
+    throw thrown
+  }
+}
+
+/** The serious and critical findings of axe-core on the page as it is. */
+export async function findAccessibilityFaults(page: Page): Promise<string[]> {
+  await page.evaluate(axe.source)
+  const { violations } = await page.evaluate<axe.AxeResults>('axe.run({ resultTypes: ["violations"] })')
+  return violations
+    .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+    .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html}: ${failureSummary}`))
+}
+
+const wide = { width: 1280, height: 800 }
+const looks = [
+  { name: 'light', colorScheme: 'light', viewport: wide },
+  { name: 'dark', colorScheme: 'dark', viewport: wide },
+  { name: 'narrow', colorScheme: 'light', viewport: { width: 390, height: 800 } },
+] as const
+
+/** Shows the page light, dark and narrow, and calls `visit` for each look. */
+export async function forEachLook(page: Page, visit: (name: string) => Promise<unknown>): Promise<void> {
+  for (const { name, colorScheme, viewport } of looks) {
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize(viewport)
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor()
+    await visit(name)
+  }
+  await page.setViewportSize(wide)
+}

@@ -1,0 +1,62 @@
+import { strict as assert } from 'node:assert'
+import type { LabHost } from '../../lab/lab-host.js'
+import type { DatabaseLab } from './database-lab.js'
+import { eventually } from '../eventually.js'
+
+/** Options of the database's mount that keep a standby copy. */
+export const standbyOptions = ['volume-label=skep.copies=2', 'volume-label=skep.copy-every=2s']
+
+/**
+ * Waits until the host has a standby copy of `pgdata` with all that is acknowledged now. Returns this time. The
+ * database's host has to be a manager, because only those know how a copy fares.
+ */
+export async function waitForCopy(database: DatabaseLab, host: LabHost): Promise<number> {
+  const [home, sinceMs] = [await database.databaseHost(), Date.now()]
+  const isCopied = async (): Promise<boolean> => {
+    const format = '{{.Status.Standby.LastNode}} {{.Status.Standby.LastTime}}'
+    const [node, time = ''] = (await home.docker('volume', 'inspect', '-f', format, 'pgdata')).split(' ')
+    return node === host.name && Date.parse(time) > sinceMs
+  }
+  await eventually(`${host.name} has a new copy`, isCopied, { timeoutMs: 120_000, everyMs: 200 })
+  return sinceMs
+}
+
+/** Another host whose session went through this one may be found down for a moment too. */
+export async function waitUntilDown({ manager }: DatabaseLab, { name }: LabHost): Promise<void> {
+  const isOnlyDown = async (): Promise<boolean> => {
+    const lines = (await manager.docker('node', 'ls', '--format', '{{.Hostname}} {{.Status}}')).split('\n')
+    return lines.filter((line) => !line.endsWith(' Ready')).join() === `${name} Down`
+  }
+  await eventually(`only ${name} is down`, isOnlyDown, { timeoutMs: 60_000, everyMs: 300 })
+}
+
+/** Promotes `pgdata`, and asserts that the database goes on on the host with all from before the stated moment. */
+export async function promoteTo(database: DatabaseLab, host: LabHost, copiedSinceMs: number): Promise<void> {
+  const promote = (...flags: string[]): Promise<string> =>
+    database.manager.skep('volume', 'promote', ...flags, 'pgdata')
+  await eventually('the copy is within reach', () => promote('--plan'), { timeoutMs: 60_000, everyMs: 300 })
+  const output = await promote('--force')
+  const [, name, time = '', seconds] =
+    /^Promoted pgdata on (\w+), as of (\S+), with up to (\d+) s of writes lost\.$/m.exec(output) ?? assert.fail(output)
+  assert.equal(name, host.name)
+  const lostSinceMs = Date.parse(time)
+  assert.ok(lostSinceMs > copiedSinceMs - 1_000, `${time} is not the moment of the last copy`)
+  assert.ok(Number(seconds) > 0)
+  await database.load.waitForTransactions()
+  await database.load.assertIntact({ lostSinceMs })
+}
+
+/** Waits until the host has set `pgdata` aside, and returns the new name. */
+export async function waitUntilSetAside(host: LabHost, { except = [] }: { except?: string[] } = {}): Promise<string> {
+  const findName = async (): Promise<string | undefined> => {
+    const names = await host.docker('volume', 'ls', '-q', '--filter', 'label=skep.changed-later')
+    return names.split('\n').find((name) => name !== '' && !except.includes(name))
+  }
+  await eventually(`${host.name} sets its data aside`, async () => (await findName()) !== undefined, {
+    timeoutMs: 120_000,
+    everyMs: 300,
+  })
+  assert.notEqual((await host.tryDocker('volume', 'inspect', 'pgdata')).code, 0)
+  assert.equal(await host.docker('ps', '-q'), '')
+  return (await findName()) ?? ''
+}

@@ -1,0 +1,20 @@
+import { cpSync, existsSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** The HAProxys of later Debian releases, which `scripts/setup.sh --test` unpacks. */
+export const otherHaproxys = ['haproxy-3.0', 'haproxy-newest']
+
+export const haproxyDirectory = (name: string): string => join(import.meta.dirname, '../../../.cache', name)
+
+/** Whether the name is that of an HAProxy that is not unpacked. */
+export const isMissingHaproxy = (name: string): boolean =>
+  otherHaproxys.includes(name) && !existsSync(join(haproxyDirectory(name), 'bin/haproxy'))
+
+/**
+ * Copies an unpacked HAProxy into a lab's folder, because the proxy's user may not be able to enter the repository.
+ * Returns the directory for PATH.
+ */
+export function copyHaproxy(name: string, folder: string): string {
+  cpSync(haproxyDirectory(name), join(folder, name), { recursive: true, dereference: true })
+  return join(folder, name, 'bin')
+}

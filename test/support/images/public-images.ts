@@ -1,0 +1,74 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Lab } from '../../lab/lab.js'
+import { busyboxArchive, type ImageRecipe } from './busybox-image.js'
+import { eventually } from '../eventually.js'
+import { filesWithLibraries } from '../engine/host-files.js'
+import { nginxImage } from './nginx-image.js'
+import { publicPostgres } from './public-postgres.js'
+import { registryProgram } from '../registries/registry-process.js'
+
+/** The images of Docker Hub that the manual names, made of the same programs from this machine's packages. */
+const publicImages: Record<string, (name: string) => ImageRecipe | Promise<ImageRecipe>> = {
+  busybox: publicBusybox,
+  'busybox:1.36': publicBusybox,
+  'nginx:alpine': publicNginx,
+  'nginx:stable-alpine': publicNginx,
+  'postgres:17': publicPostgres,
+  'redis:7-alpine': publicRedis,
+}
+
+function publicBusybox(name: string): ImageRecipe {
+  return { name, command: ['sh'] }
+}
+
+function publicRedis(name: string): ImageRecipe {
+  const files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli'])
+  return { name, command: ['redis-server', '--protected-mode', 'no'], workingDir: '/data', volumes: ['/data'], files }
+}
+
+async function publicNginx(name: string): Promise<ImageRecipe> {
+  const { healthcheck: _none, ...nginx } = await nginxImage(name, '1')
+  const configuration = String(nginx.files?.['/etc/nginx/nginx.conf']?.content)
+    .replace('access_log off;', 'access_log /dev/stdout;')
+    .replace(/server \{.*\n {2}\}/s, 'include /etc/nginx/conf.d/*.conf;')
+  return {
+    ...nginx,
+    stopSignal: 'SIGQUIT',
+    files: {
+      ...nginx.files,
+      '/etc/nginx/nginx.conf': { content: configuration },
+      '/etc/nginx/conf.d/default.conf': { content: 'server { listen 80; root /usr/share/nginx/html; }\n' },
+      '/usr/share/nginx/html/index.html': { content: readFileSync('/usr/share/nginx/html/index.html') },
+    },
+  }
+}
+
+/**
+ * Starts the lab's daemons with a mirror of Docker Hub that has the images that `text` names. The mirror runs on the
+ * lab's outside machine, and ends with the lab. No host has an image afterwards.
+ */
+export async function startWithPublicImages(lab: Lab, text: string): Promise<void> {
+  const mirror = `${lab.outside.ipv4}:5000`
+  const settings = join(lab.outside.folder, 'registry.yml')
+  const storage = { filesystem: { rootdirectory: join(lab.outside.folder, 'registry') } }
+  writeFileSync(settings, JSON.stringify({ version: '0.1', storage, http: { addr: mirror } }))
+  lab.outside.spawn(registryProgram ?? 'docker-registry', ['serve', settings], { stdio: 'ignore' }).unref()
+
+  const flags = ['--registry-mirror', `http://${mirror}`, '--insecure-registry', mirror]
+  await Promise.all(lab.hosts.map((host) => host.startDaemon(flags)))
+  await eventually('the mirror answers', () => lab.outside.http(`http://${mirror}/v2/`))
+
+  const images: ImageRecipe[] = []
+  for (const [name, recipe] of Object.entries(publicImages)) {
+    // The label gives each tag its own digest.
+    if (text.includes(name)) images.push({ ...(await recipe(`${mirror}/library/${name}`)), labels: { name } })
+  }
+  if (images.length === 0) return
+  const archive = join(lab.folder, 'public-images.tar')
+  writeFileSync(archive, await busyboxArchive(images))
+  const first = lab.host(1)
+  await first.skep('load', '-q', '-i', archive)
+  for (const { name } of images) await first.skep('push', '-q', name)
+  await first.skep('image', 'prune', '--all', '--force')
+}
