@@ -1,7 +1,7 @@
 import type { Node } from './node.js'
 
 /** The number of this release. It equals the version in `package.json`. */
-export const currentRelease = '0.3.0'
+export const currentRelease = '0.4.0'
 
 /** The release of a node that names none when it joins. */
 export const firstRelease = '0.1.0'
