@@ -5,7 +5,7 @@ import { chooseAddresses, type OutsideHost } from './addresses.js'
 import { keepPorts } from './beside-docker/port-choice.js'
 import type { SwarmState } from './state-file.js'
 
-export type AddressOptions = Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'>
+type AddressOptions = Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'>
 
 export interface AddressChoiceDeps {
   /** `--swarm-default-advertise-addr` */
@@ -36,6 +36,12 @@ export class AddressChoice {
 
   forKnownNode(options: AddressOptions, known: SwarmState): SwarmState {
     return keepPorts(this.chooseReachable(options, ''), options.advertiseAddr, known)
+  }
+
+  /** A manager that starts over alone may name new addresses, because its state may come from another host. */
+  forNewCluster(options: AddressOptions, known: SwarmState): SwarmState {
+    if (options.advertiseAddr === '' && options.dataPathAddr === '') return known
+    return this.forKnownNode({ ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress }, known)
   }
 
   private chooseReachable(options: AddressOptions, defaultAdvertiseAddress: string): SwarmState {
