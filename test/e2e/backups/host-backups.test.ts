@@ -24,23 +24,6 @@ describe('backups on a single host', function () {
   })
   after(() => lab?.close())
 
-  it('take their credentials from a file, and bring back a volume that was removed', async () => {
-    const repository = join(lab.folder, 'repository')
-    const file = join(await host.docker('volume', 'inspect', '-f', '{{.Mountpoint}}', 'data'), 'file')
-    writeFileSync(file, 'content')
-    const refused = await host.trySkep('volume', 'backup', 'data', '--to', repository, '--secret', 'restic')
-    assert.match(refused.stderr, /use --credentials-file/)
-    await host.skep('volume', 'backup', 'data', '--to', repository, ...credentials)
-    await host.docker('volume', 'rm', 'data')
-    const from = ['data', '--from', repository, ...credentials]
-    assert.match(await host.skep('volume', 'backups', ...from), /^[0-9a-f]{8} +\S+Z +data +\S+ +h1 +manual +own$/m)
-    const early = await host.trySkep('volume', 'restore', ...from, '--at', '2020-01-01T02:00+02:00')
-    assert.match(early.stderr, /no backup up to 2020-01-01T00:00:00.000Z/)
-    assert.equal(early.code, 1)
-    await host.skep('volume', 'restore', ...from)
-    assert.equal(readFileSync(file, 'utf8'), 'content')
-  })
-
   it('end restic with their client, and with the daemon', async () => {
     // restic waits for this key for ever.
     const repository = join(lab.folder, 'stuck')

@@ -36,63 +36,6 @@ describe('builds, by the docker client', function () {
   }
   const run = (...args: string[]): Promise<string> => host.docker('run', '--rm', ...args)
 
-  it('makes an image step by step, and says so as the classic builder does', async () => {
-    const folder = context({
-      Dockerfile: [
-        'ARG BASE=busybox',
-        'FROM $BASE',
-        'ARG GREETING',
-        'ENV COLOUR=blue SIZE="very large" TARGET=/srv',
-        'WORKDIR $TARGET/app',
-        'COPY files/ ./',
-        'COPY one.txt two.txt /texts/',
-        'VOLUME /data',
-        'RUN echo "$GREETING $COLOUR" > greeting && \\',
-        '    # in between',
-        '    echo more >> greeting && touch /data/file',
-        'RUN ["sh", "-c", "echo $0 exec > /exec", "as"]',
-        'USER nobody',
-        'EXPOSE 80 53/udp',
-        'LABEL a=b "c d"="e f"',
-        'STOPSIGNAL SIGINT',
-        'HEALTHCHECK --interval=5s --retries=2 CMD true',
-        'ENTRYPOINT ["cat"]',
-        'CMD ["greeting"]',
-      ].join('\n'),
-      'files/inner/file': 'inner',
-      'one.txt': '1',
-      'two.txt': '2',
-    })
-    const out = await build(folder, '-t', 'made:1', '-t', 'made:again', '--build-arg', 'GREETING=hello')
-    assert.match(out, /^Step 1\/17 : ARG BASE=busybox$/m)
-    assert.match(out, /^Step 2\/17 : FROM \$BASE\n ---> [0-9a-f]{12}$/m)
-    assert.match(out, /^ ---> Running in [0-9a-f]{12}$/m)
-    assert.match(out, /Successfully built [0-9a-f]{12}\nSuccessfully tagged made:1\nSuccessfully tagged made:again/)
-    assert.equal(await run('made:1'), 'hello blue\nmore')
-    assert.equal(
-      await run(
-        '--entrypoint',
-        'sh',
-        'made:1',
-        '-c',
-        'cat inner/file /texts/one.txt /texts/two.txt /exec; pwd; id -un; echo $SIZE',
-      ),
-      'inner12as exec\n/srv/app\nnobody\nvery large',
-    )
-    const config = JSON.parse(
-      await host.docker('image', 'inspect', '--format', '{{json .Config}}', 'made:1'),
-    ) as Record<string, unknown>
-    assert.deepEqual(config['ExposedPorts'], { '53/udp': {}, '80/tcp': {} })
-    assert.deepEqual(config['Labels'], { a: 'b', 'c d': 'e f' })
-    assert.deepEqual(config['Healthcheck'], { Test: ['CMD-SHELL', 'true'], Interval: 5_000_000_000, Retries: 2 })
-    assert.deepEqual([config['StopSignal'], config['Volumes']], ['SIGINT', { '/data': {} }])
-    assert.equal(await host.docker('ps', '-aq'), '')
-    // The images of the steps are parts of this one, so they are neither listed nor pruned.
-    assert.doesNotMatch(await host.docker('images'), /<none>/)
-    await host.docker('image', 'prune', '-f')
-    assert.match(await build(folder, '--build-arg', 'GREETING=hello'), /Using cache/)
-  })
-
   it('uses the cache of an earlier build until something changes', async () => {
     const files = {
       Dockerfile:

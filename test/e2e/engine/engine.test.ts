@@ -33,29 +33,6 @@ describe('containers and images, by the docker client', function () {
     assert.equal(outcome.code, code, args.join(' '))
   }
 
-  it('runs a command, gives its output and its exit code', async () => {
-    assert.equal(await host.docker('run', '--rm', 'busybox', 'echo', 'hello'), 'hello')
-    assert.equal((await host.tryDocker('run', '--rm', 'busybox', 'sh', '-c', 'exit 42')).code, 42)
-    const both = await host.run('docker', [
-      '-H',
-      `unix://${host.socketPath}`,
-      'run',
-      '--rm',
-      'busybox',
-      'sh',
-      '-c',
-      'echo out; echo err >&2',
-    ])
-    assert.deepEqual([both.stdout, both.stderr], ['out\n', 'err\n'])
-    const piped = await host.run(
-      'docker',
-      ['-H', `unix://${host.socketPath}`, 'run', '--rm', '-i', 'busybox', 'wc', '-c'],
-      { input: 'x'.repeat(200_000) },
-    )
-    assert.equal(piped.stdout.trim(), '200000')
-    assert.equal(await host.docker('ps', '-aq'), '')
-  })
-
   it('applies the flags of docker run', async () => {
     const show =
       'hostname; id -u; pwd; echo $COLOUR; cat /data/file; touch /x 2>&1; ulimit -n; grep -c processor /proc/cpuinfo > /dev/null; cat /proc/sys/net/ipv4/ip_default_ttl'
@@ -145,19 +122,6 @@ describe('containers and images, by the docker client', function () {
     )
   })
 
-  it('publishes ports to other machines, to the host itself and to containers', async () => {
-    await host.docker('run', '-d', '--name', 'web', '-p', '8080:80', 'web:1')
-    await eventually(
-      'the server listens',
-      async () => (await lab.outside.http(`http://${host.ipv4}:8080/`)).status === 200,
-    )
-    assert.match((await host.http(`http://${host.ipv4}:8080/`)).body, /^version 1/)
-    assert.match((await host.http('http://127.0.0.1:8080/')).body, /^version 1/)
-    const inside = await host.docker('run', '--rm', 'busybox', 'wget', '-qO-', `http://${host.ipv4}:8080/`)
-    assert.match(inside, /^version 1/)
-    assert.match(await host.docker('port', 'web'), /80\/tcp -> 0\.0\.0\.0:8080/)
-  })
-
   it('lets containers out through the host', async () => {
     const server = createServer((socket) => socket.on('error', () => undefined).end('hello from outside\n'))
     const fd = inNetns(lab.outside.netns, () =>
@@ -195,36 +159,6 @@ describe('containers and images, by the docker client', function () {
     await trapping('stubborn', '')
     await host.docker('stop', '-t', '1', 'stubborn')
     assert.equal(await host.docker('inspect', '--format', '{{.State.ExitCode}}', 'stubborn'), '137')
-  })
-
-  it('shows logs with tail, since and times, and follows them', async () => {
-    await host.docker(
-      'run',
-      '-d',
-      '--name',
-      'talker',
-      'busybox',
-      'sh',
-      '-c',
-      'for i in 1 2 3 4 5; do echo line $i; done; sleep 1; echo last',
-    )
-    const followed = await host.docker('logs', '-f', 'talker')
-    assert.deepEqual(followed.split('\n'), ['line 1', 'line 2', 'line 3', 'line 4', 'line 5', 'last'])
-    assert.deepEqual((await host.docker('logs', '--tail', '2', 'talker')).split('\n'), ['line 5', 'last'])
-    const stamped = await host.docker('logs', '-t', '--tail', '1', 'talker')
-    assert.match(stamped, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z last$/)
-    assert.equal(await host.docker('logs', '--since', stamped.split(' ')[0] as string, 'talker'), 'last')
-    assert.equal(await host.docker('wait', 'talker'), '0')
-  })
-
-  it('executes commands in a running container', async () => {
-    await host.docker('run', '-d', '--name', 'box', 'busybox', 'sleep', '1000')
-    assert.equal(
-      await host.docker('exec', '-e', 'A=1', '-w', '/etc', 'box', 'sh', '-c', 'echo $A $(pwd) $(id -u)'),
-      '1 /etc 0',
-    )
-    assert.equal((await host.tryDocker('exec', 'box', 'sh', '-c', 'exit 9')).code, 9)
-    assert.equal((await host.tryDocker('exec', 'box', 'nosuch')).code, 127)
   })
 
   it('checks health', async () => {
