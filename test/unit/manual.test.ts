@@ -1,9 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { parse } from 'yaml'
 import { currentRelease, firstRelease, isAtLeast } from '#model/release.js'
 import { pageUpdates } from '../../scripts/manual-tables.js'
 import { formatReleaseTable, generatedTable, parseRows } from '../../scripts/markdown-table.js'
+import { readBlocks } from '../support/manual/console-page.js'
 
 const root = join(import.meta.dirname, '../..')
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
@@ -87,6 +89,11 @@ describe('the manual', () => {
   it("lists every page in the README's index or in the index of commands", () => {
     const listed = new Set(['README.md', ...listLinks('README.md'), ...listLinks('docs/cli/README.md')])
     assertNone(pages, (page) => (listed.has(page) ? [] : ['is not listed']))
+  })
+
+  it('shows in the README the Compose file that its commands deploy', () => {
+    const shown = readBlocks(read('README.md')).find(({ language }) => language === 'yaml')
+    assert.deepEqual(parse(shown?.text ?? ''), parse(read('examples/https/compose.yml')))
   })
 
   it('names releases only on the upgrade page, in generated columns and in the output of commands', () => {
