@@ -3,16 +3,15 @@
 #
 #   scripts/setup.sh            what skepd itself needs, the npm packages, the build
 #   scripts/setup.sh --demo     also what the demo needs
-#   scripts/setup.sh --test     also what the tests need
-#   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine and, where micromamba exists, Traefik
+#   scripts/setup.sh --test     also what `npm test` needs
+#   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine and programs from other sources
 #   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
-#   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium and, where micromamba exists, Traefik
+#   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium and programs from other sources
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
-# It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get nine programs from conda-forge, and everywhere two later HAProxys from Debian, in .cache. It changes no
-# configuration of the machine and starts no service. On another distribution it names the packages to
-# install, and stops if a required program is missing.
+# It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. setup-other-sources.sh lists the
+# other sources. It changes no configuration of the machine and starts no service. On another distribution it names the
+# packages to install, and stops if a required program is missing. Without root, the tests go on with what is there.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -39,6 +38,11 @@ done
 
 node -e 'const [a,b]=process.versions.node.split(".").map(Number); process.exit(a>20||(a===20&&b>=19)?0:1)' ||
   fail "Node.js 20.19 or later is needed; this is $(node --version)"
+
+for directory in . .cache dist node_modules; do
+  [ ! -e $directory ] || [ -w $directory ] ||
+    fail "$(realpath $directory) belongs to another user. Use a clone of your own, or run: sudo chown -R $(id -un) '$PWD'"
+done
 
 # Defines has_file and each_missing_program, from the list in src/model/hosts/host-programs.json.
 checks=$(node scripts/host-programs.mjs checks)
@@ -94,7 +98,7 @@ if [ $with_test = 1 ]; then
   need pebble pebble "$PWD/.cache/pebble/bin/pebble"
 fi
 # These would change a machine at its next boot, so only a CI gets them. Elsewhere their three tests are skipped.
-if [ $with_test = 1 ] && [ "${CI:-}" = true ]; then
+if [ $with_long = 1 ] && [ "${CI:-}" = true ]; then
   need firewalld /usr/sbin/firewalld
   need apparmor apparmor_parser
   need systemd systemd-analyze
@@ -122,7 +126,9 @@ if [ $with_peer = 1 ]; then
   need iptables iptables-nft
 fi
 
-if [ ${#missing[@]} -gt 0 ]; then
+if [ ${#missing[@]} -gt 0 ] && [ $with_test = 1 ] && [ "$(id -u)" != 0 ]; then
+  say "only root can install these Debian packages, so tests that need them are skipped: ${missing[*]}"
+elif [ ${#missing[@]} -gt 0 ]; then
   if command -v apt-get >/dev/null 2>&1; then
     [ "$(id -u)" = 0 ] || fail "root is needed to install: apt-get install ${missing[*]}"
     say "installing with apt-get, which takes a minute or two: ${missing[*]}"
@@ -152,7 +158,7 @@ fi
 
 # The docker client for tests that use it with skepd. Only the program is extracted from Debian's
 # package. The engine in the same package is neither installed nor started.
-if [ $with_test = 1 ] && ! command -v docker >/dev/null 2>&1 && [ ! -x .cache/docker/usr/bin/docker ]; then
+if [ $with_test = 1 ] && [ "$(id -u)" = 0 ] && ! command -v docker >/dev/null 2>&1 && [ ! -x .cache/docker/usr/bin/docker ]; then
   if command -v apt-get >/dev/null 2>&1; then
     say "fetching the docker client into .cache/docker"
     mkdir -p .cache/docker
@@ -164,70 +170,7 @@ if [ $with_test = 1 ] && ! command -v docker >/dev/null 2>&1 && [ ! -x .cache/do
   fi
 fi
 
-# The proxy's tests also run with the HAProxy of Debian 13, and with that of Debian's unstable release.
-if [ $with_test = 1 ] && command -v apt-get >/dev/null 2>&1; then
-  for pair in trixie:haproxy-3.0 sid:haproxy-newest; do
-    [ ! -x ".cache/${pair#*:}/bin/haproxy" ] || continue
-    say "unpacking the HAProxy of Debian ${pair%:*} into .cache/${pair#*:}"
-    bash scripts/fetch-haproxy.sh "${pair%:*}" ".cache/${pair#*:}" || fail "cannot unpack the HAProxy of Debian ${pair%:*}: it needs a Debian mirror and debian-archive-keyring"
-  done
-fi
-
-# Scanners and cosign, which Debian lacks. Their tests are skipped without them.
-if [ $with_test = 1 ] && [ ! -x .cache/tools/bin/grype ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing grype, trivy and cosign from conda-forge into .cache/tools"
-  micromamba create -y -q -p "$PWD/.cache/tools" -c conda-forge grype=0.110.0 trivy=0.70.0 cosign=3.0.4 >/dev/null ||
-    say "they could not be installed"
-fi
-
-# Servers for S3 and sftp for the tests of backups, and a current restic beside Debian's. Those tests are skipped without them.
-if [ $with_test = 1 ] && [ ! -x .cache/backup-tools/bin/rclone ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing rclone, sshd and restic from conda-forge into .cache/backup-tools"
-  micromamba create -y -q -p "$PWD/.cache/backup-tools" -c conda-forge rclone=1.73.3 restic=0.18.1 openssh=10.5p1 >/dev/null ||
-    say "they could not be installed"
-fi
-
-# A receiver for the tests of alerts. They are skipped without it.
-if [ $with_test = 1 ] && [ ! -x .cache/alert-tools/bin/ntfy ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing ntfy from conda-forge into .cache/alert-tools"
-  micromamba create -y -q -p "$PWD/.cache/alert-tools" -c conda-forge ntfy=2.21.0 >/dev/null ||
-    say "it could not be installed"
-fi
-
-# A current docker client for the end-to-end tests. Without it they use the machine's, as the other suites do.
-if [ $with_test = 1 ] && [ ! -x .cache/docker-29/bin/docker ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing Docker 29's client from conda-forge into .cache/docker-29"
-  micromamba create -y -q -p "$PWD/.cache/docker-29" -c conda-forge docker-cli=29.5.2 >/dev/null ||
-    say "it could not be installed"
-fi
-
-# The docker compose that `skep compose` is compared with. That test is skipped without it.
-if [ $with_test = 1 ] && [ ! -x .cache/compose-5/bin/docker-compose ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing docker compose from conda-forge into .cache/compose-5"
-  micromamba create -y -q -p "$PWD/.cache/compose-5" -c conda-forge docker-compose=5.5.1 >/dev/null ||
-    say "it could not be installed"
-fi
-
-# buildx, for the test of a deployer's build. That test is skipped without it.
-if [ $with_test = 1 ] && [ ! -x .cache/buildx/bin/docker-buildx ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing docker buildx from conda-forge into .cache/buildx"
-  micromamba create -y -q -p "$PWD/.cache/buildx" -c conda-forge docker-buildx=0.34.1 >/dev/null ||
-    say "it could not be installed"
-fi
-
-# The proxy that skep's is measured beside, and that moves from Docker in a test.
-if { [ $with_bench = 1 ] || [ $with_long = 1 ]; } && [ ! -x .cache/traefik/bin/traefik ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing Traefik from conda-forge into .cache/traefik"
-  micromamba create -y -q -p "$PWD/.cache/traefik" -c conda-forge traefik=3.7.1 >/dev/null ||
-    say "it could not be installed"
-fi
-
-# pebble, an ACME server for tests. Debian's lacks renewal information and profiles, whose tests are skipped with it.
-if [ $with_test = 1 ] && [ ! -x .cache/pebble/bin/pebble ] && command -v go >/dev/null 2>&1; then
-  say "building pebble from its Go module into .cache/pebble"
-  GOBIN="$PWD/.cache/pebble/bin" go install github.com/letsencrypt/pebble/v2/cmd/pebble@v2.10.3 ||
-    say "it could not be built: the tests use Debian's"
-fi
+if [ $with_long = 1 ] || [ $with_bench = 1 ]; then bash scripts/setup-other-sources.sh; fi
 
 if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache/package-lock.installed 2>/dev/null; then
   say "installing npm packages: up to a minute"

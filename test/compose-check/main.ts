@@ -17,7 +17,7 @@ const { values } = parseArgs({
     skep: { type: 'string' },
   },
 })
-if (!existsSync(dockerCompose)) throw new Error(`${dockerCompose} is missing: run npm run setup -- --test`)
+if (!existsSync(dockerCompose)) throw new Error(`${dockerCompose} is missing: run npm run setup -- --long`)
 const jobs = Number(values.jobs)
 const queue =
   values.seed?.map(Number) ?? Array.from({ length: Number(values.seeds) }, (_, index) => Number(values.first) + index)

@@ -1,22 +1,22 @@
-import { existsSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { isMissingHaproxy } from '../support/http/haproxy.js'
-import { skipPrefix } from '../support/skip.js'
-import { defaultNames, knownNames, listJobs, runsAlone, type Job } from './suites.js'
-import { isLight } from './times.js'
+import { selectJobs, type Selection } from './selection.js'
+import { knownNames } from './suites.js'
 
-const usage = `Usage: npm test -- [OPTIONS] [SUITE | FILE | DIRECTORY]...
+const usage = `Usage: npm test -- [OPTIONS] [GROUP | SUITE | FILE | DIRECTORY]...
 
-Suites: quick ${knownNames.join(' ')}
-Without one, all but long and host run. quick is types, lint, format and the light unit files.
+Groups:
+  quick   Types, lint, format and the lightest unit tests
+  short   The default: all but the longest unit tests and simulations, and the main path of each feature
+  long    What short leaves out
+  all     Every suite but host
+Suites: ${knownNames.join(' ')}
 
   --parallel N       Run N files at once
   --within SECONDS   End after this time, and name the files that did not run
   --continue         Add to the results of the last run
   --record           Write the files' times to test/runner/times.txt`
 
-export interface Arguments {
-  jobs: Job[]
+export interface Arguments extends Selection {
   parallel: number | undefined
   withinSeconds: number | undefined
   continues: boolean
@@ -41,10 +41,8 @@ export function readArguments(args: string[]): Arguments {
       console.log(usage)
       process.exit(0)
     }
-    const jobs = (positionals.length > 0 ? positionals : defaultNames.filter(runsByDefault)).flatMap(findJobs)
-    checkRoot(jobs)
     return {
-      jobs: [...new Map(jobs.map((job) => [job.name, job])).values()],
+      ...selectJobs(positionals.length > 0 ? positionals : ['short'], { isRoot: process.getuid?.() === 0 }),
       parallel: readCount('--parallel', values.parallel),
       withinSeconds: readCount('--within', values.within),
       continues: values.continue ?? false,
@@ -56,33 +54,8 @@ export function readArguments(args: string[]): Arguments {
   }
 }
 
-function findJobs(name: string): Job[] {
-  if (name === 'quick') {
-    const light = listJobs('unit').filter((job) => isLight(job) && !runsAlone(job))
-    return [...['types', 'lint', 'format'].flatMap(listJobs), ...light]
-  }
-  if (isMissingHaproxy(name)) throw new Error(`${name} is missing: run scripts/setup.sh --test`)
-  const jobs = listJobs(name)
-  if (jobs.length === 0) throw new Error(`'${name}' is no suite, test file or directory with tests`)
-  return jobs
-}
-
-function checkRoot(jobs: Job[]): void {
-  const names = new Set(jobs.flatMap((job) => ('suite' in job && job.suite.needsRoot ? job.suite.name : [])))
-  if (names.size > 0 && process.getuid?.() !== 0)
-    throw new Error(`The tests of ${[...names].join(' and ')} need root: run this as root, or run "npm test -- quick"`)
-}
-
 function readCount(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined
   if (!/^[1-9]\d{0,5}$/.test(text)) throw new Error(`${flag} needs a whole number from 1 to 999999, not '${text}'`)
   return Number(text)
-}
-
-/** The set-up gets other HAProxys with apt, so only a machine without apt may lack them. */
-function runsByDefault(name: string): boolean {
-  if (!isMissingHaproxy(name) || process.env['CI'] === 'true' || existsSync('/usr/bin/apt-get')) return true
-  // The line follows the summary, where it is seen.
-  process.once('exit', () => console.log(`${skipPrefix}${name} is missing: the set-up needs apt to unpack it`))
-  return false
 }

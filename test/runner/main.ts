@@ -11,7 +11,7 @@ import { knownNames, listJobs, root } from './suites.js'
 import { expectedSeconds, longestFirst, measureSlowdown, recordTimes } from './times.js'
 import { orderByTurn, readChange } from './turns.js'
 
-const { jobs, parallel, withinSeconds, continues, records } = readArguments(process.argv.slice(2))
+const { jobs, omissions, parallel, withinSeconds, continues, records } = readArguments(process.argv.slice(2))
 /** Most files with daemons wait for half of their time. More than eight labs exceed default limits of the kernel. */
 const size = parallel ?? Math.min(2 * availableParallelism(), 8, Math.ceil(totalmem() / 2 ** 30 / 1.5))
 const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '2700000,60000').split(',').map(Number)
@@ -71,10 +71,10 @@ if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) await (await
 writeResults(results)
 if (records) recordTimes(listPassed(), knownNames.flatMap(listJobs))
 if (interruptedAtMs === undefined) {
-  console.log(formatSummary(results))
+  console.log(formatSummary(results, omissions))
   process.exitCode = hasFailed || results.every(({ isLeftOut }) => isLeftOut) ? 1 : 0
 } else {
   const ended = results.filter(({ isLeftOut, failures }) => !isLeftOut || failures.length > 0)
-  console.log(`${formatSummary(ended)}, then interrupted`)
+  console.log(`${formatSummary(ended, omissions)}, then interrupted`)
   process.exitCode = 130
 }

@@ -7,11 +7,14 @@ import type { Worker } from './worker.js'
 const silenceMaxMs = 30_000
 
 const briefly = (counts: Counts): string => formatCounts([counts]).replaceAll(/, 0 \w+/g, '')
+const formatMinutes = (seconds: number): string =>
+  `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, '0')}`
 
 /** Prints a line for each job that ends, with the share of the expected work that is done. */
 export class Progress {
   private readonly ended = new Set<string>()
   private readonly timer: NodeJS.Timeout
+  private cpuSeconds = 0
 
   constructor(
     private readonly jobs: Job[],
@@ -27,6 +30,7 @@ export class Progress {
   show(result: Result, output: string): void {
     const { name, failures, isLeftOut, wallSeconds, cpuSeconds } = result
     this.ended.add(name)
+    this.cpuSeconds += cpuSeconds
     if (isLeftOut && failures.length === 0) return
     if (failures.length > 0 || this.jobs.length === 1) console.log(output)
     const state = failures.length > 0 ? 'FAILED' : result.passed === 0 && result.skipped > 0 ? 'skipped' : 'ok'
@@ -36,13 +40,13 @@ export class Progress {
 
   end(): void {
     clearInterval(this.timer)
+    console.log(`This run took ${formatMinutes(process.uptime())}, and ${formatMinutes(this.cpuSeconds)} of CPU time.`)
   }
 
   private print(state: string, text: string): void {
     const sum = (jobs: Job[]): number => jobs.reduce((total, job) => total + expectedSeconds(job), 0)
     const percent = Math.floor(100 * (sum(this.jobs.filter(({ name }) => this.ended.has(name))) / sum(this.jobs)))
-    const seconds = Math.floor(process.uptime())
-    const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+    const time = formatMinutes(process.uptime())
     console.log(`${time.padStart(5)} ${String(percent).padStart(3)}% ${state.padEnd(7)} ${text}`)
   }
 }

@@ -30,12 +30,12 @@ export function formatCounts(results: Counts[]): string {
 }
 
 /** Repeats all that needs attention, because a CI may show only the end of the output. The last line has the counts. */
-export function formatSummary(results: Result[]): string {
-  const section = (title: string, list: (result: Result) => string[]): string => {
-    const lines = results.flatMap(list).map((line) => `  ${line}\n`)
-    return lines.length === 0 ? '' : `\n${title}:\n${lines.join('')}`
-  }
+export function formatSummary(results: Result[], omissions: string[]): string {
+  const block = (title: string, lines: string[]): string =>
+    lines.length === 0 ? '' : `\n${title}:\n${lines.map((line) => `  ${line}\n`).join('')}`
+  const section = (title: string, list: (result: Result) => string[]): string => block(title, results.flatMap(list))
   return [
+    block('left out', omissions),
     section('skipped', ({ name, skipReasons }) => skipReasons.map((reason) => `${name}: ${reason}`)),
     section('not run, or not to the end, for lack of time', ({ name, isLeftOut }) => (isLeftOut ? [name] : [])),
     section('failed', ({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),

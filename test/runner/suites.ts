@@ -19,6 +19,8 @@ export interface Suite {
   /** The version of Node.js, if it is not the runner's. */
   nodeVersion?: string
   env?: NodeJS.ProcessEnv
+  /** It runs the files of other suites again, with another version of a program. */
+  repeats?: boolean
   /** All its files are one job, which runs alone and may take hours. */
   isOneJob?: boolean
 }
@@ -42,6 +44,8 @@ export type Job = CheckJob | TestJob
 /** In the title of a test or group that needs the CPUs to itself. */
 export const aloneMark = '@alone'
 
+export const needsRoot = (job: Job): boolean => 'suite' in job && job.suite.needsRoot === true
+
 export const runsAlone = (job: Job): boolean => 'suite' in job && (job.marked === true || job.suite.isOneJob === true)
 
 /** Prefers the current docker client that `setup.sh` installs. The other suites use the machine's, which is often older. */
@@ -57,6 +61,7 @@ const suites: Suite[] = [
     usualSeconds: 0.2,
     computes: true,
     nodeVersion: '26.15.1',
+    repeats: true,
   },
   { name: 'sim', paths: ['test/sim'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'conformance', paths: ['test/conformance'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
@@ -67,17 +72,10 @@ const suites: Suite[] = [
     timeoutMs: 20_000,
     usualSeconds: 5,
     needsRoot: true,
+    repeats: true,
     env: { TEST_HAPROXY: name, PATH: [join(haproxyDirectory(name), 'bin'), process.env['PATH']].join(delimiter) },
   })),
-  { name: 'e2e', paths: ['test/e2e'], timeoutMs: 180_000, usualSeconds: 60, needsRoot: true, env: withCurrentDocker },
-  {
-    name: 'long',
-    paths: [],
-    timeoutMs: 600_000,
-    usualSeconds: 120,
-    needsRoot: true,
-    env: withCurrentDocker,
-  },
+  { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
   { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, needsRoot: true, isOneJob: true },
 ]
 
@@ -89,7 +87,6 @@ const checks: CheckJob[] = [
 ]
 
 export const knownNames = [...checks, ...suites].map(({ name }) => name)
-export const defaultNames = knownNames.filter((name) => name !== 'long' && name !== 'host')
 
 /** The jobs of a check, a suite, a test file or a directory. Empty if there is no such thing. */
 export function listJobs(wanted: string): Job[] {

@@ -7,8 +7,6 @@ import type { Job } from './suites.js'
 const recordPath = join(import.meta.dirname, 'times.txt')
 /** Shorter jobs are left out of the record. */
 const recordedMinSeconds = 2
-/** A file that takes more is too heavy for `quick`. */
-const lightMaxSeconds = { wall: 8, cpu: 3 }
 
 type Times = Pick<Result, 'name' | 'wallSeconds' | 'cpuSeconds'>
 
@@ -23,10 +21,7 @@ export function expectedSeconds(job: Job): number {
   return recorded.get(job.name)?.wallSeconds ?? ('suite' in job ? job.suite.usualSeconds : 1)
 }
 
-export function isLight(job: Job): boolean {
-  const times = recorded.get(job.name)
-  return !times || (times.wallSeconds <= lightMaxSeconds.wall && times.cpuSeconds <= lightMaxSeconds.cpu)
-}
+export const expectedCpuSeconds = (job: Job): number => recorded.get(job.name)?.cpuSeconds ?? expectedSeconds(job)
 
 export const longestFirst = <T extends Job>(jobs: T[]): T[] =>
   jobs.toSorted((a, b) => expectedSeconds(b) - expectedSeconds(a))

@@ -109,7 +109,7 @@ describe('a wildcard from pebble, which resolves with unbound', function () {
   })
 
   it('renews it with a new challenge', async function () {
-    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --test')
+    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --long')
     await pebble[Symbol.asyncDispose]()
     pebble = await Pebble.start({ host: lab.outside, nameServer, lifetimeSeconds: 30 })
     const caFile = await pebble.saveIssuingRoot()

@@ -150,7 +150,7 @@ describe('certificates by ACME on three hosts', function () {
   })
 
   it('renews, and keeps the old certificate and warns while the authority is away', async function () {
-    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --test')
+    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --long')
     await h1.skep('service', 'update', '-d', '--http', 'app.test=80', 'web')
     await pebble[Symbol.asyncDispose]()
     pebble = await Pebble.start({ host: lab.outside, nameServer, lifetimeSeconds: 45 })

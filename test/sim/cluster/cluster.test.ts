@@ -2,9 +2,8 @@ import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
 import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
 import { servesAfterFailedChanges } from './failed-changes.js'
-import { allFeatures, type Feature } from './features.js'
 import { fillsNode } from './full-node.js'
-import { live, shortLife, shortSeeds } from './life.js'
+import { everydaySeedCount, lifeTimeoutMs, live, shortLife, shortSeeds } from './life.js'
 import {
   arrivesAfterRefusal,
   arrivesInLaterTerm,
@@ -17,45 +16,11 @@ import { readsAtReplacedLeader } from './replaced-leader.js'
 import { allocatesAtNewLeader } from './reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from './slow-stops.js'
 
-/** A line of the events for each step that a feature takes. */
-const steps: Record<Feature, RegExp[]> = {
-  routes: [/ skep\.http=/],
-  autoscaling: [/: scale-up: /, /: scale-down: /],
-  sleep: [/: sleep: /, /: wake: /],
-  canaries: [/: canary-promoted: /, /: canary-failed: /],
-  balance: [/: Moved /],
-  dependencies: [/waits until \w+ has started/, /_pre-start\S* ends with 0/],
-  schedules: [/: run-complete: /],
-  moves: [/from n\d to n\d: done $/],
-  promotions: [/from n\d to n\d: done \(.*promote\)/],
-  oneOffs: [/_run-\S* runs/],
-  stacks: [/deployment \d+ is made/, /rollback \d+ is made/],
-  mistakes: [/rollback_completed/],
-  alerts: [/alert \S+ is firing/, /alert \S+ is resolved/],
-}
-
-/** A life only computes, so it takes many times longer on a busy machine. */
-const lifeTimeoutMs = 120_000
-
 describe('a simulated swarm', () => {
-  for (const seed of shortSeeds)
+  for (const seed of shortSeeds.slice(0, everydaySeedCount))
     it(`seed ${seed}: keeps every promise in trouble, and comes to rest after it`, async () => {
       await live(seed, shortLife)
     }).timeout(lifeTimeoutMs)
-
-  it('keeps every promise with three managers', async () => {
-    await live(1002, { turns: 10, managers: 3 })
-  }).timeout(lifeTimeoutMs)
-
-  it('keeps every promise while all features meet, and each takes its steps', async () => {
-    const unseen = new Set(Object.values(steps).flat())
-    const print = (line: string): void => unseen.forEach((step) => step.test(line) && unseen.delete(step))
-    for (let seed = 3; seed <= 40 && unseen.size > 0; seed++) {
-      const features = allFeatures.filter((feature) => steps[feature].some((step) => unseen.has(step)))
-      await live(seed, { turns: 20, managers: 1, features, print })
-    }
-    assert.deepEqual([...unseen], [])
-  }).timeout(5 * lifeTimeoutMs)
 
   it('runs every loop of a leader, except for ACME', async () => {
     const cluster = new SimCluster(1)

@@ -25,6 +25,10 @@ export const turnsDefault = 16
 
 /** The seeds of the ordinary tests. Each finds one of the planted faults sooner than the others do. */
 export const shortSeeds: readonly number[] = [3, 5, 6, 7, 10, 11, 12, 15, 30, 123]
+/** So many of them run in `npm test`. */
+export const everydaySeedCount = 2
+/** A life only computes, so it takes many times longer on a busy machine. */
+export const lifeTimeoutMs = 120_000
 
 /** For planted faults that none of those finds, after a change of the program. */
 export const spareSeeds: readonly number[] = Array.from({ length: 60 }, (_, i) => 100 + i)

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fromCondaForge, skipWithout } from '../skip.js'
 
-/** Has rclone, sshd and a current restic: `scripts/setup.sh --test` installs them where micromamba exists. */
+/** Has rclone, sshd and a current restic: `scripts/setup.sh --long` installs them where micromamba exists. */
 export const backupToolsFolder = join(import.meta.dirname, '../../../.cache/backup-tools/bin')
 
 /** The path of such a program. Skips the tests if it is missing. */

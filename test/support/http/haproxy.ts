@@ -1,7 +1,7 @@
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The HAProxys of later Debian releases, which `scripts/setup.sh --test` unpacks. */
+/** The HAProxys of later Debian releases, which `scripts/setup.sh --long` unpacks. */
 export const otherHaproxys = ['haproxy-3.0', 'haproxy-newest']
 
 export const haproxyDirectory = (name: string): string => join(import.meta.dirname, '../../../.cache', name)

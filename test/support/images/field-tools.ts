@@ -2,7 +2,7 @@ import { delimiter, join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
 import { fromCondaForge, skipWithout } from '../skip.js'
 
-/** The PATH with the programs that Debian lacks: `scripts/setup.sh --test` installs them where micromamba exists. */
+/** The PATH with the programs that Debian lacks: `scripts/setup.sh --long` installs them where micromamba exists. */
 export const toolEnvironment = {
   PATH: [join(import.meta.dirname, '../../../.cache/tools/bin'), process.env['PATH']].join(delimiter),
 }

@@ -77,17 +77,14 @@ describe('the test runner', function () {
 
   it('fails a file without tests, with `only` or with a dropped assertion, and after a run without results', async () => {
     const rejects = "import assert from 'node:assert'\nconst check = async () => assert.fail('wrong')\n"
-    const { output } = await run(
-      [
-        '--parallel=1',
-        '--continue',
-        file('empty', "describe('nothing', () => undefined)"),
-        file('only', `it.only('alone', () => undefined)\n${fine}`),
-        file('drops', `${rejects}it('drops', () => void check())`),
-        file('late', `${rejects}let p; it('starts', () => void (p = check())); it('awaits', () => assert.rejects(p))`),
-      ],
-      { CI: '' },
-    )
+    const { output } = await run([
+      '--parallel=1',
+      '--continue',
+      file('empty', "describe('nothing', () => undefined)"),
+      file('only', `it.only('alone', () => undefined)\n${fine}`),
+      file('drops', `${rejects}it('drops', () => void check())`),
+      file('late', `${rejects}let p; it('starts', () => void (p = check())); it('awaits', () => assert.rejects(p))`),
+    ])
     assert.match(output, /the run before this one: has crashed/)
     assert.match(output, /empty\.test\.ts: defines no test/)
     assert.match(output, /only\.test\.ts: cannot be run\n.*only/)
@@ -163,13 +160,14 @@ describe('the test runner', function () {
     assert.match(output, /for lack of time:\n( +\S+\/[ab]\.test\.ts\n){2}\n0 passed, 0 failed, 0 skipped\n$/)
   })
 
-  it('takes a path from where npm was called, names a missing program, and fails for it only in CI', async () => {
+  it('takes a path from where npm was called, names a missing program, and fails for it only if programs are required', async () => {
     const needs = file(
       'needs',
       `import { skipWithout } from '${root}/test/support/skip.js'
       it('needs', function () { skipWithout(this, 'frob', 'install it') })`,
     )
-    const [local, ci] = [await run([basename(needs)], { CI: '', INIT_CWD: folder }), await run([needs], { CI: 'true' })]
+    const local = await run([basename(needs)], { SKEP_REQUIRE_PROGRAMS: '', INIT_CWD: folder })
+    const ci = await run([needs], { SKEP_REQUIRE_PROGRAMS: '1' })
     assert.match(
       local.output,
       /skipped:\n.*needs\.test\.ts: frob is missing: install it\n\n0 passed, 0 failed, 1 skipped/,

@@ -4,18 +4,18 @@ import { expectedSeconds, longestFirst } from '#test/runner/times.js'
 import { orderByTurn } from '#test/runner/turns.js'
 
 describe('the order of the long tests', () => {
-  const jobs = listJobs('long')
+  const jobs = listJobs('e2e')
   const order = (commit: string, paths: string[]): string[] =>
     orderByTurn(jobs, { commit, paths }, 0).map(({ name }) => name)
 
   for (const [path, test] of [
-    ['test/e2e/engine/plugins.test.ts', 'plugins'],
-    ['manager/orchestrator/update/canary.ts', 'canary'],
-    ['manager/volumes/move-loop.ts', 'volume-moves'],
-    ['docs/tutorial.md', 'tutorial'],
+    ['test/e2e/engine/plugins.test.ts', 'engine/plugins'],
+    ['manager/orchestrator/update/canary.ts', 'services/canary'],
+    ['manager/data/mistakes.ts', 'volumes/mistakes'],
+    ['docs/tutorial.md', 'manual/tutorial'],
   ] as const)
     it(`begins with ${test} after a change of ${path}`, () => {
-      assert.equal(order('a', [path])[0], `test/long/${test}.test.ts`)
+      assert.equal(order('a', [path])[0], `test/e2e/${test}.test.ts`)
     })
 
   it('gives every file a turn over some commits, if only half of them fit', () => {

@@ -165,7 +165,7 @@ describe('the ACME loop with pebble', () => {
   })
 
   it('renews when the renewal information says so, and names the certificate that it replaces', async function () {
-    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --test')
+    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --long')
     await start()
     const old = await swarm.obtain(name)
     const planned = await eventually('the renewal is planned', () => swarm.record(name).renewal)

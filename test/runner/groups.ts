@@ -1,0 +1,43 @@
+// The groups of jobs that span suites. Recorded times decide what is in them.
+import { basename } from 'node:path'
+import { knownNames, listJobs, runsAlone, type Job } from './suites.js'
+import { expectedCpuSeconds, expectedSeconds } from './times.js'
+
+/** Each feature in `test/e2e` has a file of this name, which is never long. */
+export const mainPathFile = 'main-path.test.ts'
+const everydayChecks = ['types', 'lint', 'format']
+
+interface Seconds {
+  wall: number
+  cpu: number
+}
+/** A file that takes more is long. Tests that need root have less, because the main paths cover the same ground. */
+const shortMax: Record<string, Seconds> = {
+  unit: { wall: 30, cpu: 6 },
+  sim: { wall: 60, cpu: 20 },
+  conformance: { wall: 30, cpu: 6 },
+}
+const otherShortMax: Seconds = { wall: 10, cpu: 2 }
+const quickMax: Seconds = { wall: 8, cpu: 3 }
+
+const fits = (job: Job, max: Seconds): boolean => expectedSeconds(job) <= max.wall && expectedCpuSeconds(job) <= max.cpu
+
+function isShort(job: Job): boolean {
+  if (!('suite' in job)) return everydayChecks.includes(job.name)
+  if (job.files.some((file) => basename(file) === mainPathFile)) return true
+  return !job.suite.repeats && fits(job, shortMax[job.suite.name] ?? otherShortMax)
+}
+
+const isQuick = (job: Job): boolean =>
+  'suite' in job ? job.suite.name === 'unit' && fits(job, quickMax) && !runsAlone(job) : isShort(job)
+
+const listAll = (): Job[] => knownNames.filter((name) => name !== 'host').flatMap(listJobs)
+
+export const groups = {
+  quick: (): Job[] => listAll().filter(isQuick),
+  short: (): Job[] => listAll().filter(isShort),
+  long: (): Job[] => listAll().filter((job) => !isShort(job)),
+  all: listAll,
+}
+
+export const isGroup = (name: string): name is keyof typeof groups => Object.hasOwn(groups, name)
