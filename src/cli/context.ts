@@ -17,6 +17,8 @@ export interface Context {
   readonly globals: GlobalFlagValues
   /** The flags between a noun and its verb, for a noun that has them. */
   readonly nounFlags?: Readonly<Record<string, unknown>>
+  /** The verb that runs, with its noun: `container logs`, also for `skep logs`. It is set once the words are parsed. */
+  command?: string
   readonly stdin: InputStream
   readonly stdout: OutputStream
   readonly stderr: OutputStream

@@ -1,6 +1,7 @@
 import { kindOf } from '#base/errors.js'
 import type { Context } from './context.js'
 import { errorText } from './errors.js'
+import { printServiceHints } from './service-hints.js'
 
 /**
  * Applies an action to each argument, and continues after a failure. Returns the exit code: 1 if one failed. Prints
@@ -13,6 +14,7 @@ export async function forEachArgument(
   { missing }: { missing?: 'reported' | 'silent' | undefined } = {},
 ): Promise<number> {
   let failed = 0
+  let errors = ''
   for (const arg of args) {
     try {
       const line = await action(arg)
@@ -21,9 +23,12 @@ export async function forEachArgument(
       const fine = kindOf(thrown) === 'notFound' && missing !== undefined
       if (!fine) failed++
       if (fine && missing === 'silent') continue
-      context.stderr.write(`${errorText(thrown)}\n`)
+      const line = `${errorText(thrown)}\n`
+      context.stderr.write(line)
+      errors += line
     }
   }
+  await printServiceHints(context, errors)
   return failed > 0 ? 1 : 0
 }
 
@@ -48,5 +53,6 @@ export async function inspectEach<T>(
   }
   await print(found)
   for (const line of failures) context.stderr.write(`${line}\n`)
+  await printServiceHints(context, failures.join('\n'))
   return failures.length > 0 ? 1 : 0
 }

@@ -4,6 +4,7 @@ import { commandList, commandNamed, flagSuggestion, nounHelp, type Noun, type Ve
 import type { Context, OutputStream } from './context.js'
 import { globalFlags, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 import { errorText, ExitError } from './errors.js'
+import { printServiceHints } from './service-hints.js'
 import { unsupportedCommand } from './unsupported.js'
 import { suggestion } from './suggest.js'
 
@@ -71,14 +72,15 @@ export async function runProgram(
     )
     return 1
   }
+  const context = contextOf(flags)
   try {
-    return await runCommand(command, rest, `skep ${command.name}`, contextOf(flags))
+    return await runCommand(command, rest, `skep ${command.name}`, context)
   } catch (thrown) {
-    if (thrown instanceof ExitError) {
-      if (thrown.message !== '') stderr.write(`${thrown.message}\n`)
-      return thrown.code
-    }
-    stderr.write(`${errorText(thrown)}\n`)
+    const isExit = thrown instanceof ExitError
+    const text = isExit ? thrown.message : errorText(thrown)
+    if (text !== '' || !isExit) stderr.write(`${text}\n`)
+    await printServiceHints(context, text)
+    if (isExit) return thrown.code
     if (flags.debug && thrown instanceof Error) stderr.write(`${thrown.stack ?? ''}\n`)
     return 1
   }
@@ -91,7 +93,10 @@ function runCommand(
   context: Context,
   flagsDone = false,
 ): Promise<number> {
-  if (command.kind === 'verb') return command.invoke(context, words, path)
+  if (command.kind === 'verb') {
+    context.command = command.spellings[0] ?? command.name
+    return command.invoke(context, words, path)
+  }
   if (command.flags && !flagsDone && words[0]?.startsWith('-') === true) {
     let parsed
     try {

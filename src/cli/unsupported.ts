@@ -1,8 +1,9 @@
-/** Docker's commands that are not supported, with an alternative. */
+/** Commands that users of Docker try and skep lacks, with an alternative. */
 const commands: Readonly<Record<string, string>> = {
   buildx: "use `skep build`, or `docker buildx` with DOCKER_HOST set to the daemon's socket",
   checkpoint: 'skep cannot save the state of running containers',
   manifest: 'skep cannot create or change lists of images; pull, push and load keep them',
+  'service restart': 'use `skep service update --force SERVICE`',
   trust: 'skep has no Docker Content Trust; use `skep image sign` and `skep image verify`',
 }
 
@@ -34,7 +35,7 @@ const reasonsOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 const lookUp = (table: Readonly<Record<string, string>>, name: string): string | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined
 
-/** Why a docker command such as `checkpoint` is not supported. Undefined if docker does not know it either. */
+/** Why a command such as `checkpoint` is not supported. Undefined for other words, such as misspelled ones. */
 export const unsupportedCommand = (words: string): string | undefined => lookUp(commands, words)
 
 /** Why a docker flag is not supported. Takes its long name and the command (`volume create`). */

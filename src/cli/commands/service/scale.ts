@@ -4,6 +4,7 @@ import { parseReplicas, prepareScaling, submitUpdate } from '#client/service-upd
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
+import { printServiceHints } from '../../service-hints.js'
 import { followConvergence } from '../../progress/converge.js'
 import { Rounds } from '../../progress/rounds.js'
 
@@ -18,6 +19,7 @@ export const scale = verb({
     const wanted = args.map(scaleArgument)
     const scaled: string[] = []
     let failed = 0
+    let errors = ''
     for (const { ref, replicas } of wanted) {
       try {
         await setReplicas(context, ref, replicas)
@@ -25,9 +27,12 @@ export const scale = verb({
         scaled.push(ref)
       } catch (thrown) {
         failed++
-        context.stderr.write(`${ref}: ${errorText(thrown)}\n`)
+        const line = `${ref}: ${errorText(thrown)}\n`
+        context.stderr.write(line)
+        errors += line
       }
     }
+    await printServiceHints(context, errors)
     if (!flags.detach) {
       const rounds = new Rounds(context, scaled)
       for (const ref of scaled) {
