@@ -11,8 +11,11 @@ const valueNames: Record<Flag['kind'], string> = {
   bytes: 'bytes',
 }
 
+/** The longest line of a help page, which fits a terminal of 80 columns. */
+export const helpWidth = 79
+
 /** The aligned list of flags for a help page, by name, in lines of at most `width` characters. */
-export function flagHelp(flags: FlagTable, width = 79): string {
+export function flagHelp(flags: FlagTable, width = helpWidth): string {
   const rows = Object.entries(flags)
     .filter(([, spec]) => !spec.hidden)
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -31,7 +34,7 @@ export function flagHelp(flags: FlagTable, width = 79): string {
 const slop = 5
 
 /** The lines of a text, broken at spaces. */
-function wrapText(text: string, width: number): string[] {
+export function wrapText(text: string, width: number): string[] {
   return text.split('\n').flatMap((paragraph) => {
     const lines: string[] = []
     let rest = paragraph

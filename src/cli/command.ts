@@ -1,5 +1,5 @@
 import type { Context } from './context.js'
-import { flagHelp } from '#base/flag-help.js'
+import { flagHelp, helpWidth, wrapText } from '#base/flag-help.js'
 import { parseFlags, UsageError, type FlagTable, type FlagValues, type Interspersed } from '#base/flags.js'
 import { unsupportedFlag } from './unsupported.js'
 import { suggestion } from './suggest.js'
@@ -185,7 +185,8 @@ function usageLine(path: string, spec: Pick<Verb, 'usage' | 'flags'>): string {
 }
 
 function verbHelp(path: string, spec: Omit<Verb, 'invoke'>): string {
-  let out = `${usageLine(path, spec)}\n\n${spec.summary}\n${spec.details === undefined ? '' : `\n${spec.details}\n`}`
+  const text = spec.details === undefined ? spec.summary : `${spec.summary}\n\n${spec.details}`
+  let out = `${usageLine(path, spec)}\n\n${wrapText(text, helpWidth).join('\n')}\n`
   const [program = ''] = path.split(' ', 1)
   if (spec.spellings.length > 1)
     out += `\nAliases:\n  ${spec.spellings.map((words) => `${program} ${words}`).join(', ')}\n`
@@ -203,7 +204,8 @@ export function nounHelp(path: string, spec: Noun): string {
 export function commandList(commands: readonly (Verb | Noun)[], width = 0, ordered = false): string {
   const shown = commands.filter((command) => !command.hidden)
   const column = Math.max(width, ...shown.map(({ name }) => name.length)) + 2
+  const wrap = (summary: string): string => wrapText(summary, helpWidth - 2 - column).join(`\n  ${' '.repeat(column)}`)
   return (ordered ? shown : [...shown].sort((a, b) => (a.name < b.name ? -1 : 1)))
-    .map(({ name, summary }) => `  ${name.padEnd(column)}${summary}\n`)
+    .map(({ name, summary }) => `  ${name.padEnd(column)}${wrap(summary)}\n`)
     .join('')
 }

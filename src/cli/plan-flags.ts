@@ -2,6 +2,6 @@ import { flag } from '#base/flags.js'
 
 /** The flags of commands that can show their changes first. */
 export const planFlags = {
-  'if-plan': flag.string('Go on only if this is still the plan with this id'),
-  plan: flag.bool('Show what would change and what that does, and change nothing'),
+  'if-plan': flag.string('Apply only if the plan still has this ID, as printed by --plan'),
+  plan: flag.bool('Show what would change, without applying it (dry run)'),
 }

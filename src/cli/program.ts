@@ -142,13 +142,23 @@ function namesOf(commands: readonly (Verb | Noun)[]): string[] {
   return commands.filter(({ hidden }) => !hidden).flatMap(({ name, aliases }) => [name, ...aliases])
 }
 
+/** What most people come for, in the order in which they need it. */
+const firstSteps = `Get Started:
+  skep swarm init                   Create a swarm on this host
+  skep node add ssh://HOST          Add another host to the swarm
+  skep stack deploy -c FILE STACK   Deploy a Compose file
+  skep stack logs STACK             Read the logs of its services
+  skep doctor                       Find problems and how to fix them
+  skep dashboard                    Open the dashboard in a browser
+`
+
 function printRootHelp(sections: readonly Section[], stdout: OutputStream): number {
   const width = Math.max(...sections.flatMap(({ commands }) => commands.map(({ name }) => name.length)))
   const lists = sections.map(
     ({ title, commands }) => `${title}:\n${commandList(commands, width, title === 'Common Commands')}\n`,
   )
   stdout.write(
-    `Usage:  skep [OPTIONS] COMMAND\n\nContainers on one host, services on a cluster\n\n${lists.join('')}Global Options:\n${flagHelp(globalFlags)}\nRun 'skep COMMAND --help' for more information on a command.\n`,
+    `Usage:  skep [OPTIONS] COMMAND\n\nContainers on one host, services on a cluster\n\n${firstSteps}\n${lists.join('')}Global Options:\n${flagHelp(globalFlags)}\nRun 'skep COMMAND --help' for more information on a command.\n`,
   )
   return 0
 }

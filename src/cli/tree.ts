@@ -42,27 +42,18 @@ const shorthands: Verb[] = [
   version,
   whoami,
 ]
-/** The first commands that people need, in that order. */
-const commonNames = [
-  'run',
-  'exec',
-  'ps',
-  'build',
-  'pull',
-  'push',
-  'images',
-  'login',
-  'logout',
-  'search',
-  'version',
-  'info',
-]
+/** The commands for single containers that people need first, in that order. */
+const commonNames = ['run', 'exec', 'ps', 'logs', 'build', 'pull', 'push', 'images', 'version', 'info']
 const common = commonNames.flatMap((name) => shorthands.filter((verb) => verb.name === name))
+const forSwarm = shorthands.filter(({ name }) =>
+  ['audit', 'dashboard', 'doctor', 'port-forward', 'whoami'].includes(name),
+)
+const others = shorthands.filter((verb) => !common.includes(verb) && !forSwarm.includes(verb))
 const all = (): readonly (Verb | Noun)[] => sections.flatMap(({ commands }) => commands)
 
 export const sections: readonly Section[] = [
+  { title: 'Swarm Commands', commands: [...cluster, ...forSwarm] },
   { title: 'Common Commands', commands: common },
   { title: 'Management Commands', commands: management },
-  { title: 'Swarm Commands', commands: cluster },
-  { title: 'Commands', commands: [...shorthands.filter((verb) => !common.includes(verb)), completion(all)] },
+  { title: 'Commands', commands: [...others, completion(all)] },
 ]

@@ -13,9 +13,12 @@ import { architectures, listInstallFaults, type HostFacts } from './host-facts.j
 import type { RemoteHost } from './remote-host.js'
 
 export const packageFlags = {
-  package: flag.list('Package (.deb) to install, once for each kind of CPU. In a clone, the default is to make it', {
-    valueName: 'file',
-  }),
+  package: flag.list(
+    'Package (.deb) to install, one per CPU architecture (default: built from the git clone, if skep runs from one)',
+    {
+      valueName: 'file',
+    },
+  ),
 } as const
 
 const packageBytesMax = 1024 ** 3

@@ -6,7 +6,7 @@ import type { Faults } from './faults.js'
 import { healthyPollsMin, waitForHost } from './one-at-a-time.js'
 
 export const serviceCheckFlags = {
-  'allow-degraded': flag.list('Go on although this service lacks tasks, as long as it loses no more', {
+  'allow-degraded': flag.list('Continue even if this service is missing tasks, unless it loses more', {
     valueName: 'service',
   }),
 } as const

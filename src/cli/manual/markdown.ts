@@ -18,7 +18,7 @@ function page(noun: Noun): string {
 }
 
 function entry({ path, usage, summary, details, spellings, options }: ManualEntry): string {
-  const parts = [`## ${path}`, `${summary}.`, `    ${usage}`]
+  const parts = [`## ${path}`, summary.endsWith('.') ? summary : `${summary}.`, `    ${usage}`]
   if (details !== undefined) parts.push(details)
   if (spellings.length > 0) parts.push(`Also written ${spellings.map((words) => `\`${words}\``).join(', ')}.`)
   if (options.length > 0) parts.push(table(options))

@@ -18,7 +18,7 @@ export const applyFlags = {
   }),
   ...planFlags,
   quiet: flag.bool('Suppress progress output', { short: 'q' }),
-  yes: flag.bool('Do not ask before something is removed or tasks with volumes are replaced', { short: 'y' }),
+  yes: flag.bool('Do not prompt before removing objects or restarting tasks that have volumes', { short: 'y' }),
 }
 
 /** Has the managers make all of the changes or none. `shown` is the plan that the user has just seen. */

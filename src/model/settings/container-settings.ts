@@ -15,7 +15,7 @@ export const containerSettings = {
     respell: respellDuration,
     flag: {
       name: 'stop-on-disconnect',
-      help: 'Stop tasks on a node that has had no manager for this long (s|m|h|d), 0 for never',
+      help: 'Stop tasks on a node that cannot reach a manager for this long (s|m|h|d), 0 for never',
       valueName: 'duration',
     },
     isRemovedBy: (text) => parseDuration(text) === 0,

@@ -44,11 +44,11 @@ export const ownLabels: readonly DeclaredLabel[] = [
     ignoreKeysLabel,
     'service',
     '0.3.0',
-    'deployments leave out the [keys that Docker ignores](migration.md#keys-that-docker-ignores)',
+    'deployments skip the [keys that Docker ignores](migration.md#keys-that-docker-ignores)',
   ),
-  own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
+  own(awaitedLabel, 'container', '0.2.0', 'marks a task that requests may be waiting for'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
-  own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),
+  own(backupSeriesLabel, 'volume', '0.2.0', 'distinguishes its backups from those of other volumes with the same name'),
   own(
     lostContentLabel,
     'volume',
@@ -58,7 +58,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
-  own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that a failover lost'),
+  own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that were lost in a failover'),
   own(rebootLabel, 'node', rebootSince, 'the state of its reboot'),
   own(dockerNodeIdLabel, 'node', '0.3.0', "its ID in Docker's swarm"),
 ]

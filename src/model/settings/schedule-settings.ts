@@ -29,7 +29,7 @@ export const scheduleSettings = {
     respell: respellSchedules,
     flag: {
       name: 'schedule',
-      help: 'Run the job at these times ("0 3 * * *", "@hourly", "@every 10m") instead of at once, or only on request ("off")',
+      help: 'Run the job on a cron schedule ("0 3 * * *", "@hourly", "@every 10m"), or only on demand ("off")',
     },
     isNotInherited: true,
     warn: (schedules) => schedules.flatMap((one) => explainZone(zoneOf(one)) ?? [])[0],
@@ -38,12 +38,12 @@ export const scheduleSettings = {
   overlap: declareSetting({
     ...option,
     label: scheduleLabels['schedule-overlap'],
-    help: '`skip`, `queue`, `replace` or `allow` a run while the last one has not ended',
+    help: '`skip`, `queue`, `replace` or `allow` a run while the previous run is still running',
     parse: parseOverlap,
     respell: lowerCase,
     flag: {
       name: 'schedule-overlap',
-      help: 'Action when the last run has not ended ("skip", "queue", "replace", "allow") (default "skip")',
+      help: 'Action when the previous run is still running ("skip", "queue", "replace", "allow") (default "skip")',
     },
     lost: (old, next, labels) =>
       scheduleLabel in labels && old !== 'allow' && next === 'allow' ? ['the rule that its runs do not overlap'] : [],
@@ -67,7 +67,7 @@ export const scheduleSettings = {
     respell: respellDuration,
     flag: {
       name: 'schedule-window',
-      help: 'How late a run that was missed may start (s|m|h|d) (default 1h)',
+      help: 'How late a missed run may still start (s|m|h|d) (default 1h)',
       valueName: 'duration',
     },
   }),

@@ -20,7 +20,7 @@ export const serviceSettings = {
     respell: respellPairs('time'),
     flag: {
       name: 'update-canary',
-      help: 'Stop each update after this many tasks (TASKS[,weight=10%][,time=5m,max-failures=2%]); 0 for no canary',
+      help: 'Pause each update after this many canary tasks (TASKS[,weight=10%][,time=5m,max-failures=2%]); 0 for no canary',
     },
     composeKey: 'x-canary',
     isRemovedBy: (text) => text === '0',
@@ -36,11 +36,11 @@ export const serviceSettings = {
     label: 'skep.rebalance',
     on: 'service',
     since: '0.2.0',
-    help: "`auto` or `off`: [rebalancing](cluster.md#rebalancing), whatever the swarm's setting is",
+    help: "`auto` or `off`: [rebalancing](cluster.md#rebalancing); overrides the swarm's setting",
     parse: (text, label) => parseWord(text, label, 'rebalance mode', ['auto', 'off']),
     flag: {
       name: 'rebalance',
-      help: 'Let tasks move to emptier nodes, or never ("auto", "off") (default: as the swarm is set)',
+      help: 'Rebalance tasks to nodes that have fewer ("auto", "off") (default: the swarm-wide setting)',
     },
     composeKey: 'x-rebalance',
     feature: { name: '--rebalance auto', isUsed: (text) => /^\s*auto\s*$/i.test(text) },
@@ -74,7 +74,7 @@ export const serviceSettings = {
     respell: respellPairs('down-after', 'idle'),
     flag: {
       name: 'autoscale',
-      help: 'Scale by load (min=2,max=10,cpu=70%), sleep when idle (min=0,idle=10m), or "none"',
+      help: 'Scale by load (min=2,max=10,cpu=70%), scale to zero when idle (min=0,idle=10m), or "none"',
     },
     composeKey: 'x-autoscale',
     isRemovedBy: (text) => text === 'none',
@@ -101,7 +101,7 @@ export const serviceSettings = {
     label: 'skep.shares-volumes',
     on: 'service',
     since: '0.3.0',
-    help: '`true`: it may run beside a service that it seems to [replace on a volume](volumes.md#one-writer)',
+    help: '`true`: allows it to [share a volume with a service that it seems to replace](volumes.md#one-writer)',
     parse: parseSwitch,
   }),
 

@@ -97,7 +97,7 @@ export const volumeSettings = {
     parse: parseCopies,
     flag: {
       name: 'copies',
-      help: 'Number of copies: 2 keeps a standby copy on a second node, 1 ends that',
+      help: 'Number of copies: 2 keeps a standby copy on a second node, 1 turns it off',
       valueName: 'int',
     },
     feature: { name: 'a standby copy', isUsed: (_, labels) => copyEveryMsOf(labels) !== undefined },
@@ -108,10 +108,14 @@ export const volumeSettings = {
   copyEvery: declareSetting({
     ...copyOption,
     label: CopyLabel.every,
-    help: 'time between two standby copies',
+    help: 'interval between updates of the standby copy',
     parse: parseCopyEveryMs,
     respell: respellDuration,
-    flag: { name: 'copy-every', help: 'Time between two standby copies (default 1m)', valueName: 'duration' },
+    flag: {
+      name: 'copy-every',
+      help: 'Interval between updates of the standby copy (default 1m)',
+      valueName: 'duration',
+    },
     warn: (_everyMs, _spec, labels) => (copyEveryMsOf(labels) === undefined ? needsCopy : undefined),
   }),
 

@@ -15,12 +15,12 @@ import { escapeControls } from '../../terminal-text.js'
 const add = verb({
   name: 'add',
   aliases: ['create'],
-  summary: 'Send problems to a webhook, Alertmanager or a mail address',
+  summary: 'Send alerts to a webhook, Alertmanager or an email address',
   details:
-    'An http(s) URL gets a JSON webhook, unless it ends in /api/v2/alerts, which is Alertmanager. Mail goes to smtp(s)://USER:PASSWORD@HOST?from=ADDRESS&to=ADDRESS. With "-", the URL is read from standard input.',
+    'An http(s) URL is a JSON webhook, or Alertmanager if it ends in /api/v2/alerts. For email, use smtp(s)://USER:PASSWORD@HOST?from=ADDRESS&to=ADDRESS. With "-", the URL is read from standard input.',
   usage: 'NAME URL|-',
   minArgs: 2,
-  flags: { heartbeat: flag.bool('Send no alerts, but call the URL every minute while the swarm is alive') },
+  flags: { heartbeat: flag.bool('Call the URL every minute while the swarm is up, instead of sending alerts') },
   async run({ context, args: [name = '', given = ''], flags }) {
     const url = given === '-' ? await readTextStream(context.stdin, 'standard input') : given
     await context.api.alerts.add({ Name: name, URL: url.trim(), Heartbeat: flags.heartbeat })
@@ -72,7 +72,7 @@ const rm = verb({
 
 const test = verb({
   name: 'test',
-  summary: 'Send a test message from the leader to the given channels, or to all',
+  summary: 'Send a test alert from the leader to the given channels, or to all',
   usage: '[NAME...]',
   maxArgs: Infinity,
   flags: {},
@@ -89,9 +89,9 @@ const test = verb({
 
 const silence = verb({
   name: 'silence',
-  summary: 'Hold back alerts for a while',
+  summary: 'Silence alerts for a given time',
   details:
-    'A target is node/NAME, service/NAME, stack/NAME, volume/NAME, route/NAME, alert/NAME, or the code of a problem. Without one, the whole swarm is silenced. The silence of a node covers the problems that it causes for services.',
+    'A target is node/NAME, service/NAME, stack/NAME, volume/NAME, route/NAME, alert/NAME, or the code of a problem. Without a target, all alerts are silenced. Silencing a node also silences the service problems that it causes.',
   usage: '[TARGET...]',
   maxArgs: Infinity,
   flags: {
@@ -111,4 +111,4 @@ const silence = verb({
   },
 })
 
-export const alert = noun('alert', 'Manage where problems are sent', [add, ls, rm, silence, test])
+export const alert = noun('alert', 'Manage alert channels and silences', [add, ls, rm, silence, test])

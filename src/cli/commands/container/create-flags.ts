@@ -113,7 +113,7 @@ export const createFlags = {
   tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
   ulimit: flag.list('Ulimit options', { valueName: 'ulimit' }),
   user: flag.string('Username or UID (format: <name|uid>[:<group|gid>])', { short: 'u' }),
-  userns: flag.string('User namespace to use ("host"|"auto": users of its own)'),
+  userns: flag.string('User namespace to use ("host"|"auto": its own range of user IDs)'),
   uts: flag.string('UTS namespace to use'),
   volume: flag.list('Bind mount a volume', { short: 'v' }),
   'volume-driver': flag.string('Optional volume driver for the container'),

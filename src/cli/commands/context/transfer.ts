@@ -17,7 +17,7 @@ export const exportContext = verb({
   usage: 'CONTEXT [FILE|-]',
   minArgs: 1,
   maxArgs: 2,
-  flags: { key: flag.bool(`Print a user's context as one line, for the variable ${keyVariable}`) },
+  flags: { key: flag.bool(`Print a user's context as one line, for the environment variable ${keyVariable}`) },
   async run({ context, args, flags }) {
     const [name = '', file = `${name}.dockercontext`] = args
     const portable = readPortable(context, name)

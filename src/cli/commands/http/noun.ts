@@ -4,9 +4,9 @@ import { ls } from './ls.js'
 
 const ca = verb({
   name: 'ca',
-  summary: "Print the root certificate of the swarm's authority for private names",
+  summary: 'Print the CA certificate for private domain names',
   details:
-    'Browsers and programs that trust it accept the certificates of names such as app.internal and app.localhost. It is not the root of the nodes\' certificates, which "skep swarm ca" prints.',
+    'Clients that trust this CA accept the certificates of names such as app.internal and app.localhost. It is not the CA of the nodes\' certificates, which "skep swarm ca" prints.',
   flags: {},
   async run({ context }) {
     const { Certificate: pem, ExtraDomains: domains } = await context.api.http.readRoot()

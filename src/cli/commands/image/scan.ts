@@ -47,12 +47,12 @@ export const scan = verb({
   minArgs: 1,
   flags: {
     'allow-unchecked': flag.bool('With --fail-on, do not exit with 1 if a part of the image could not be checked'),
-    'fail-on': flag.string('Exit with 2 if there is one of this severity or above (low, medium, high, critical)', {
+    'fail-on': flag.string('Exit with 2 if a vulnerability has this severity or higher (low, medium, high, critical)', {
       valueName: 'severity',
     }),
-    fixed: flag.bool('Show and count only those that a newer version of the package fixes'),
+    fixed: flag.bool('Show and count only vulnerabilities that have a fix'),
     format: flag.string(listFormatHelp),
-    ignore: flag.list('Vulnerabilities to leave out, by any of their names', { valueName: 'id' }),
+    ignore: flag.list('Vulnerabilities to ignore, by ID or alias', { valueName: 'id' }),
     'no-trunc': flag.bool("Don't truncate output"),
     platform,
   },
@@ -81,7 +81,7 @@ export const scan = verb({
 
 export const packages = verb({
   name: 'packages',
-  summary: 'List the packages in an image, for other programs (SPDX or CycloneDX)',
+  summary: 'Print the SBOM of an image (SPDX or CycloneDX)',
   usage: 'IMAGE',
   minArgs: 1,
   flags: {

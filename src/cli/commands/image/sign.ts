@@ -12,7 +12,7 @@ const passwordVariable = 'COSIGN_PASSWORD'
 export const sign = verb({
   name: 'sign',
   summary: 'Sign an image in its registry with a private key',
-  details: `The signature is stored beside the image in the formats of cosign. The key is one of "cosign generate-key-pair", or any other in PEM format. The password of an encrypted key is asked for, or read from ${passwordVariable}.`,
+  details: `The signature is stored beside the image in the formats of cosign. Use a key from "cosign generate-key-pair", or any other key in PEM format. The password of an encrypted key is asked for, or read from ${passwordVariable}.`,
   usage: 'NAME[:TAG|@DIGEST]',
   minArgs: 1,
   flags: {

@@ -12,7 +12,7 @@ export const verify = verb({
   name: 'verify',
   summary: 'Show who signed an image in its registry',
   details:
-    'With --key, one of these keys has to have signed the image. Otherwise, the signature policies of the daemon decide. The exit code is 1 if no signature is accepted.',
+    'With --key, the image must be signed by one of the keys. Otherwise, the signature policies of the daemon decide. The exit code is 1 if no signature is accepted.',
   usage: 'NAME[:TAG|@DIGEST]',
   minArgs: 1,
   flags: {

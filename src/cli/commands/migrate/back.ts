@@ -14,14 +14,14 @@ import { from, timeout } from './flags.js'
 
 export const back = verb({
   name: 'back',
-  summary: "Return stacks to Docker's swarm, with the data written since",
-  details: 'It also undoes an interrupted move. Volumes that it replaces are kept as old copies.',
+  summary: 'Move stacks back to Docker Swarm with their current data',
+  details: 'Also undoes an interrupted migration. Replaced volumes are kept as old copies.',
   usage: 'NAME [NAME...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    data: flag.string('Whose volumes go on if both were written ("skep", "docker")'),
-    force: flag.bool('Return although services have changed in skep: Docker runs the versions that it has'),
+    data: flag.string('Which volumes to use if both sides have changed ("skep", "docker")'),
+    force: flag.bool('Move back even if services have changed in skep; Docker runs its older versions'),
     from,
     timeout,
   },

@@ -5,4 +5,4 @@ export const from = flag.list(`Docker's socket on the hosts, or NODE=PATH for on
   valueName: 'path',
 })
 export const timeout = flag.duration('How long the services may take to become healthy', { default: 120e9 })
-export const skipAnonymousVolumes = flag.bool('Move services without the files in their anonymous volumes')
+export const skipAnonymousVolumes = flag.bool('Migrate services without the files in their anonymous volumes')

@@ -3,4 +3,4 @@ import { back } from './back.js'
 import { plan } from './plan.js'
 import { stack } from './stack.js'
 
-export const migrate = noun('migrate', 'Move stacks from a Docker swarm on the same hosts', [back, plan, stack])
+export const migrate = noun('migrate', 'Migrate stacks from Docker Swarm on the same hosts', [back, plan, stack])

@@ -12,8 +12,8 @@ import { from, skipAnonymousVolumes } from './flags.js'
 
 export const plan = verb({
   name: 'plan',
-  summary: "Show what would move from Docker's swarm, and change nothing",
-  details: 'It exits with 1 if something keeps a stack from moving.',
+  summary: 'Show what would be migrated, without changing anything',
+  details: 'Exits with 1 if a stack cannot be migrated.',
   usage: '[NAME...]',
   maxArgs: Infinity,
   flags: { from, 'skip-anonymous-volumes': skipAnonymousVolumes },

@@ -24,13 +24,13 @@ import { from, skipAnonymousVolumes, timeout } from './flags.js'
 
 export const stack = verb({
   name: 'stack',
-  summary: "Move stacks from Docker's swarm, with their secrets, images and volumes",
+  summary: 'Migrate stacks with their secrets, images and volumes',
   details:
-    'A name is that of a stack, or of a service that is in none. A stack that does not become healthy returns to Docker. Repeat the command to finish an interrupted move.',
+    'NAME is a stack, or a service outside any stack. A stack that does not become healthy is moved back to Docker. Run the command again to finish an interrupted migration.',
   usage: '[NAME...]',
   maxArgs: Infinity,
   flags: {
-    all: flag.bool('Move all stacks and services, and the networks, configs and secrets that none uses'),
+    all: flag.bool('Migrate all stacks and services, and unused networks, configs and secrets'),
     from,
     'skip-anonymous-volumes': skipAnonymousVolumes,
     timeout,

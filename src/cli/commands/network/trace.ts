@@ -13,13 +13,13 @@ export const trace = verb({
   summary: 'Show how a service or a URL is reached, and whether it answers',
   usage: 'SERVICE|URL',
   details:
-    'For a URL or the name of an HTTP route, a manager follows the name, the port, the certificate, the route and the tasks, and sends a HEAD request.',
+    'For a URL or the name of an HTTP route, a manager checks DNS, the port, the certificate, the route and the tasks, and sends a HEAD request.',
   minArgs: 1,
   flags: {
     format: flag.string('Format the output: "table" or "json"', { default: 'table' }),
-    from: flag.string('Look from a container of the node', { valueName: 'container' }),
-    network: flag.string('Look at this network alone'),
-    node: flag.string('Look from another node (on a manager)'),
+    from: flag.string('Trace from this container on the node', { valueName: 'container' }),
+    network: flag.string('Trace only this network'),
+    node: flag.string('Trace from another node (needs a manager)'),
   },
   async run({ context, args: [service = ''], flags }) {
     if (flags.format !== 'table' && flags.format !== 'json')

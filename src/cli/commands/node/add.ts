@@ -38,12 +38,14 @@ export const add = verb({
   name: 'add',
   summary: 'Install skep on hosts over ssh, and join them to the swarm',
   details:
-    'Checks all hosts, and the ports between them and the nodes, before it changes anything. The user must be root, or have sudo without a password. After a failure, run the same command again.',
+    'Checks all hosts, and the ports between them and the nodes, before changing anything. The ssh user must be root or have passwordless sudo. After a failure, run the same command again.',
   usage: 'ssh://[USER@]HOST[:PORT]...',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    'advertise-addr': flag.string('Address or interface for other nodes (default: the one that leads to the managers)'),
+    'advertise-addr': flag.string(
+      'Address or interface for other nodes (default: the one with the route to the managers)',
+    ),
     ...packageFlags,
     role: flag.string('Role of the nodes ("worker", "manager")', { default: 'worker' }),
   },

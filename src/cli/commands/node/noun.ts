@@ -48,17 +48,15 @@ const update = verb({
   name: 'update',
   summary: 'Update a node',
   details:
-    'A drain moves the local volumes of services to other nodes, and waits for that. It ends with 1 if a move breaks off.',
+    'Draining a node moves the local volumes of services to other nodes. The command waits for the moves, and exits with 1 if one fails.',
   usage: 'NODE',
   minArgs: 1,
   flags: {
     availability: flag.string('Availability of the node ("active", "pause", "drain")'),
-    detach: flag.bool('Exit at once, instead of waiting for the volumes of a drained node to move', { short: 'd' }),
+    detach: flag.bool('Exit immediately instead of waiting for the volumes of a drained node to move', { short: 'd' }),
     'label-add': flag.list('Add or update a node label ("key=value")'),
     'label-rm': flag.list('Remove a node label if exists'),
-    plan: flag.bool(
-      'Show which volumes a drain would move, the pauses, and the data that would stay, and change nothing',
-    ),
+    plan: flag.bool('Only show the volumes that a drain would move, the downtime, and the data left behind'),
     role: flag.string('Role of the node ("worker", "manager")'),
   },
   async run({ context, args: [ref = ''], flags, given }) {
@@ -142,7 +140,7 @@ const rm = verb({
   maxArgs: Infinity,
   flags: {
     force: flag.bool('Force remove a node from the swarm', { short: 'f' }),
-    plan: flag.bool('Show the data that would stay on the node, and change nothing'),
+    plan: flag.bool('Only show the data that would be left on the node'),
   },
   run: ({ context, args, flags }) =>
     forEachArgument(context, args, async (ref) => {

@@ -42,12 +42,12 @@ export const extensionFlags = {
   'cpu-shares': flag.int('CPU shares (relative weight)'),
   'cpuset-cpus': runFlags['cpuset-cpus'],
   domainname: runFlags.domainname,
-  gpus: flag.string("GPUs for each task ('all' for those of its node, 0 for none)", { valueName: 'gpu-request' }),
+  gpus: flag.string("GPUs for each task ('all' for all GPUs of its node, 0 for none)", { valueName: 'gpu-request' }),
   ip: flag.string('IPv4 address on the first network, for a service with one task'),
   ip6: flag.string('IPv6 address on the first network, for a service with one task'),
   ipc: runFlags.ipc,
   'mac-address': flag.string('MAC address on the first network'),
-  'memory-swap': flag.string("Limit of memory and swap together: '-1' for unlimited swap", { valueName: 'bytes' }),
+  'memory-swap': flag.string("Limit of memory plus swap: '-1' for unlimited swap", { valueName: 'bytes' }),
   'memory-swappiness': flag.int('Tune container memory swappiness (0 to 100)'),
   'oom-kill-disable': runFlags['oom-kill-disable'],
   pid: runFlags.pid,
@@ -62,7 +62,7 @@ export const extensionFlags = {
 
 /** The flags that fill lists. `update` has them with `-add` and `-rm`. */
 export const extensionCreateFlags = {
-  'depends-on': flag.list('Start tasks after those of another service (name[:started|healthy|completed])', {
+  'depends-on': flag.list('Wait for another service before starting tasks (name[:started|healthy|completed])', {
     check: dependencyOf,
   }),
   device: flag.list('Add a host device to each container'),
@@ -70,7 +70,7 @@ export const extensionCreateFlags = {
 } as const
 export const extensionUpdateFlags = {
   'depends-on-add': extensionCreateFlags['depends-on'],
-  'depends-on-rm': flag.list('No longer start after another service'),
+  'depends-on-rm': flag.list('Remove a dependency on another service'),
   'device-add': flag.list('Add or update a host device'),
   'device-rm': flag.list('Remove a host device by its path'),
   'security-opt-add': flag.list('Add a security option'),

@@ -148,7 +148,7 @@ export const createFlags = {
   'generic-resource': flag.list('User defined resources', { check: genericResource }),
   group: flag.list('Set one or more supplementary user groups for the container'),
   host: flag.list('Set one or more custom host-to-IP mappings (host:ip)'),
-  http: flag.list('Answer for a name by HTTPS on every node (NAME[/PATH]=PORT [OPTION...])', {
+  http: flag.list('Serve a domain over HTTPS through the reverse proxy on every node (NAME[/PATH]=PORT [OPTION...])', {
     valueName: 'route',
     check: checkRoutes,
   }),

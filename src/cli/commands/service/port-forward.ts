@@ -11,9 +11,9 @@ import { pickTask } from './running-task.js'
 
 export const portForward = verb({
   name: 'port-forward',
-  summary: 'Forward a local port to a TCP port of a service, on any node',
+  summary: 'Forward a local TCP port to a service',
   details:
-    'Listens on 127.0.0.1 until it is interrupted. The port need not be published. LOCAL is PORT by default, and 0 chooses a free one.',
+    'Listens on 127.0.0.1 until you press Ctrl-C. The port need not be published, and the task may run on any node. LOCAL defaults to PORT, and 0 chooses a free port.',
   usage: 'SERVICE[.SLOT] [LOCAL:]PORT',
   minArgs: 2,
   flags: {},

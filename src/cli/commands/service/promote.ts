@@ -4,7 +4,7 @@ import { warnAndFollow } from '../../progress/converge.js'
 
 export const promote = verb({
   name: 'promote',
-  summary: 'Continue an update that has stopped at its canary',
+  summary: 'Promote a canary and update the remaining tasks',
   usage: 'SERVICE',
   minArgs: 1,
   flags: {

@@ -16,17 +16,17 @@ const pollPeriodMs = 200
 
 export const run = verb({
   name: 'run',
-  summary: 'Run a command in a new task of a service, or start a run of a scheduled job',
+  summary: 'Run a one-off command in a new task, or run a scheduled job now',
   details:
-    "Shows the output, and exits with the code. The command replaces the service's, after its entrypoint. Its task takes no traffic, and is removed when it ends or is interrupted. Without a command, the service must be a job that has a schedule.",
+    "Prints the output of COMMAND and exits with its exit code. COMMAND replaces the service's command, but not its entrypoint. The task receives no traffic, and is removed when it ends or is interrupted. Without COMMAND, the service must be a scheduled job.",
   usage: 'SERVICE [COMMAND] [ARG...]',
   minArgs: 1,
   maxArgs: Infinity,
   interspersed: 'untilSecondArgument',
   flags: {
-    detach: flag.bool('Print the number of the run instead of waiting for it (without a command)', { short: 'd' }),
+    detach: flag.bool('Print the run number instead of waiting (scheduled jobs only)', { short: 'd' }),
     interactive: flag.bool('Send STDIN to the command', { short: 'i' }),
-    'share-volumes': flag.bool('Let the command open volumes that other tasks write'),
+    'share-volumes': flag.bool('Allow the command to mount volumes that other tasks are writing to'),
     tty: flag.bool('Allocate a pseudo-TTY for the command', { short: 't' }),
   },
   async run({ context, args: [ref = '', ...command], flags }) {

@@ -11,14 +11,14 @@ import { ago } from '../../units.js'
 
 export const runs = verb({
   name: 'runs',
-  summary: 'List the recent runs of a job that has a schedule',
+  summary: 'List the recent runs of a scheduled job',
   usage: 'SERVICE [RUN]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
     format: flag.string(listFormatHelp),
     logs: flag.bool('Show the output of the runs'),
-    quiet: flag.bool('Only display the numbers of the runs', { short: 'q' }),
+    quiet: flag.bool('Only display run numbers', { short: 'q' }),
   },
   async run({ context, args: [ref = '', number], flags }) {
     const service = await context.api.services.inspect(ref)

@@ -13,10 +13,13 @@ import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
 import { impliedNames } from '../../stack/implied-names.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
 
-const composeFile = flag.list('Path to a Compose file, or "-" to read from stdin (default: that of the directory)', {
-  short: 'c',
-  valueName: 'strings',
-})
+const composeFile = flag.list(
+  'Path to a Compose file, or "-" to read from stdin (default: the Compose file in the current directory)',
+  {
+    short: 'c',
+    valueName: 'strings',
+  },
+)
 const resolutions = ['always', 'changed', 'never'] as const
 
 export const deploy = verb({

@@ -7,15 +7,15 @@ import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
 
 const kindFlags = {
-  path: flag.list('Path of the hosts to bind, without those below it (PATH[:ro])'),
-  port: flag.list('Port to publish (80, 8000-8099, 53/udp), or "auto" for those that the swarm chooses'),
-  route: flag.list('Name of HTTP routes (NAME[/PATH])'),
-  network: flag.list("Network that is not the stack's own"),
-  alias: flag.list('Alias or host name on such a network'),
-  volume: flag.list("Volume that is not the stack's own"),
-  secret: flag.list("Secret that is not the stack's own"),
-  config: flag.list("Config that is not the stack's own"),
-  image: flag.list('Image to use that is in no registry, or that another stack builds'),
+  path: flag.list('Host path to bind-mount, not including paths below it (PATH[:ro])'),
+  port: flag.list('Port to publish (80, 8000-8099, 53/udp), or "auto" for automatically assigned ports'),
+  route: flag.list('Domain name for HTTP routes (NAME[/PATH])'),
+  network: flag.list('Network from outside the stack'),
+  alias: flag.list('Alias or hostname on a network outside the stack'),
+  volume: flag.list('Volume from outside the stack'),
+  secret: flag.list('Secret from outside the stack'),
+  config: flag.list('Config from outside the stack'),
+  image: flag.list('Image to use that is not in a registry, or is built by another stack'),
   build: flag.list('Image to build, which other stacks then cannot use'),
   allow: flag.list('Restricted field, such as CapabilityAdd=NET_ADMIN (FIELD[=VALUE])'),
 } satisfies Record<GrantKind, unknown>
@@ -26,9 +26,9 @@ function grantsIn(flags: Record<GrantKind, readonly string[]>): GrantJson[] {
 
 export const grant = verb({
   name: 'grant',
-  summary: "Let a stack's deployers use host paths, ports, routes or shared objects",
+  summary: 'Allow a stack to use host paths, ports, routes or shared objects',
   details:
-    'In STACK and in names, * stands for any text. The stack need not exist. --path, --network host and most values of --allow can make a deployer root on every node.',
+    'Grants apply to users with the role deployer. In STACK and in names, * is a wildcard. The stack need not exist. --path, --network host and most values of --allow can make a deployer root on every node.',
   usage: 'STACK',
   minArgs: 1,
   flags: kindFlags,
@@ -42,11 +42,11 @@ export const grant = verb({
 
 export const revoke = verb({
   name: 'revoke',
-  summary: 'Take grants back from a stack',
-  details: 'Running services keep what they have. Deployers can change them only by giving it up.',
+  summary: 'Revoke grants from a stack',
+  details: 'Running services are not changed. Deployers cannot update them until they remove what was revoked.',
   usage: 'STACK',
   minArgs: 1,
-  flags: { ...kindFlags, all: flag.bool('All grants that were given to exactly this name or pattern') },
+  flags: { ...kindFlags, all: flag.bool('Revoke all grants of exactly this name or pattern') },
   async run({ context, args: [stack = ''], flags }) {
     const { stacks } = context.api
     const all = flags.all ? (await stacks.listGrants()).filter(({ Stack }) => Stack === stack) : []
@@ -72,7 +72,7 @@ const listing: Listing<StackGrantJson> = {
 
 export const grants = verb({
   name: 'grants',
-  summary: 'List the grants of all stacks, or those that hold for one',
+  summary: 'List all grants, or those that apply to a stack',
   usage: '[STACK]',
   maxArgs: 1,
   flags: { format: flag.string(listFormatHelp) },

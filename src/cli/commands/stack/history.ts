@@ -26,7 +26,7 @@ export const history = verb({
   flags: {
     format: flag.string(listFormatHelp),
     'no-trunc': flag.bool('Do not truncate output'),
-    quiet: flag.bool('Only display the numbers of revisions', { short: 'q' }),
+    quiet: flag.bool('Only display revision numbers', { short: 'q' }),
   },
   async run({ context, args: [stack = '', number], flags }) {
     checkStackName(stack)

@@ -111,7 +111,7 @@ const rm = verb({
   maxArgs: Infinity,
   flags: {
     detach: flag.bool('Do not wait for stack removal', { short: 'd', default: true }),
-    volumes: flag.bool("Wait, and then delete the stack's volumes with their data on all nodes"),
+    volumes: flag.bool("Also delete the stack's volumes and their data on all nodes (waits for the removal)"),
   },
   run({ context, args, flags }) {
     args.forEach(checkStackName)

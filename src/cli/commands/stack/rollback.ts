@@ -11,14 +11,16 @@ import { inStartOrder } from '../../stack/service-order.js'
 
 export const rollback = verb({
   name: 'rollback',
-  summary: 'Return a stack to an earlier revision, with its images, configs and secrets',
+  summary: 'Roll a stack back to an earlier revision, with its images, configs and secrets',
   usage: 'STACK',
   minArgs: 1,
   // A revision in the place where `history` takes it gets a better error than one about the count.
   maxArgs: 2,
   flags: {
     ...applyFlags,
-    to: flag.string('Revision to return to (default: the last earlier one that worked)', { valueName: 'revision' }),
+    to: flag.string('Revision to roll back to (default: the latest earlier revision that worked)', {
+      valueName: 'revision',
+    }),
   },
   async run({ context, args: [stack = '', misplaced], flags }) {
     checkStackName(stack)

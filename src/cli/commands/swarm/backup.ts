@@ -17,9 +17,9 @@ export const passphraseFlags = {
 
 export const backup = verb({
   name: 'backup',
-  summary: "Write the swarm's state to an encrypted file",
+  summary: "Back up the swarm's state to an encrypted file",
   details:
-    'The file has services, networks, secrets, configs, tokens and the certificate authority, but no images and no data of volumes. "skep swarm init --from FILE" makes the swarm again.',
+    'The backup contains services, networks, secrets, configs, tokens and the certificate authority, but no images or volume data. Restore it with "skep swarm init --from FILE".',
   usage: 'FILE',
   minArgs: 1,
   flags: passphraseFlags,

@@ -4,8 +4,8 @@ import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import type { Context } from '../../context.js'
 
 export const cronjobFlags = {
-  'cronjob-labels': flag.bool('Run services by the labels of swarm-cronjob (swarm.cronjob.*)'),
-  'cronjob-zone': flag.string('Time zone of the schedules in those labels (default "UTC")'),
+  'cronjob-labels': flag.bool('Schedule services by their swarm-cronjob labels (swarm.cronjob.*)'),
+  'cronjob-zone': flag.string('Time zone of swarm-cronjob schedules (default "UTC")'),
 } as const
 
 /** Applies the given flags to a spec. The rest of the setting stays. */

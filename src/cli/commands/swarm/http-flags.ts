@@ -13,13 +13,15 @@ export const httpFlags = {
   'acme-eab-key-file': flag.string('File with the key for external account binding', { valueName: 'file' }),
   'acme-eab-kid': flag.string('Key ID for external account binding'),
   'acme-email': flag.string('Contact address of the ACME account'),
-  'acme-skip-check': flag.bool('Order certificates without first fetching a token through the name'),
+  'acme-skip-check': flag.bool('Order certificates without first checking that the domain reaches the swarm'),
   'acme-staging': flag.bool("Order test certificates from the staging directory of Let's Encrypt"),
-  'http-max-header-size': flag.bytes('Size of all headers of a request or response, from 16k to 256k (default 32k)'),
-  'http-port': flag.int('Port on which HTTP routes answer plain HTTP (default 80)', { valueName: 'port' }),
+  'http-max-header-size': flag.bytes(
+    'Maximum size of the headers of a request or response, from 16k to 256k (default 32k)',
+  ),
+  'http-port': flag.int('HTTP port of the reverse proxy (default 80)', { valueName: 'port' }),
   'http-proxy-protocol-from': flag.list('Addresses or subnets of load balancers that send the PROXY protocol'),
-  'http-trusted-proxy': flag.list('Addresses or subnets of proxies whose X-Forwarded-* headers are believed'),
-  'https-port': flag.int('Port on which HTTP routes answer HTTPS (default 443)', { valueName: 'port' }),
+  'http-trusted-proxy': flag.list('Addresses or subnets of proxies whose X-Forwarded-* headers are trusted'),
+  'https-port': flag.int('HTTPS port of the reverse proxy (default 443)', { valueName: 'port' }),
 } as const
 
 /** Applies the given flags to a spec. The daemon keeps the settings that the spec leaves out. */

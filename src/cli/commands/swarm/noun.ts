@@ -34,7 +34,7 @@ const init = verb({
   name: 'init',
   summary: 'Initialize a swarm',
   details:
-    'With an ssh address, it checks that host, installs skep there, and makes the new swarm the current context. The user must be root, or have sudo without a password. After a failure, run the same command again.',
+    'With an ssh address, checks that host, installs skep on it, and makes the new swarm the current context. The ssh user must be root or have passwordless sudo. After a failure, run the same command again.',
   usage: '[ssh://[USER@]HOST[:PORT]]',
   maxArgs: 1,
   flags: {
@@ -52,7 +52,7 @@ const init = verb({
       valueName: 'uint32',
     }),
     'force-new-cluster': flag.bool('Force create a new cluster from current state'),
-    from: flag.string('Make the swarm of a file of "skep swarm backup" again', { valueName: 'file' }),
+    from: flag.string('Restore the swarm from a file written by "skep swarm backup"', { valueName: 'file' }),
     ...packageFlags,
     ...passphraseFlags,
     'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', {

@@ -12,10 +12,10 @@ const outageMaxMs = 60_000
 
 export const rebalance = verb({
   name: 'rebalance',
-  summary: 'Move tasks from full nodes to empty ones, one at a time',
+  summary: 'Spread tasks evenly across nodes, moving one at a time',
   flags: {
     detach: flag.bool('Exit immediately instead of waiting for the moves', { short: 'd' }),
-    plan: flag.bool('Show the moves, and make none'),
+    plan: flag.bool('Only show which tasks would move'),
   },
   async run({ context, flags }) {
     const { api } = context

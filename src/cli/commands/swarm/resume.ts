@@ -2,7 +2,7 @@ import { verb } from '../../command.js'
 
 export const resume = verb({
   name: 'resume',
-  summary: 'Let a swarm that was restored from a backup run its schedules',
+  summary: 'Resume schedules after restoring the swarm from a backup',
   flags: {},
   async run({ context: { api, stdout } }) {
     await api.swarm.resume()

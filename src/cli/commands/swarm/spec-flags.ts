@@ -9,17 +9,19 @@ import { applyHttpFlags, httpFlags } from './http-flags.js'
 export const swarmSpecFlags = {
   ...httpFlags,
   ...cronjobFlags,
-  'api-address': flag.list('Names or addresses by which users reach managers, besides the advertised ones'),
-  'api-port': flag.int('TLS port on which managers serve users; 0 closes it (default 0)', { valueName: 'port' }),
+  'api-address': flag.list('Additional DNS names or addresses at which users reach the managers'),
+  'api-port': flag.int('TLS port on which managers serve the API to users; 0 disables it (default 0)', {
+    valueName: 'port',
+  }),
   autolock: flag.bool('Enable manager autolocking (requiring an unlock key to start a stopped manager)'),
   'cert-expiry': flag.duration('Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h)'),
   cleanup: flag.string('Remove unused images of services, and rotate task logs ("auto", "off") (default "auto")'),
   'dispatcher-heartbeat': flag.duration('Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 5s)'),
   'external-ca': flag.list('Specifications of one or more certificate signing endpoints', { valueName: 'external-ca' }),
   'max-snapshots': flag.int('Number of additional Raft snapshots to retain', { valueName: 'uint' }),
-  rebalance: flag.string('Move tasks to nodes that have come back ("auto", "off") (default "off")'),
+  rebalance: flag.string('Rebalance tasks when a node comes back ("auto", "off") (default "off")'),
   'snapshot-interval': flag.int('Number of log entries between Raft snapshots (default 10000)', { valueName: 'uint' }),
-  'stack-history-limit': flag.int('Number of revisions to keep of each stack (default 10)', { valueName: 'uint' }),
+  'stack-history-limit': flag.int('Number of revisions to keep per stack (default 10)', { valueName: 'uint' }),
   'task-history-limit': flag.int('Task history retention limit (default 5)'),
 } as const
 

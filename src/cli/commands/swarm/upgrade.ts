@@ -40,12 +40,12 @@ export const upgrade = verb({
   name: 'upgrade',
   summary: 'Upgrade skep on all nodes over ssh, one at a time',
   details:
-    'Backs up the swarm to ~/.skep/backups, and takes the managers first. After each host, it waits for the quorum and for the tasks of all services. Containers keep running. It stops at the first failure, and goes on from there when it is run again.',
+    'Backs up the swarm to ~/.skep/backups, then upgrades the managers first. After each host, waits for the quorum and for the tasks of all services. Containers keep running. Stops at the first failure; run it again to continue.',
   flags: {
     ...serviceCheckFlags,
     ...packageFlags,
     ...passphraseFlags,
-    timeout: flag.duration('How long to wait at each step of a host', { default: 300e9 }),
+    timeout: flag.duration('Timeout for each step on a host', { default: 300e9 }),
   },
   async run({ context, flags }) {
     const timeoutMs = flags.timeout / 1e6

@@ -25,9 +25,9 @@ const linesMax = 400_000
 
 export const audit = verb({
   name: 'audit',
-  summary: 'Show who changed what, and who was refused',
+  summary: 'Show the audit log of changes and denied requests',
   details:
-    'On a manager, merges the audit logs of all nodes, oldest entry first. If a part is missing, it says so and exits with 1.',
+    'On a manager, merges the audit logs of all nodes, oldest entry first. Exits with 1 and a warning if entries are missing.',
   flags: {
     format: flag.string(listFormatHelp),
     since: flag.string('Show entries since a timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m")'),

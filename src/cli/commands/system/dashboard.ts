@@ -7,12 +7,12 @@ import { verb } from '../../command.js'
 
 export const dashboard = verb({
   name: 'dashboard',
-  summary: 'Show the swarm, or the containers of a host, in a browser',
+  summary: 'Open the dashboard of the swarm or host in a browser',
   details:
-    'Serves the pages on 127.0.0.1 of this machine until it is interrupted, and opens a browser if there is one. The address that it prints works once. BROWSER names the program to open it with, or is "none".',
+    'Serves the dashboard on 127.0.0.1 until you press Ctrl-C, and opens a browser if there is one. The printed URL works once. Set BROWSER to choose the browser, or to "none".',
   flags: {
-    port: flag.int('Port to listen on (default: any free one)'),
-    'read-only': flag.bool('Refuse actions and terminals'),
+    port: flag.int('Port to listen on (default: any free port)'),
+    'read-only': flag.bool('Disable actions and terminals'),
   },
   async run({ context, flags }) {
     const { clock, environment, globals, stdout, signal } = context

@@ -11,9 +11,9 @@ import type { Context } from '../../context.js'
 export const doctor = verb({
   name: 'doctor',
   topLevel: 'doctor',
-  summary: 'Find out what is wrong with hosts, between them and with services, and what to do',
+  summary: 'Find problems with hosts, networking and services',
   details:
-    'Checks the host of the daemon, also when the daemon does not run. On a manager, asks every node of the swarm, compares them, looks at the tasks and the update of every service, and at the proxies, names and certificates of HTTP routes. Ends with 1 if there is a problem. Warnings do not change the exit code.',
+    'Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, and the proxies, DNS names and certificates of HTTP routes. Exits with 1 if there is a problem. Warnings do not change the exit code.',
   flags: { format: flag.string('Format the output: "text" or "json"', { default: 'text' }) },
   async run({ context, flags }) {
     if (flags.format !== 'text' && flags.format !== 'json')

@@ -13,8 +13,8 @@ import { describeExpiry, describeStacks, shortKeyId } from './whoami.js'
 
 const roleFlag = flag.string('Role of the user ("viewer", "deployer", "admin")')
 const expiryFlags = {
-  expires: flag.string('How long the key works (s|m|h|d); 0 for ever', { default: '365d', valueName: 'duration' }),
-  'invitation-expires': flag.string('How long the invitation works (s|m|h|d)', {
+  expires: flag.string('Time until the key expires (s|m|h|d); 0 for never', { default: '365d', valueName: 'duration' }),
+  'invitation-expires': flag.string('Time until the invitation expires (s|m|h|d)', {
     default: '24h',
     valueName: 'duration',
   }),
@@ -50,7 +50,11 @@ const create = verb({
   summary: 'Create a user, and print an invitation',
   usage: 'NAME',
   minArgs: 1,
-  flags: { role: roleFlag, stack: flag.list('Stack of the user, or a pattern such as "pr-*"'), ...expiryFlags },
+  flags: {
+    role: roleFlag,
+    stack: flag.list('Stack that the user can access, or a pattern such as "pr-*"'),
+    ...expiryFlags,
+  },
   async run({ context, args: [name = ''], flags }) {
     const spec = { Name: name, Role: parseRole(flags.role), Stacks: flags.stack, ...parseExpiries(flags) }
     const { Invitation } = await context.api.users.create(spec)
@@ -114,7 +118,7 @@ const keyListing: Listing<KeyJson & { State: string; CreatedAt?: string }> = {
 
 const keys = verb({
   name: 'keys',
-  summary: 'List the keys and open invitations of a user',
+  summary: 'List the keys and pending invitations of a user',
   usage: 'NAME',
   minArgs: 1,
   flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display IDs', { short: 'q' }) },

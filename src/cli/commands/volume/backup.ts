@@ -36,7 +36,7 @@ export const backup = verb({
   name: 'backup',
   summary: 'Back up a local volume with restic',
   details: [
-    'Saves one moment of the volume, and of all that its containers use beside it.',
+    'Takes a point-in-time snapshot of the volume and of the other volumes of its containers.',
     'Creates the repository if there is none. Ctrl-C cancels the backup.',
   ].join('\n'),
   usage: 'VOLUME',
@@ -44,7 +44,7 @@ export const backup = verb({
   maxArgs: 1,
   flags: {
     ...accessFlags,
-    init: flag.bool('Create the repository even if one was there before, or its disk seems not to be mounted'),
+    init: flag.bool('Create the repository even if an earlier one has disappeared, or its disk seems unmounted'),
     node: flag.string('The node with the volume, if several have one of that name'),
     quiet,
     to: flag.string(repositoryHelp),
@@ -74,7 +74,7 @@ const backupListing: Listing<VolumeBackup> = {
 
 export const backups = verb({
   name: 'backups',
-  summary: 'List the complete backups of a volume, the oldest first',
+  summary: 'List the completed backups of a volume, oldest first',
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
@@ -82,7 +82,7 @@ export const backups = verb({
     ...accessFlags,
     format: flag.string(listFormatHelp),
     from: flag.string(repositoryHelp),
-    node: flag.string("The node that reads the repository, instead of the volume's"),
+    node: flag.string("The node that reads the repository (default: the volume's node)"),
     quiet: flag.bool('Only display IDs', { short: 'q' }),
   },
   async run({ context, args: [volume = ''], flags }) {
@@ -95,10 +95,10 @@ export const restore = verb({
   name: 'restore',
   summary: 'Restore a local volume from its last backup, or an earlier one',
   details: [
-    'Restores all volumes of the backup, or none. No container may run with them.',
-    'Their present data is kept aside. The tasks that use them follow to --node.',
-    'Without --id or --at, it warns if another copy is newer, and asks on a terminal.',
-    'With --as, it restores this volume alone as a new one, while the original stays in use.',
+    'Restores all volumes of the backup, or none. No running container may be using them.',
+    'Their current data is kept as an old copy. With --node, the tasks that use them move to that node.',
+    'Without --id or --at, warns if another copy is newer, and prompts on a terminal.',
+    'With --as, restores only this volume under a new name, while the original stays in use.',
   ].join('\n'),
   usage: 'VOLUME',
   minArgs: 1,
@@ -108,10 +108,10 @@ export const restore = verb({
     'allow-foreign': flag.bool('Allow a backup of another swarm or host'),
     alone: flag.bool("Leave the backup's other volumes as they are"),
     as: flag.string('Restore as a new volume of this name, beside the original'),
-    at: flag.string('Take the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
+    at: flag.string('Restore the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
     from: flag.string(repositoryHelp),
-    id: flag.string('Take this backup, or this kept or unused volume of "skep volume copies"'),
-    node: flag.string("Restore on this node, instead of the volume's"),
+    id: flag.string('Restore this backup, old copy or unused volume from "skep volume copies"'),
+    node: flag.string("The node to restore on (default: the volume's node)"),
     quiet,
   },
   async run({ context, args: [volume = ''], flags }) {

@@ -17,11 +17,11 @@ interface Found {
 
 export const confirm = verb({
   name: 'confirm',
-  summary: 'Accept that a volume has vanished, or has lost most of its content',
+  summary: 'Confirm that a volume, or most of its data, is lost',
   details: [
-    'A volume that has vanished is created again, with only what containers have written since. Its tasks start, and its backups stay.',
-    'After a loss of content, the problem ends, and the last backup from before expires like any other.',
-    'A standby copy from before stays until you remove it. On a manager, the volume may be on any node.',
+    'A missing volume is created again, with only what containers have written since. Its tasks start, and its backups are kept.',
+    'If the volume has lost data, the problem is resolved, and the last backup from before the loss expires like any other.',
+    'A standby copy from before the loss is kept until you remove it. On a manager, the volume may be on any node.',
   ].join('\n'),
   usage: 'VOLUME',
   minArgs: 1,

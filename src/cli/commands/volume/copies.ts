@@ -51,11 +51,11 @@ const protectionListing: Listing<DataProtection> = {
 
 export const copies = verb({
   name: 'copies',
-  summary: 'List all copies of a volume, or what the loss of a host would cost',
+  summary: 'List the copies of a volume, or the data at risk if a host fails',
   details: [
-    'Lists the live volume, its standby copy, copies that were kept aside, and its backups.',
-    'Warns of each node and repository that cannot be asked.',
-    "Without a volume, says for each service's data how much would be lost with its node now.",
+    'Lists the live volume, its standby copy, its old copies and its backups.',
+    'Warns about each unreachable node and repository.',
+    'Without VOLUME, shows how much data each service would lose if its node failed now.',
   ].join('\n'),
   usage: '[VOLUME]',
   maxArgs: 1,

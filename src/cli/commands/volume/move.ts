@@ -15,16 +15,16 @@ export const move = verb({
   name: 'move',
   summary: 'Move a local volume, and the tasks that use it, to another node',
   details: [
-    'Copies while the tasks run, stops them, copies the rest, and starts them on NODE.',
-    'The other volumes of these tasks move too. The old copy is kept aside.',
-    'Ends with 0 once the tasks run there. After Ctrl-C, the move goes on.',
+    'Copies the data while the tasks run, stops them, copies the last changes, and starts them on NODE.',
+    'The other volumes of these tasks move too. The old copy is kept.',
+    'Exits with 0 once the tasks run there. Ctrl-C does not cancel the move.',
   ].join('\n'),
   usage: 'VOLUME [NODE]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
-    cancel: flag.bool('Cancel the move of the volume, which stays where it was'),
-    detach: flag.bool("Print the move's ID and exit, instead of waiting for its end", { short: 'd' }),
+    cancel: flag.bool('Cancel the move and leave the volume where it was'),
+    detach: flag.bool("Print the move's ID and exit instead of waiting", { short: 'd' }),
     from: flag.string('The node to move it from, if several have a volume of that name'),
     quiet: flag.bool('Suppress progress output', { short: 'q' }),
   },
@@ -81,7 +81,7 @@ const moveListing = (nowMs: number): Listing<VolumeMoveJson> => ({
 
 export const moves = verb({
   name: 'moves',
-  summary: 'List the moves of volumes that are under way or have ended in the last hour',
+  summary: 'List volume moves in progress and those of the last hour',
   flags: { format: flag.string(listFormatHelp) },
   async run({ context, flags }) {
     printListing(context, await context.api.volumes.moves.list(), moveListing(context.clock.nowMs()), flags)

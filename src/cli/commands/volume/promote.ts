@@ -11,19 +11,19 @@ import { escapeInLines } from '../../terminal-text.js'
 
 export const promote = verb({
   name: 'promote',
-  summary: 'Go on with the standby copy of a volume whose node is down, or that has vanished',
+  summary: 'Fail over to the standby copy of a volume',
   details: [
-    'Says what will be lost, and asks before it goes on. Ends with 0 once the tasks run on the standby node.',
-    'If the first node returns, it stops its tasks and keeps its data aside.',
+    'Use it when the volume is missing or its node is down. Shows what will be lost and asks for confirmation. Exits with 0 once the tasks run on the standby node.',
+    'If the failed node returns, it stops its tasks and keeps its data as an old copy.',
   ].join('\n'),
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
   flags: {
-    detach: flag.bool('Exit once the promotion is decided, instead of waiting for the tasks', { short: 'd' }),
+    detach: flag.bool('Exit once the failover has begun, instead of waiting for the tasks', { short: 'd' }),
     force: flag.bool('Do not prompt for confirmation', { short: 'f' }),
     from: flag.string('The node that is down, if several had a volume of that name'),
-    plan: flag.bool('Say what would be lost, and change nothing'),
+    plan: flag.bool('Only show what would be lost'),
   },
   async run({ context, args: [volume = ''], flags }) {
     const { api, stdout } = context

@@ -25,7 +25,7 @@ export const globalFlags = {
     short: 'l',
     default: 'info',
   }),
-  node: flag.string('Run the command on this node of the swarm, through the manager that is connected to'),
+  node: flag.string('Run the command on this swarm node, through a manager'),
   tls: flag.bool('Use TLS; implied by --tlsverify'),
   tlscacert: flag.string('Trust certs signed only by this CA (default "~/.skep/ca.pem")'),
   tlscert: flag.string('Path to TLS certificate file (default "~/.skep/cert.pem")'),

@@ -21,7 +21,7 @@ export const reboot = verb({
   name: 'reboot',
   summary: 'Reboot the hosts of nodes over ssh, one at a time',
   details:
-    'Replicas start on other nodes first, and a task with a volume waits for its host. After a failure, the same command continues.',
+    'Replicas start on other nodes first. A task with a volume is down until its host is back. After a failure, run the same command again to continue.',
   usage: 'NODE [NODE...]',
   maxArgs: Infinity,
   flags: {
