@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
-import type { LabHost } from '../../lab/lab-host.js'
+import type { LabHost, Outcome } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
 import { startLab } from '../../lab/swarm.js'
 
