@@ -79,7 +79,7 @@ export class AlertControl {
       status: 'firing',
       code: 'test',
       subject: swarmSubject,
-      message: `this is only a test of the alert channel ${name}`,
+      message: `This is only a test of the alert channel ${name}.`,
       remedy: '',
       affected: '',
       sinceMs: this.deps.clock.nowMs(),

@@ -14,7 +14,7 @@ const wordPattern = /[\w-]+(?:\.[\w-]+)*/g
 /** Ids, and the names of objects in stacks. */
 const unmistakableName = /^[a-z0-9]{25}$|_/
 /** A service may be named after any ordinary word, so other words count as names only after or before these texts. */
-const beforeName = /(?:\b(?:service|service rm|network|task|job) '?|-> |services?: (?:\S+, )*)$/
+const beforeName = /(?:\b(?:service|service rm|network|task|job) '?|-> |services?: (?:\S+, )*)$/i
 const afterName = /^ run the same program/
 const beforeStack = /\bstacks \S+ and $/
 

@@ -1,6 +1,9 @@
 import { listSome } from '#base/list-some.js'
 import { nodeName, type Node } from '#model/node.js'
 
+const dataPathRemedy =
+  'open its UDP ports, or run "swarm join" there again, without a token and with the right --data-path-addr'
+
 /** The result of one node's check of the others' data path addresses. */
 export interface DataPathReport {
   /** The problem with its own address. Empty without one. */
@@ -72,15 +75,16 @@ export class DataPaths {
       const problem = this.reports.get(id)?.problem ?? ''
       const address = description?.dataPathAddress || status.address
       const by = accusers.get(id) ?? []
-      const remedy =
-        'containers on other nodes do not reach those on it: run "swarm join" there again, without a token and with the right --data-path-addr, or let UDP packets through'
       if (problem !== '') messages.set(id, problem)
       else if (lost.has(id))
-        messages.set(id, `no other node answers this one on the data path (its address is ${address}): ${remedy}`)
+        messages.set(
+          id,
+          `no other node answers this one on the data path (its address is ${address}): ${dataPathRemedy}`,
+        )
       else if (by.length > 0)
         messages.set(
           id,
-          `data path address ${address} is not reachable from ${listSome(by.map((one) => nameOf.get(one) ?? one).sort())}: ${remedy}`,
+          `data path address ${address} is not reachable from ${listSome(by.map((one) => nameOf.get(one) ?? one).sort())}: ${dataPathRemedy}`,
         )
     }
     return messages

@@ -25,6 +25,6 @@ describe('two hosts', function () {
       const { stdout } = await first.run('skep doctor')
       return stdout.includes('192.168.77.2 is not reachable from skep1') && stdout
     })
-    assert.match(found, /the clock of skep2 is \d+\.\d s ahead of that of skep1/)
+    assert.match(found, /The clock of skep2 is \d+\.\d s ahead of skep1/)
   })
 })

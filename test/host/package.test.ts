@@ -51,7 +51,7 @@ describe('a host with the package', function () {
     }
     assert.deepEqual(await listFaults(), [])
     await first.output('dpkg --remove restic')
-    assert.deepEqual(await listFaults(), ['cannot find restic: needed for backups of volumes'])
+    assert.deepEqual(await listFaults(), ['Cannot find restic. It is needed for backups of volumes.'])
     assert.match(await first.output('dpkg -s skep'), /^Recommends: catatonit \| tini, .*restic .*openssh-client/m)
   })
 })

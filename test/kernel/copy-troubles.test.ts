@@ -224,7 +224,7 @@ describe('copies of a volume in trouble', function () {
       await first.volumes.ensure({ name: 'saved', labels: { [backupSeriesLabel]: 's1' } })
       assert.deepEqual(await snapshotFindings(first.volumes), [])
       runShell(root, 'btrfs subvolume snapshot -r first first/nightly')
-      assert.match((await snapshotFindings(first.volumes))[0]?.Message ?? '', /leave out these volumes.*: data$/)
+      assert.match((await snapshotFindings(first.volumes))[0]?.Message ?? '', /leave out data\. /)
       runShell(root, `btrfs subvolume snapshot -r ${source} first/nightly-data`)
       assert.deepEqual(await snapshotFindings(first.volumes), [])
     })

@@ -32,23 +32,23 @@ describe('the check of a host for "skep doctor"', () => {
   it('only warns of programs that a feature would need, and names their packages', async () => {
     const findings = await check([...initPrograms, 'restic', 'ssh', 'ionice', 'slirp4netns', 'pasta', 'git'])
     assert.deepEqual(
-      findings.map(({ Level, Message, Remedy }) => [Level, Message.split(':')[0], Remedy?.split(' (')[0]]),
+      findings.map(({ Level, Message, Remedy }) => [Level, Message.split('. ')[0], Remedy?.split(/ \(|\.$/)[0]]),
       [
         [
           'warning',
-          'cannot find docker-init or tini-static or catatonit or tini',
-          'install the package catatonit or tini',
+          'Cannot find docker-init or tini-static or catatonit or tini',
+          'Install the package catatonit or tini',
         ],
-        ['warning', 'cannot find restic', 'install the package restic'],
-        ['warning', 'cannot find ssh', 'install the package openssh-client'],
-        ['warning', 'cannot find ionice', 'install the package util-linux'],
+        ['warning', 'Cannot find restic', 'Install the package restic'],
+        ['warning', 'Cannot find ssh', 'Install the package openssh-client'],
+        ['warning', 'Cannot find ionice', 'Install the package util-linux'],
       ],
     )
   })
 
   it('looks for the init program of the settings in place of the usual ones', async () => {
     assert.deepEqual(await check(initPrograms, '--init-path=/bin/true'), [])
-    assert.match((await check([], '--init-path=/nowhere'))[0]?.Message ?? '', /^cannot run \/nowhere: /)
+    assert.match((await check([], '--init-path=/nowhere'))[0]?.Message ?? '', /^Cannot run \/nowhere\. /)
   })
 })
 

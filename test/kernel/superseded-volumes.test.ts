@@ -46,7 +46,7 @@ describe('a node whose volumes another node has taken over', () => {
     await assertKept()
     assert.match(
       supersededFindings(node.volumes.listLabels())[0]?.Message ?? '',
-      /^volume data.old-move1 .* It has changed/,
+      /^Volume data.old-move1 .* It has changed/,
     )
   })
 

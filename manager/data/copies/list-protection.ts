@@ -136,7 +136,7 @@ class BackupJudge {
   private async findDoubt(writerId: string, homeId: string, path: string): Promise<string | undefined> {
     const managers = this.tx.list('node').filter(({ managerStatus }) => managerStatus)
     const node = [this.tx.get('node', writerId), ...managers].find((one) => canAnswer(one, questions.repositoryPlace))
-    const unknown = 'whose host cannot be asked if that is a share'
+    const unknown = 'which is not known to be a network share, because its host does not answer'
     if (!node) return unknown
     try {
       const place = await ask(this.deps, node.id, questions.repositoryPlace, path)

@@ -57,8 +57,8 @@ function findEnded(tx: ReadTx, location: VolumeLocation): ProtectionGap[] {
       label,
       hasEnded: true,
       summary: `${name} have ended`,
-      message: `the ${name} of volume ${volume} have ended, because its service no longer has the volume label ${label}`,
-      remedy: `add the labels again, or set the volume label ${label}=${off} if that is intended`,
+      message: `The ${name} of volume ${volume} have ended. Its service no longer has the volume label ${label}.`,
+      remedy: `Add the labels again, or set the volume label ${label}=${off} if that is intended.`,
     }))
 }
 
@@ -72,8 +72,8 @@ function findNeverBegun(tx: ReadTx, service: Service, nowMs: number): Protection
     const isMisplaced = asking.length === 0 && [labels, task.container?.labels ?? {}].some(isAskedBy)
     if (asking.length === 0 && !isMisplaced) return []
     const remedy = isMisplaced
-      ? `move the label ${label} from the service to its volume`
-      : 'use --volume-policy stay, a volume for each replica, and the same release on all managers'
+      ? `Move the label ${label} from the service to its volume.`
+      : 'Use --volume-policy stay and a volume for each replica, with the same release on all managers.'
     const running = tx
       .tasksByService(service.id)
       .filter(({ status, desiredState }) => status.state === TaskState.running && desiredState === TaskState.running)
@@ -81,7 +81,7 @@ function findNeverBegun(tx: ReadTx, service: Service, nowMs: number): Protection
     return running.flatMap(({ nodeId, slot }) =>
       (isMisplaced ? mounts : asking).flatMap((mount) => {
         const volume = volumeOfMount(service, mount, slot)?.name ?? mount.source
-        const message = `the ${name} of volume ${volume} have never begun, although service ${serviceName} asks for them`
+        const message = `The ${name} of volume ${volume} have never begun, although service ${serviceName} asks for them.`
         return isProvided(tx, protection, nodeId, volume)
           ? []
           : { volume, nodeId, label, hasEnded: false, summary: `${name} have never begun`, message, remedy }

@@ -33,7 +33,7 @@ export function readConditions(tx: ReadTx, nowMs: number): Map<string, Condition
       id,
       code,
       subject,
-      message: [message, ...ofSwarm.map((effect) => effect.message)].join('; '),
+      message: [message, ...ofSwarm.map((effect) => effect.message)].join(' '),
       remedy,
       sinceMs,
       affected: listSome([...names].sort(), namedEffectsMax),

@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import type { AlertChannel } from '#model/monitoring/alert.js'
 import { nodeName } from '#model/node.js'
 import { problemId } from '#model/monitoring/problem.js'
@@ -106,11 +107,11 @@ class NoLeaderLoop implements LoopHandler {
     return {
       ...problem,
       id: problemId(problem),
-      message: `${name} finds no leader among the managers (${managers}): it is cut off, or the swarm has lost its quorum and replaces no failed tasks`,
+      message: `${name} finds no leader among the managers (${managers}). Either it is cut off, or the swarm has lost its quorum and cannot replace failed tasks.`,
       remedy: problemCodes['no-leader'].remedy,
       ...(failure !== '' && {
-        message: `the manager of ${name} has stopped: ${failure}`,
-        remedy: 'run "skep doctor" there, and remove the cause: the manager then starts by itself',
+        message: `The manager on ${name} has stopped. ${asSentence(failure)}`,
+        remedy: 'Fix what "skep doctor" reports there. The manager then starts automatically.',
       }),
       sinceMs,
       affected: '',

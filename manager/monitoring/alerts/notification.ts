@@ -1,6 +1,8 @@
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
+import { shortId } from '#base/short-id.js'
 import type { AlertChannel, AlertChannelSpec, AlertContent } from '#model/monitoring/alert.js'
+import { nodeName } from '#model/node.js'
 import type { Store } from '../../store/store.js'
 
 const sendTimeoutMs = 15_000
@@ -13,6 +15,8 @@ export interface OutgoingAlert extends AlertContent {
 /** One message to one channel. A heartbeat has no alerts. */
 export interface Notification {
   swarmId: string
+  /** `swarm of host1`. A swarm has no name of its own, so it goes by the first of its managers in the alphabet. */
+  swarmName: string
   timeMs: number
   alerts: OutgoingAlert[]
 }
@@ -41,13 +45,15 @@ export async function notify(
   signal?: AbortSignal,
 ): Promise<void> {
   const swarmId = store.view().list('cluster')[0]?.id ?? ''
+  const [manager] = store.view().managers().map(nodeName).sort()
+  const swarmName = `swarm ${manager === undefined ? shortId(swarmId) : `of ${manager}`}`
   using limit = new TimeLimit(
     clock,
     sendTimeoutMs,
     () => new Error(`no answer within ${sendTimeoutMs / 1000}s`),
     signal,
   )
-  await alertSender.send(channel, { swarmId, timeMs: clock.nowMs(), alerts }, limit.signal)
+  await alertSender.send(channel, { swarmId, swarmName, timeMs: clock.nowMs(), alerts }, limit.signal)
 }
 
 /** Stores whether the channel works, if that has changed. `failure` is undefined after a success. */

@@ -1,8 +1,8 @@
 import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
-import { shortId } from '#base/short-id.js'
 import type { AlertContent } from '#model/monitoring/alert.js'
 import type { ProblemSubject } from '#model/monitoring/problem.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
 import type { Notification } from './notification.js'
 
 /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */
@@ -43,9 +43,9 @@ export function describeSubject({ kind, name }: ProblemSubject): string {
   return kind === 'swarm' ? kind : `${kind} ${name}`
 }
 
-export function titleOf({ swarmId, alerts }: Notification): string {
+export function titleOf({ swarmName, alerts }: Notification): string {
   const what = alerts.length === 0 ? 'last heartbeat' : listSome(alerts.map(headlineOf), 1)
-  return plainText(`skep ${shortId(swarmId)}: ${what}`, 250)
+  return plainText(`skep ${swarmName}: ${what}`, 250)
 }
 
 export function fullText(alerts: readonly AlertContent[]): string {
@@ -58,7 +58,7 @@ export function chatText({ alerts, timeMs }: Notification): string {
   const count = countFitting(alerts)
   if (count === alerts.length) return fullText(alerts)
   const rest = alerts.slice(count).map(headlineOf)
-  const overflow = `And ${rest.length} more ("skep doctor" shows all that last): ${rest.join(', ')}`
+  const overflow = `And ${rest.length} more (see "skep doctor"): ${rest.join(', ')}`
   return `${fullText(alerts.slice(0, count))}\n\n${plainText(overflow, overflowBytesMax)}`
 }
 
@@ -82,10 +82,6 @@ function paragraphOf(raw: AlertContent): string {
   const details =
     alert.status === 'firing'
       ? [remedy && `Remedy: ${remedy}`, affected && `Also affected: ${affected}`, `Since ${describeTime(sinceMs)}`]
-      : [`Ended ${describeTime(endedMs)}, after ${humanDuration(endedMs - sinceMs).toLowerCase()}`]
-  return [`${headlineOf(alert)}: ${message}`, ...details.filter((line) => line !== '')].join('\n')
-}
-
-function describeTime(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+      : [`Resolved ${describeTime(endedMs)}, after ${humanDuration(endedMs - sinceMs).toLowerCase()}`]
+  return [headlineOf(alert), message, ...details.filter((line) => line !== '')].join('\n')
 }

@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import type { Fault } from '#model/monitoring/problem.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -8,7 +9,7 @@ export function channelFaults(tx: ReadTx): Fault[] {
     code: 'alert-failed',
     subject: { kind: 'alert', id, name },
     level: 'problem',
-    message: `cannot send to the alert channel ${name}: ${error}`,
-    remedy: `repair the receiver and run "skep alert test ${name}", or remove the channel with "skep alert rm ${name}"`,
+    message: `Alerts cannot be sent to the channel ${name}. ${asSentence(error ?? '')}`,
+    remedy: `Fix the receiver, then run "skep alert test ${name}".`,
   }))
 }

@@ -7,6 +7,6 @@ import type { ReadTx } from '../../store/store.js'
 export function cleanupFaults(tx: ReadTx): Fault[] {
   const [cluster] = tx.list('cluster')
   if (!cluster || cluster.spec.cleanup !== undefined || managersBefore(tx, cleanupSince).length > 0) return []
-  const message = "the automatic cleanup is off, so old images and the logs of tasks can fill the nodes' disks"
+  const message = 'Automatic cleanup is off, so old images and task logs can fill the disks.'
   return [{ code: 'cleanup-off', subject: swarmSubject, level: 'warning', message }]
 }

@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { describeUncoveredVolume, imageVolumePathsOf, keepsData, uncoveredVolumeRemedy } from '#model/data/task-data.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
@@ -21,8 +22,8 @@ export function directoryFaults(tx: ReadTx): Fault[] {
         subject: serviceSubject(service),
         key: source,
         level: 'problem',
-        message: `${name} has started on ${away.nodeName} without its data in ${describeDirectory(home)} on ${home.nodeName}`,
-        remedy: `once ${home.nodeName} can take it and has its named volumes, "skep service update --force ${name}" returns it, without what it wrote on ${away.nodeName}. To go on where it is, update it with "--volume-policy fresh", and then with "--volume-policy stay"`,
+        message: `${name} has started on ${away.nodeName} without its data. The data is in ${describeDirectory(home)} on ${home.nodeName}.`,
+        remedy: `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${name}". What it wrote on ${away.nodeName} stays there. To keep it there instead, set --volume-policy to fresh and then back to stay.`,
       },
     ]
   })
@@ -36,7 +37,7 @@ export function imageVolumeFaults(service: Service, tasks: readonly Task[]): Fau
     subject: serviceSubject(service),
     key: path,
     level: 'warning',
-    message: describeUncoveredVolume(service.spec.name, path),
-    remedy: `copy the data out, then ${uncoveredVolumeRemedy}`,
+    message: asSentence(describeUncoveredVolume(service.spec.name, path)),
+    remedy: `Copy the data out, then ${uncoveredVolumeRemedy}.`,
   }))
 }

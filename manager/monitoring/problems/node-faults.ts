@@ -1,4 +1,5 @@
 import { listSome } from '#base/list-some.js'
+import { asSentence } from '#base/sentence.js'
 import { defaults } from '#model/defaults.js'
 import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
@@ -25,8 +26,8 @@ export function faultsBetweenHosts(
     return typeof answer === 'object' ? [{ node, ...answer }] : []
   })
   return [
-    ...nodes.flatMap((node) => nodeFaults(node, answers.get(node.id), ports)),
-    ...nodes.flatMap(rebootFaults),
+    ...nodes.flatMap((node) => nodeFaults(node, nodes, answers.get(node.id), ports)),
+    ...nodes.flatMap((node) => rebootFaults(node, nodes)),
     ...quorumFaults(nodes),
     ...clockFaults(answered),
     ...mtuFaults(answered),
@@ -37,6 +38,7 @@ export const isDeadHost = (node: Node | undefined): boolean => node?.status.stat
 
 function nodeFaults(
   node: Node,
+  nodes: readonly Node[],
   answer: NodeAnswer | string | undefined,
   ports: { managers: string; dataPath: number },
 ): Fault[] {
@@ -52,44 +54,64 @@ function nodeFaults(
   })
   // The nodes from a swarm's backup have no address, and do not know the new managers.
   if (status.state === 'down' && status.address === '') {
-    const remedy = `run "skep swarm join MANAGER" there, or give it up with "skep node rm ${id}"`
-    return [fault('node-down', 'problem', `${name} is down`, { remedy })]
+    const remedy = `Run "skep swarm join MANAGER" there. If the host is gone, run "skep node rm ${referenceTo(node, nodes)}".`
+    return [fault('node-down', 'problem', `${name} is down.`, { remedy })]
   }
   if (isDeadHost(node)) {
-    const remedy = `start skepd there, and let it reach the managers on port ${ports.managers}/tcp`
-    return [fault('node-down', 'problem', `${name} (${status.address}) is down`, { remedy })]
+    const remedy = `Start skepd there, and check that it can reach the managers on port ${ports.managers}/tcp.`
+    return [fault('node-down', 'problem', `${name} (${status.address}) is down.`, { remedy })]
   }
-  if (status.state === 'disconnected') return [fault('node-away', 'warning', `${name}: ${status.message}`)]
+  if (status.state === 'disconnected') {
+    const effect = asSentence(status.message.replace(/^.*?: /, ''))
+    return [fault('node-away', 'warning', `skepd on ${name} is stopped or restarting. ${effect}`)]
+  }
   const found: Fault[] = []
-  if (typeof answer === 'string') found.push(fault('node-silent', 'warning', `${name} did not answer: ${answer}`))
+  if (typeof answer === 'string') found.push(fault('node-silent', 'warning', describeSilence(node, answer)))
   // After an election, each node is unknown until it has a session again, or is found to be down.
   if (status.state === 'unknown')
-    found.push(fault('node-away', 'warning', `${name} has not reported to the leader yet`, { isPassing: true }))
+    found.push(fault('node-away', 'warning', `${name} has not reported to the leader yet.`, { isPassing: true }))
   else if (status.message !== '') {
     const probePort = node.description?.dataPathProbePort ?? defaults.probePort
-    const remedy = `let ${ports.dataPath}/udp and ${probePort}/udp through between the hosts, and check --data-path-addr`
-    found.push(fault('node-impaired', 'problem', `${name}: ${status.message}`, { remedy }))
+    const remedy = `Open ${ports.dataPath}/udp and ${probePort}/udp between the hosts. If the address is wrong, run "skep swarm join --data-path-addr ADDRESS MANAGER" on ${name}.`
+    // The node's message goes on with a remedy, which names no ports.
+    const [cause = ''] = status.message.replace(/^data path/, 'its data path').split(': ', 1)
+    found.push(
+      fault('node-impaired', 'problem', `Overlay networks do not work on ${name}. ${asSentence(cause)}`, { remedy }),
+    )
   }
   if (managerStatus?.reachability === 'unreachable') {
-    const message = `the other managers do not reach ${name} at ${managerStatus.address}`
-    const remedy = `let them connect to port ${managerStatus.address.split(':').at(-1)}/tcp`
+    const message = `The other managers cannot reach ${name} at ${managerStatus.address}.`
+    const remedy = `Open port ${managerStatus.address.split(':').at(-1)}/tcp between the managers.`
     found.push(fault('manager-unreachable', 'problem', message, { remedy }))
   }
   return found
 }
 
+function describeSilence(node: Node, error: string): string {
+  const name = nodeName(node)
+  const [, timeout] = /did not answer within (\d+ s)$/.exec(error) ?? []
+  if (timeout !== undefined) return `${name} has not answered for ${timeout}.`
+  return `${name} cannot be checked. ${asSentence(error.replaceAll(`node ${node.id}`, name))}`
+}
+
+/** How a command names the node. A host that has joined again shares its name with its former node. */
+function referenceTo(node: Node, nodes: readonly Node[]): string {
+  const name = nodeName(node)
+  return nodes.some((other) => other !== node && nodeName(other) === name) ? node.id : name
+}
+
 /** The command silences a node while it works on it, so an alert means that it has ended too early. */
-function rebootFaults(node: Node): Fault[] {
+function rebootFaults(node: Node, nodes: readonly Node[]): Fault[] {
   const mark = rebootMarkOf(node.spec.labels)
   if (!mark) return []
   const hasTurn = isRebooting(node)
-  const cancel = `skep node update ${hasTurn ? `--availability ${mark.restore} ` : ''}--label-rm ${rebootLabel} ${node.id}`
+  const cancel = `skep node update ${hasTurn ? `--availability ${mark.restore} ` : ''}--label-rm ${rebootLabel} ${referenceTo(node, nodes)}`
   return [
     {
       code: 'reboot-unfinished',
       level: hasTurn ? 'problem' : 'warning',
-      message: `${nodeName(node)} ${hasTurn ? 'takes no tasks until it has rebooted' : 'waits for its turn to reboot'}`,
-      remedy: `if "skep node reboot" has ended, run it again, or cancel with "${cancel}"`,
+      message: `${nodeName(node)} ${hasTurn ? 'takes no tasks until it has rebooted' : 'waits for its turn to reboot'}.`,
+      remedy: `If "skep node reboot" has ended, run it again. To cancel, run "${cancel}".`,
       subject: nodeSubject(node),
       nodeId: node.id,
     },
@@ -100,14 +122,14 @@ function quorumFaults(nodes: readonly Node[]): Fault[] {
   const risk = { code: 'quorum-at-risk', subject: swarmSubject } as const
   const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined)
   if (managers.length === 2) {
-    const message = 'there are two managers: if one fails, nothing can be changed'
+    const message = 'The swarm has two managers, so it loses its quorum if either one fails.'
     return [
       {
         ...risk,
         key: 'two',
         level: 'warning',
         message,
-        remedy: 'promote a third with "skep node promote", or demote one',
+        remedy: 'Add a third manager with "skep node promote NODE".',
       },
     ]
   }
@@ -116,8 +138,8 @@ function quorumFaults(nodes: readonly Node[]): Fault[] {
   const blamed = missing.find(isDeadHost) ?? missing[0]
   if (!blamed || left - 1 > managers.length / 2) return []
   const names = listSome(missing.map(nodeName))
-  const message = `${left} of ${managers.length} managers are left without ${names}: the loss of one more ends the quorum`
-  const remedy = `bring ${names} back, or run "skep node demote" for what is lost and "skep node promote" for another node`
+  const message = `The swarm loses its quorum if one more manager fails. Without ${names}, ${left} of ${managers.length} are left.`
+  const remedy = `Bring ${names} back. Replace a manager that is gone with "skep node demote" and "skep node promote".`
   return [{ ...risk, level: 'problem', message, remedy, nodeId: blamed.id }]
 }
 
@@ -129,7 +151,7 @@ function clockFaults(answered: readonly Answered[]): Fault[] {
   if (!first || !last) return []
   const differenceMs = last.aheadMs - first.aheadMs
   if (differenceMs - first.errorMs - last.errorMs <= clockDifferenceMaxMs) return []
-  const message = `the clock of ${nodeName(last.node)} is ${(differenceMs / 1000).toFixed(1)} s ahead of that of ${nodeName(first.node)}: logs are out of order, and certificates can be refused`
+  const message = `The clock of ${nodeName(last.node)} is ${(differenceMs / 1000).toFixed(1)} s ahead of ${nodeName(first.node)}. Logs are out of order, and certificates may be rejected.`
   return [{ code: 'clocks-differ', subject: swarmSubject, level: 'problem', message }]
 }
 
@@ -139,6 +161,6 @@ function mtuFaults(answered: readonly Answered[]): Fault[] {
   const [smallest] = reports.toSorted((a, b) => a.DataPathMtu - b.DataPathMtu)
   const larger = reports.find(({ DataPathMtu }) => DataPathMtu > (smallest?.DataPathMtu ?? 0))
   if (!smallest || !larger) return []
-  const message = `${larger.Hostname} sends packets of up to ${larger.DataPathMtu} bytes, and ${smallest.Hostname} takes ${smallest.DataPathMtu}: large answers on overlay networks may never arrive`
+  const message = `The MTU is ${larger.DataPathMtu} on ${larger.Hostname}, but ${smallest.DataPathMtu} on ${smallest.Hostname}. Large packets on overlay networks may be dropped.`
   return [{ code: 'mtus-differ', subject: swarmSubject, level: 'problem', message }]
 }

@@ -1,4 +1,5 @@
 import { messageOf } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
 import { problemsFeature, problemsSince, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -131,13 +132,14 @@ class ProblemKeeper implements LoopHandler {
 
 function loopFaults(name: string, reason: string | undefined): Fault[] {
   if (reason === undefined) return []
+  const [state, ...error] = reason.split(': ')
   return [
     {
       code: 'loop-stuck',
       subject: swarmSubject,
       key: name,
       level: 'problem',
-      message: `the leader's loop "${name}" ${reason}`,
+      message: `The leader's "${name}" loop ${state}.${error.length > 0 ? ` ${asSentence(error.join(': '))}` : ''}`,
     },
   ]
 }

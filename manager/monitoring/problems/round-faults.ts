@@ -1,4 +1,5 @@
 import { shortDuration } from '#base/human-duration.js'
+import { asSentence } from '#base/sentence.js'
 import { frozenShareMax, usualFreezeOf } from '#model/data/freezes.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
@@ -19,8 +20,8 @@ export function freezeFaults(tx: ReadTx): Fault[] {
         code: 'standby-freezes',
         level: 'problem',
         ...placeOf(record),
-        message: `the standby copy of volume ${volumes.join(', ')} on ${primaryName} freezes its tasks for ${(100 * usual.share).toFixed(1)} % of their time, ${(usual.pauseMs / 1000).toFixed(2)} s in each round`,
-        remedy: `copy less often, with the volume label skep.copy-every=${every}, or keep the node's data root on btrfs`,
+        message: `The standby copy of volume ${volumes.join(', ')} on ${primaryName} freezes its tasks for ${(100 * usual.share).toFixed(1)}% of the time. Each copy freezes them for ${(usual.pauseMs / 1000).toFixed(2)} s.`,
+        remedy: `Copy less often, with the volume label skep.copy-every=${every}. A data directory on btrfs has shorter freezes.`,
       },
     ]
   })
@@ -31,7 +32,7 @@ export function mismatchFaults(tx: ReadTx): Fault[] {
   return tx.list('volumeStandby').flatMap((record): Fault[] => {
     const { volumes, primaryName, everyMs, last } = record
     if (everyMs === 0 || last?.mismatch === undefined) return []
-    const message = `an earlier standby copy of volume ${volumes.join(', ')} on ${primaryName} was not exact: ${last.mismatch}`
+    const message = `An earlier standby copy of volume ${volumes.join(', ')} on ${primaryName} was not exact. ${asSentence(last.mismatch)}`
     return [{ ...placeOf(record), code: 'standby-mismatch', level: 'problem', message }]
   })
 }

@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import { certificateFinding } from '#model/http/http-status.js'
 import { certificateUrgentMs, type Fault } from '#model/monitoring/problem.js'
 import { certificateStatuses, proxyProblems, routeStatuses } from '../../http/status.js'
@@ -12,14 +13,20 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
       code: 'proxy-failed',
       subject: { kind: 'node', id, name },
       level: 'problem',
-      message: `${name}: ${error}`,
+      message: `The reverse proxy on ${name} does not serve all routes. ${asSentence(error)}`,
       nodeId: id,
     }),
   )
   for (const { URL: url, Name, Path, ServiceID: key, Error: error } of routes) {
     if (error === undefined) continue
     const subject = { kind: 'route', id: Name + Path, name: Name + Path } as const
-    faults.push({ code: 'route-invalid', subject, key, level: 'problem', message: `${url}: ${error}` })
+    faults.push({
+      code: 'route-invalid',
+      subject,
+      key,
+      level: 'problem',
+      message: `The route ${url} is not served. ${asSentence(error)}`,
+    })
   }
   for (const status of certificateStatuses(tx, nowMs)) {
     const { Level: level, Message, Remedy } = certificateFinding(status)
@@ -30,7 +37,7 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
       code: 'certificate-late',
       subject: { kind: 'route', id: name, name },
       level: isUrgent ? 'problem' : level,
-      message: `${name}: ${Message}`,
+      message: Message,
       ...(Remedy !== undefined && { remedy: Remedy }),
       isPassing: State === 'pending' && level === 'warning',
     })

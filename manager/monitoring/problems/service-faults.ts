@@ -1,3 +1,4 @@
+import { asSentence, capitalize } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
@@ -7,8 +8,9 @@ import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
+import { describeTaskFailure, describeUpdateFailure, explainRevisionFailure } from '#model/monitoring/failure-text.js'
 import type { ReadTx } from '../../store/store.js'
-import { isWanted, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
+import { isWanted, logsRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 
 /** The earlier version serves after an automatic rollback, so nothing but time would end that problem. */
 const rollbackShownMs = 3600_000
@@ -41,11 +43,17 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
       !tx.list('service').some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.failure)
     )
       return []
-    const message = `revision ${last.number} of stack ${id} has failed: ${last.message}`
-    const back = revisions.some(({ outcome }) => outcome === 'completed') ? `, or run "skep stack rollback ${id}"` : ''
-    const remedy = `correct it and deploy again${back}`
+    const { service: name, cause } = explainRevisionFailure(last.message)
+    const message = `The deployment of ${id} ${isRolledBack ? 'was rolled back' : 'failed'}: ${cause}`
+    const service = tx.byName('service', `${id}_${name}`) ?? tx.byName('service', name)
+    const remedy = service ? logsRemedy(nameOfFailed(service, last.message)) : `See "skep stack history ${id}".`
     return [{ code: 'deployment-failed', subject: { kind: 'stack', id, name: id }, level: 'problem', message, remedy }]
   })
+}
+
+/** The service whose logs show why an update with this message has failed. */
+function nameOfFailed(service: Service, message: string): string {
+  return message.includes('pre_start failed') ? preStartJobName(service) : service.spec.name
 }
 
 /** The old version may serve, sleep or run on its schedule meanwhile, and then no task shows that the new one waits. */
@@ -54,8 +62,8 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
   const { spec, previousSpec, startOrder, updateStatus, meta } = service
   if (!previousSpec || !hasActivity(service, 'held') || hasActivity(service, 'failed')) return []
   const isPassing = nowMs - (updateStatus?.startedAtMs ?? meta.updatedAtMs) < turnWaitMaxMs(facts)
-  const message = `${spec.name}: its new version ${startOrder?.waitsFor || 'waits for its turn'}`
-  const remedy = `mend what it waits for, or end the update with "skep service rollback ${spec.name}"`
+  const message = `The new version of ${spec.name} ${startOrder?.waitsFor || 'waits for its turn'}.`
+  const remedy = `Fix what it waits for, or cancel the update with "skep service rollback ${spec.name}".`
   return [{ code: 'update-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message, remedy }]
 }
 
@@ -63,7 +71,7 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
 function labelFaults({ spec }: Service): ServiceFault[] {
   // The labels of a `pre_start` job are skep's own.
   if (preStartOwnerOf({ spec }) !== undefined) return []
-  const remedy = `change the label in its stack file, or with "skep service update ${spec.name}"`
+  const remedy = `Correct the label in its Compose file, or with "skep service update ${spec.name}".`
   const fault = (level: Fault['level'], message: string): ServiceFault => ({
     code: 'setting-invalid',
     level,
@@ -75,8 +83,8 @@ function labelFaults({ spec }: Service): ServiceFault[] {
     'faults of labels',
   )
   return [
-    ...invalid.map((message) => fault('problem', `service ${spec.name}: ${message}`)),
-    ...settingWarnings(spec).map((message) => fault('warning', message)),
+    ...invalid.map((message) => fault('problem', `${spec.name} has an invalid label. ${asSentence(message)}`)),
+    ...settingWarnings(spec).map((message) => fault('warning', asSentence(message))),
   ]
 }
 
@@ -86,8 +94,10 @@ function runFaults({ spec: { name }, runs }: Service): ServiceFault[] {
   if (!run || run.state === 'complete') return []
   // A schedule may be set to stop a run in favour of the next.
   if (run.state === 'stopped' && run !== runs?.recent.at(-1)) return []
-  const message = `${name}: run ${run.number} ${run.state}: ${run.error}`
-  const remedy = `"skep service runs --logs ${name} ${run.number}" shows its output, "skep service run ${name}" tries again`
+  const [, task, error = ''] = /^(task \d+|the task on \S+): (.*)$/s.exec(run.error) ?? []
+  const cause = task === undefined ? asSentence(run.error) : describeTaskFailure(capitalize(task), error)
+  const message = `Run ${run.number} of ${name} ${run.state === 'stopped' ? 'was stopped' : 'failed'}. ${cause}`
+  const remedy = `See "skep service runs --logs ${name} ${run.number}".`
   return [{ code: 'job-failed', level: 'problem', message, remedy }]
 }
 
@@ -95,22 +105,17 @@ function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
   const { updateStatus: status, canary } = service
   const { name } = service.spec
   if (canary?.isWaiting) {
-    const message = `${name}: the update waits at its canary${canary.obstacle ? `: ${canary.obstacle}` : ''}`
-    const remedy = `"skep service promote ${name}" continues it, "skep service rollback ${name}" ends it`
+    const message = `The update of ${name} waits at its canary. ${asSentence(canary.obstacle)}`.trim()
+    const remedy = `Continue it with "skep service promote ${name}", or cancel it with "skep service rollback ${name}".`
     return [{ code: 'update-waiting', key: 'canary', level: 'warning', message, remedy }]
   }
   const failed = (reason: string, remedy: string): ServiceFault[] => [
-    { code: 'update-failed', level: 'problem', message: `${name}: ${reason}`, remedy },
+    { code: 'update-failed', level: 'problem', message: describeUpdateFailure(name, reason), remedy },
   ]
-  const retry = `"skep service update ${name}" tries again`
-  if (status?.state === UpdateState.rollbackPaused) return failed(status.message, retry)
-  if (status?.state === UpdateState.paused) {
-    const logs = status.message.includes('pre_start failed')
-      ? `"skep service logs ${preStartJobName(service)}" shows why, `
-      : ''
-    const back = service.previousSpec ? `, "skep service rollback ${name}" returns to the version before` : ''
-    return failed(status.message, logs + retry + back)
+  if (status?.state === UpdateState.paused || status?.state === UpdateState.rollbackPaused) {
+    const retry = `After a fix, "skep service update ${name}" tries again.`
+    return failed(status.message, `${logsRemedy(nameOfFailed(service, status.message))} ${retry}`)
   }
   if (status?.failure === undefined || nowMs - (status.completedAtMs ?? nowMs) >= rollbackShownMs) return []
-  return failed(status.failure, `"skep service logs ${name}" shows more: correct the new version, and update again`)
+  return failed(status.failure, logsRemedy(nameOfFailed(service, status.failure)))
 }

@@ -1,8 +1,9 @@
-import type { Node } from '#model/node.js'
+import { nodeName, type Node } from '#model/node.js'
 import type { Fault, Restart } from '#model/monitoring/problem.js'
 import { isJobMode, RestartCondition, type Service } from '#model/service.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
+import { describeTaskFailure, explainWait } from '#model/monitoring/failure-text.js'
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
 import { isCrashLoop } from './crash-loop.js'
 
@@ -10,12 +11,12 @@ import { isCrashLoop } from './crash-loop.js'
 const startMaxMs = 45_000
 /** The limit while other tasks serve and nothing has failed, as in the rolling update of a program that starts slowly. */
 const slowWorkMaxMs = 10 * 60_000
-const exitedText = 'the command ended (exit code 0), but a service has to keep running'
 
 /** The problem of one slot. */
 interface Trouble {
   /** In the order of how much they tell. */
   kind: (typeof kinds)[number]
+  /** The cause, in whole sentences. */
   reason: string
   remedy: string
   /** Whether it is likely to pass by itself. */
@@ -63,7 +64,7 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
     return {
       code,
       level: isPassing ? 'warning' : 'problem',
-      message: `${name} ${state}: ${reason}`,
+      message: `${name} ${state}. ${reason}`,
       remedy,
       isPassing,
       nodeId,
@@ -76,8 +77,8 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
     return trouble && trouble.kind !== 'starting' ? [fault('has not completed', trouble)] : []
   }
   if (mode.kind === 'global' && slots.length === 0) {
-    const reason = 'no node that is ready and active meets its constraints'
-    const remedy = `compare "skep node ls" with "skep service inspect --pretty ${name}"`
+    const reason = 'No available node meets its constraints.'
+    const remedy = placementRemedy(name)
     return [fault('is down', { kind: 'waiting', reason, remedy, isPassing: false, slot: tasks.toSorted(byNewest) })]
   }
   if (!trouble || (trouble.isPassing && ofLoop.length > 0)) return ofLoop
@@ -92,7 +93,8 @@ function loopFaults(facts: ServiceFacts, slots: readonly Slot[]): ServiceFault[]
   const last = crashes.at(-1)
   if (!last) return []
   const isOnOneNode = crashes.every(({ nodeId }) => nodeId === last.nodeId)
-  const message = `${name} keeps failing${isOnOneNode ? placeOf(facts, last.nodeId) : ''}: ${last.error || exitedText}`
+  const cause = last.error === '' ? describeCleanExit('A task') : describeTaskFailure('A task', last.error)
+  const message = `${name} keeps failing${isOnOneNode ? placeOf(facts, last.nodeId) : ''}. ${cause}`
   return [{ code: 'service-restarting', level: 'problem', message, remedy: logsRemedy(name) }]
 }
 
@@ -126,8 +128,11 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
   const current = slot.find(isWanted)
   if (isDone(service, current ?? slot[0])) return undefined
   if (!current) {
-    const reason = `${describe(facts, slot[0])} ended and is not restarted: ${endOf(slot[0])}`
-    const remedy = `${logsRemedy(name)}; "skep service update --force ${name}" starts it again`
+    const reason = describeEnd(
+      `${describe(facts, slot[0])}${isJob(service) ? '' : ' was not restarted after it'}`,
+      slot[0],
+    )
+    const remedy = `${logsRemedy(name)} After a fix, "skep service update --force ${name}" starts it again.`
     return { kind: 'ended', reason, remedy, isPassing: false }
   }
   if (runs(facts, current)) return undefined
@@ -137,27 +142,30 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
   const isSlotServing = slot.some((task) => runs(facts, task))
   if (state < TaskState.running && err !== '') {
     const forTurn = message === waitsForStartOrder
-    const remedy = forTurn
-      ? 'mend what it waits for: it then starts by itself'
-      : `it starts by itself once that has changed: see "skep node ls" and "skep service inspect --pretty ${name}"`
+    const usual = err.startsWith('no suitable node')
+      ? placementRemedy(name)
+      : `Fix ${forTurn ? 'what it waits for' : 'the cause'}. It then starts automatically.`
+    const { cause: reason, remedy = usual } = explainWait(describe(facts, current), err)
     const isPassing = forTurn ? ageMs < turnWaitMaxMs(facts) : isSlotServing && ageMs < startMaxMs
-    const reason = `${describe(facts, current)} ${err.startsWith('waits ') ? '' : 'waits: '}${err}`
     return { kind: 'waiting', reason, remedy, isPassing }
   }
   const last = slot.find((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)
   if (last && slot.indexOf(last) <= slot.indexOf(current) + 1) {
-    const reason = `${describe(facts, last)} failed: ${endOf(last)}`
+    const reason = describeEnd(describe(facts, last), last)
     return { kind: 'crashing', reason, remedy: logsRemedy(name), isPassing: !wasDown && ageMs < startMaxMs }
   }
   if (isSlotServing) return undefined
-  const activity = isDown(facts, current.nodeId) ? 'on a node that is down' : `still ${taskStateName(state)}`
-  const remedy = `"skep service ps --no-trunc ${name}" shows how far it is`
+  const reason = isDown(facts, current.nodeId)
+    ? `A task is${placeOf(facts, current.nodeId)}, which is down.`
+    : `${describe(facts, current)} is still ${taskStateName(state)}.`
+  const remedy = `See "skep service ps --no-trunc ${name}".`
   const isPassing = isServing ? ageMs < slowWorkMaxMs : !wasDown && ageMs < startMaxMs
-  return { kind: 'starting', reason: `${describe(facts, current)} is ${activity}`, remedy, isPassing }
+  return { kind: 'starting', reason, remedy, isPassing }
 }
 
-const logsRemedy = (name: string): string =>
-  `"skep service logs ${name}" and "skep service ps --no-trunc ${name}" show more`
+export const logsRemedy = (name: string): string => `See "skep service logs ${name}".`
+const placementRemedy = (name: string): string =>
+  `Compare "skep node ls" with the constraints and reservations in "skep service inspect --pretty ${name}".`
 const byNewest = (a: Task, b: Task): number => b.meta.createdAtMs - a.meta.createdAtMs
 const byTime = (a: Restart, b: Restart): number => a.timeMs - b.timeMs
 
@@ -198,15 +206,17 @@ function isDone(service: Service, task: Task): boolean {
   return task.status.state === TaskState.complete && (isJob(service) || condition !== RestartCondition.any)
 }
 
-/** `a task on h2`. */
-const describe = (facts: ServiceFacts, { nodeId }: Task): string => `a task${placeOf(facts, nodeId)}`
+/** `A task on h2`. */
+const describe = (facts: ServiceFacts, { nodeId }: Task): string => `A task${placeOf(facts, nodeId)}`
 
 function placeOf({ nodes }: ServiceFacts, nodeId: string): string {
-  return nodeId === '' ? '' : ` on ${nodes.get(nodeId)?.description?.hostname ?? nodeId}`
+  const node = nodes.get(nodeId)
+  return nodeId === '' ? '' : ` on ${node ? nodeName(node) : 'a removed node'}`
 }
 
-function endOf({ status }: Task): string {
-  if (status.err !== '') return status.err
-  if (status.state === TaskState.complete) return exitedText
-  return 'it was stopped, or lost with its node'
+const describeCleanExit = (who: string): string => `${who} exited with code 0, but a service must keep running.`
+
+function describeEnd(who: string, { status }: Task): string {
+  if (status.err !== '') return describeTaskFailure(who, status.err)
+  return status.state === TaskState.complete ? describeCleanExit(who) : `${who} was stopped, or lost with its node.`
 }

@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import { backupRemedy, describeBackupFault } from '#model/data/backup-status.js'
 import { isPauseLimit } from '#model/data/volume-standby-steps.js'
 import { describeStandbyFault, standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
@@ -11,6 +12,7 @@ import {
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
@@ -24,7 +26,10 @@ export function moveFaults(tx: ReadTx): Fault[] {
     ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
     code: 'volume-move',
     level: 'warning',
-    message: describeMove(move),
+    message: describeMove(move)
+      .split(/: (.*)/s, 2)
+      .map(asSentence)
+      .join(' '),
     remedy: moveRemedy(move),
     isPassing: !moveHasEnded(move) && move.Error === '',
   }))
@@ -32,12 +37,14 @@ export function moveFaults(tx: ReadTx): Fault[] {
 
 export function backupFaults(tx: ReadTx, nowMs: number): Fault[] {
   if (holdsSchedules(tx))
-    return [{ code: 'schedules-held', subject: swarmSubject, level: 'warning', message: scheduleHoldText }]
+    return [{ code: 'schedules-held', subject: swarmSubject, level: 'warning', message: asSentence(scheduleHoldText) }]
   return listBackupStatuses(tx, nowMs).flatMap((one): Fault[] => {
     const message = describeBackupFault(one)
     if (message === undefined) return []
     const place = placeOf(tx, [one.volume], one.node.id ?? '')
-    return [{ ...place, code: 'backup-late', level: 'problem', message, remedy: backupRemedy(one) }]
+    return [
+      { ...place, code: 'backup-late', level: 'problem', message: asSentence(message), remedy: backupRemedy(one) },
+    ]
   })
 }
 
@@ -49,9 +56,15 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
     const message = describeStandbyFault(status)
     const place = placeOf(tx, volumes, primaryId, targetId === '' ? holderIds : [targetId])
     if (message !== undefined)
-      faults.push({ ...place, code: 'standby-late', level: 'problem', message, remedy: standbyRemedy(status) })
+      faults.push({
+        ...place,
+        code: 'standby-late',
+        level: 'problem',
+        message: asSentence(message),
+        remedy: standbyRemedy(status),
+      })
     if (notice !== '')
-      faults.push({ ...place, nodeId: '', code: 'standby-kept-aside', level: 'warning', message: notice })
+      faults.push({ ...place, nodeId: '', code: 'standby-kept-aside', level: 'warning', message: asSentence(notice) })
   }
   return faults
 }
@@ -81,18 +94,18 @@ function placeOf(
 
 function moveRemedy({ Volumes: [volume = ''], Phase, SourceName, TargetName, Takeover }: VolumeMoveJson): string {
   if (Phase === 'done')
-    return `bring ${SourceName} back if you need those writes, or give it up with "skep node rm ${SourceName}". "skep volume copies ${volume}" shows whether another copy has them`
-  if (Takeover)
-    return `"skep volume moves" shows the promotion, and "skep service ps --no-trunc" what its tasks wait for`
-  if (Phase === 'failed') return `"skep volume move ${volume} ${TargetName === '' ? 'NODE' : TargetName}" tries again`
-  return `"skep volume moves" shows how far it is, and "skep volume move --cancel ${volume}" ends it`
+    return `Bring ${SourceName} back if you need those writes. Otherwise run "skep node rm ${SourceName}".`
+  if (Takeover) return 'See "skep volume moves".'
+  if (Phase === 'failed')
+    return `Fix the cause, then run "skep volume move ${volume} ${TargetName === '' ? 'NODE' : TargetName}".`
+  return `Wait for it, or cancel it with "skep volume move --cancel ${volume}".`
 }
 
 function standbyRemedy({ volumes: [volume], primary, status }: VolumeStandbyStatus): string {
   if (primary.isDown)
-    return `bring ${primary.name} back${status.LastNode === undefined ? '' : `, or run "skep volume promote ${volume}"`}`
-  if (status.State === 'overdue') return 'a round may still run. If rounds take this long, raise --copy-every'
+    return `Bring ${primary.name} back${status.LastNode === undefined ? '' : `, or fail over with "skep volume promote ${volume}"`}.`
+  if (status.State === 'overdue') return 'A copy may still be running. If copies take this long, raise --copy-every.'
   if (isPauseLimit(status.Error ?? ''))
-    return `run "skep --node ${primary.name} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next try waits for an hour or more`
-  return 'remove the cause: the copy is tried again by itself'
+    return `Run "skep --node ${primary.name} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next attempt is in an hour or more.`
+  return problemCodes['standby-late'].remedy
 }

@@ -83,7 +83,7 @@ export class CurrentUsage {
   /** Why a node has no figures, as the rest of a sentence that begins with its name. */
   explainMissing(node: Node): string {
     const hasReported = (this.reports.get(node.id)?.receivedMs ?? -Infinity) >= this.oldestFreshMs()
-    return absenceOf(node) ?? (hasReported ? 'has not measured all its tasks yet' : 'has sent no recent figures')
+    return absenceOf(node) ?? (hasReported ? 'has not measured all its tasks yet' : 'has sent no recent metrics')
   }
 
   /** The monotonic time before which reports no longer count. One may be lost, and the next may take 3 s through another manager. */

@@ -72,7 +72,7 @@ export async function describeUsage(deps: DescribeDeps, query: UsageQuery): Prom
       ID: node.id,
       Name: nodeName(node),
       Reason: silentProxies.has(node.id)
-        ? 'has sent no recent figures of its HTTP proxy'
+        ? 'has sent no recent metrics of its HTTP proxy'
         : current.explainMissing(node),
     })),
   }

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import { invalid } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
 import type { EngineApi } from '#client/engine.js'
 import { isAtLeast } from '#model/release.js'
 import type { Context } from '../context.js'
@@ -91,7 +92,7 @@ export async function ensureInstalled(context: Context, target: NewHost, package
   await installPackage(context, target, packages.for(target))
   const { Hosts: hosts } = await host.api.system.doctor(context.signal)
   for (const { Level: level, Message: message, Remedy: remedy } of hosts[0]?.Findings ?? [])
-    if (level !== 'ok') warn(context, name, remedy ? `${message}: ${remedy}` : message)
+    if (level !== 'ok') warn(context, name, remedy ? `${asSentence(message)} ${remedy}` : message)
 }
 
 /** Waits until the host's node is ready in the swarm of `api`, and records its ssh address there. */

@@ -15,7 +15,7 @@ export async function checkHostWithoutDaemon(words: readonly string[], clock: Cl
   try {
     config = loadConfig(process.getuid?.() === 0 ? values : withUserPaths(values, given, process.env), given)
   } catch (thrown) {
-    const Remedy = `correct ${values['config-file']}; "skepd --validate" checks it`
+    const Remedy = `Correct ${values['config-file']}, then check it with "skepd --validate".`
     return {
       Hostname: hostname(),
       NodeID: '',

@@ -9,6 +9,6 @@ import { problem, withCode } from './finding.js'
 export async function dockerFindings(ports: NodePorts | undefined, host: HostPorts): Promise<Finding[]> {
   if (ports?.DataPath !== defaults.dataPathPort || !(await host.findDockerSwarm())?.isRunning) return []
   const { check, remedy } = problemCodes['port-of-docker']
-  const message = `skep uses ${ports.DataPath}/udp, the usual port of Docker's swarm on this host: overlay networks of either may fail`
+  const message = `skep uses ${ports.DataPath}/udp, the usual port of Docker's swarm on this host. Overlay networks of either may fail.`
   return [withCode('port-of-docker', problem(check, message, remedy))]
 }

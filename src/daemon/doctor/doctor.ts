@@ -2,6 +2,7 @@ import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
+import { asSentence } from '#base/sentence.js'
 import type { DoctorReport, Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
@@ -69,7 +70,7 @@ export class Doctor {
 
   /**
    * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
-   * which would mislead a user who has just mended something, and beside an older manager there is none.
+   * which would mislead a user who has just fixed something, and beside an older manager there is none.
    */
   async examineAll(signal: AbortSignal, seesService?: (id: string) => boolean): Promise<DoctorReport> {
     const { swarm, clock } = this.deps
@@ -84,7 +85,7 @@ export class Doctor {
         unavailable('this manager does not hear from the leader'),
       )
     } catch (thrown) {
-      const message = messageOf(thrown)
+      const message = `The swarm cannot be checked. ${asSentence(messageOf(thrown))}`
       return {
         Hosts: [own],
         Between: [findingOf({ code: 'no-leader', subject: swarmSubject, level: 'problem', message })],
@@ -141,20 +142,30 @@ export class Doctor {
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),
     ]
     const { problem: auditProblem, recentLoss } = this.deps.audit
-    if (auditProblem !== undefined) findings.push(withCode('audit-failed', problem('audit log', auditProblem)))
+    if (auditProblem !== undefined)
+      findings.push(withCode('audit-failed', problem('audit log', asSentence(auditProblem))))
     else if (recentLoss !== undefined)
-      findings.push(withCode('audit-incomplete', { Check: 'audit log', Level: 'warning', Message: recentLoss }))
+      findings.push(
+        withCode('audit-incomplete', { Check: 'audit log', Level: 'warning', Message: asSentence(recentLoss) }),
+      )
     const proxyProblem = except ? undefined : this.deps.proxy.problem
     if (proxyProblem !== undefined)
-      findings.push({ Check: 'proxy', Level: 'problem', Message: proxyProblem, Code: 'proxy-failed' })
+      findings.push({ Check: 'proxy', Level: 'problem', Message: asSentence(proxyProblem), Code: 'proxy-failed' })
     const { portFailure } = this.deps.users
-    if (portFailure !== undefined) findings.push(withCode('api-port-failed', problem('API port', portFailure)))
+    if (portFailure !== undefined)
+      findings.push(
+        withCode(
+          'api-port-failed',
+          problem('API port', `The API port for users is closed. ${asSentence(portFailure)}`),
+        ),
+      )
     const { membership } = swarm
-    if (swarm.locked) findings.push(membershipProblem('this manager is locked after its restart', 'skep swarm unlock'))
+    if (swarm.locked)
+      findings.push(membershipProblem('This manager is locked after its restart.', 'Run "skep swarm unlock".'))
     else if (swarm.error !== '')
-      findings.push(membershipProblem(`this node cannot take part in its swarm: ${swarm.error}`))
+      findings.push(membershipProblem(`This node cannot take part in its swarm. ${asSentence(swarm.error)}`))
     if (membership) {
-      const remedy = 'let the node leave the swarm and join again: docs/operate/failover.md has the steps for managers'
+      const remedy = 'Let the node leave the swarm and join again. For a manager, see docs/operate/failover.md.'
       const { certPem } = membership.identity.current()
       findings.push(
         withCode(
@@ -162,14 +173,14 @@ export class Doctor {
           certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
           'node',
         ),
-        ...(membership.managerFailure === '' ? [] : [membershipProblem(membership.managerFailure)]),
+        ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),
       )
       const { state } = membership.session
       if (!state.connected)
         findings.push(
           membershipProblem(
-            `this node reaches no leading manager: ${state.error}`,
-            'start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here: the node keeps its id and its tasks',
+            `This node cannot reach the leader. ${asSentence(state.error)}`,
+            'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.',
           ),
         )
     }

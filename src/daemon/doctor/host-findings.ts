@@ -1,10 +1,12 @@
 import { X509Certificate } from 'node:crypto'
 import type { StatsFs } from 'node:fs'
 import { messageOf } from '#base/errors.js'
+import { asSentence, capitalize } from '#base/sentence.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { certificateUrgentMs } from '#model/monitoring/problem.js'
 import { shortageOf } from '#node/space-watch.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { ok } from './finding.js'
 
 const dayMs = 24 * 3600_000
@@ -24,7 +26,12 @@ const expiresSoonMs = 30 * dayMs
 /** A missing part of the host, from a text such as `conmon: it is not installed; install the package conmon`. */
 export function missingPart(text: string): Finding {
   const [, part = 'host', problem = text, remedy] = /^([^:]{1,30}): (.*?)(?:; (.*))?$/s.exec(text) ?? []
-  return { Check: part, Level: 'problem', Message: problem, ...(remedy !== undefined && { Remedy: remedy }) }
+  return {
+    Check: part,
+    Level: 'problem',
+    Message: asSentence(part.includes(' ') ? problem : problem.replace(/^it /, `${part} `)),
+    ...(remedy !== undefined && { Remedy: asSentence(remedy) }),
+  }
 }
 
 /** `text` is the content of /proc/cgroups. Without these controllers, containers have no limits. */
@@ -40,8 +47,8 @@ export function controllerFinding(text: string): Finding {
   return {
     Check: 'limits',
     Level: 'warning',
-    Message: `the kernel does not limit ${missing.join(' and ')} of containers`,
-    Remedy: `start it with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')}`,
+    Message: `The kernel cannot limit ${missing.join(' and ')} of containers.`,
+    Remedy: `Boot it with "${missing.map((name) => `cgroup_enable=${name}`).join(' ')}".`,
   }
 }
 
@@ -52,8 +59,8 @@ export function delegatedFinding({ cpu, memory, pids }: Pick<CgroupSupport, 'cpu
   return {
     Check: 'limits',
     Level: 'warning',
-    Message: `this host does not let its users limit ${missing.join(' and ')} of containers`,
-    Remedy: 'run skepd with "systemctl --user", on a host with cgroup v2, and set Delegate= for user@.service',
+    Message: `This host does not let its users limit ${missing.join(' and ')} of containers.`,
+    Remedy: 'Run skepd with "systemctl --user" on a host with cgroup v2, and set Delegate= for user@.service.',
   }
 }
 
@@ -71,8 +78,8 @@ export function diskFinding(path: string, stats: StatsFs): Finding {
     Check: 'disk',
     Level:
       isShort || share < emptyShare || (bytes < urgentShare && bavail * bsize < urgentBytes) ? 'problem' : 'warning',
-    Message: isShort ? `${left}: too little for new tasks of a swarm` : left,
-    Remedy: 'see what uses it with "skep system df", and remove what is unused with "skep system prune"',
+    Message: isShort ? `${left}. That is too little for new tasks of a swarm.` : `${left}.`,
+    Remedy: problemCodes['disk-filling'].remedy,
   }
 }
 
@@ -83,8 +90,8 @@ export function mtuFinding(uplink: { name: string; mtu: number } | undefined, br
   return {
     Check: 'mtu',
     Level: 'warning',
-    Message: `containers on the default network send packets of ${bridgeMtu} bytes, and ${uplink.name} takes ${uplink.mtu}: large answers may never arrive`,
-    Remedy: `set "mtu": ${uplink.mtu} in daemon.json, and restart skepd`,
+    Message: `The MTU is ${bridgeMtu} on the default network, but ${uplink.mtu} on ${uplink.name}. Large packets may be dropped.`,
+    Remedy: `Set "mtu" to ${uplink.mtu} in daemon.json, and restart skepd.`,
   }
 }
 
@@ -96,11 +103,17 @@ export function certificateFinding(
   { renewed, remedy }: { renewed: boolean; remedy: string },
 ): Finding {
   const Check = 'certificates'
+  const subject = capitalize(name)
   let certificate: X509Certificate
   try {
     certificate = new X509Certificate(pem)
   } catch (thrown) {
-    return { Check, Level: 'problem', Message: `${name} cannot be read: ${messageOf(thrown)}`, Remedy: remedy }
+    return {
+      Check,
+      Level: 'problem',
+      Message: `${subject} cannot be read. ${asSentence(messageOf(thrown))}`,
+      Remedy: remedy,
+    }
   }
   const [from, until] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)]
   const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
@@ -108,15 +121,17 @@ export function certificateFinding(
     return {
       Check,
       Level: 'problem',
-      Message: `${name} is valid from ${day(from)}, and this host's clock shows ${day(nowMs)}`,
-      Remedy: "set the host's clock",
+      Message: `${subject} is valid from ${day(from)}, but this host's clock shows ${day(nowMs)}.`,
+      Remedy: "Set the host's clock.",
     }
-  if (nowMs > until) return { Check, Level: 'problem', Message: `${name} expired on ${day(until)}`, Remedy: remedy }
+  if (nowMs > until) return { Check, Level: 'problem', Message: `${subject} expired on ${day(until)}.`, Remedy: remedy }
   const leftMs = until - nowMs
   if (leftMs < (renewed ? overdueShare * (until - from) : expiresSoonMs)) {
     const Level = leftMs < certificateUrgentMs ? 'problem' : 'warning'
-    const Remedy = renewed ? '"journalctl -u skepd" on the node and on the leader says why it is not renewed' : remedy
-    return { Check, Level, Message: `${name} expires on ${day(until)}`, Remedy }
+    const Remedy = renewed
+      ? 'See why it is not renewed in "journalctl -u skepd", on the node and on the leader.'
+      : remedy
+    return { Check, Level, Message: `${subject} expires on ${day(until)}.`, Remedy }
   }
   return ok(Check, `${name} is valid until ${day(until)}`)
 }
@@ -128,9 +143,9 @@ export function startFindings(
 ): Finding[] {
   const messages = failures
     .slice(0, startFailuresMax)
-    .map(({ name, reason }) => `${name} is down: ${reason.replace(`cannot start ${kind} ${name}: `, '')}`)
-  if (failures.length > messages.length) messages.push(`${failures.length - messages.length} more are down`)
-  const Remedy = 'remove the cause: it then starts by itself'
+    .map(({ name, reason }) => `${name} is down. ${asSentence(reason.replace(`cannot start ${kind} ${name}: `, ''))}`)
+  if (failures.length > messages.length) messages.push(`${failures.length - messages.length} more ${kind}s are down.`)
+  const Remedy = problemCodes['start-failing'].remedy
   return messages.map((Message, at) => ({
     Check: `${kind}s`,
     Level: 'problem',
@@ -148,8 +163,8 @@ export function firewallFindings(passed: readonly string[], dropping: readonly s
   return dropping.map((chain) => ({
     Check: 'firewall',
     Level: 'problem',
-    Message: `the chain ${chain} drops packets of containers`,
-    Remedy: `nft insert rule ${chain} meta mark and ${mark} != 0 accept`,
+    Message: `The firewall chain ${chain} drops packets of containers.`,
+    Remedy: `Run "nft insert rule ${chain} meta mark and ${mark} != 0 accept".`,
     Code: 'firewall-drops',
     Key: chain,
   }))

@@ -4,6 +4,7 @@ import { hostname, release } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import { errnoOf, messageOf } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { Links } from '#engine/kernel/link.js'
@@ -50,7 +51,7 @@ async function checkDisk(dataRoot: string): Promise<Finding> {
     await (await open(join(dataRoot, 'engine-id'), 'r+')).close()
   } catch (thrown) {
     const errno = errnoOf(thrown)
-    const message = `the file system of ${dataRoot} is read-only or broken (${errno})`
+    const message = `The file system of ${dataRoot} is read-only or broken (${errno}).`
     if (errno === 'EROFS' || errno === 'EIO')
       return withCode('disk-failed', problem('disk', message, problemCodes['disk-failed'].remedy))
   }
@@ -80,7 +81,7 @@ function networkMtu(config: DaemonConfig): Finding {
     const route = links.routes().find(({ destination, index }) => destination === '0.0.0.0/0' && index !== undefined)
     return mtuFinding(route?.index === undefined ? undefined : links.findIndex(route.index), config.mtu)
   } catch (thrown) {
-    return { Check: 'mtu', Level: 'warning', Message: `cannot be read: ${messageOf(thrown)}` }
+    return { Check: 'mtu', Level: 'warning', Message: `The MTU cannot be read. ${asSentence(messageOf(thrown))}` }
   }
 }
 
@@ -88,7 +89,7 @@ async function apiCertificates(config: DaemonConfig, nowMs: number): Promise<Fin
   if (!config.tls && !config.tlsverify) return []
   const path = config.tlscert
   const pem = await readFile(path, 'utf8').catch(() => '')
-  const remedy = `put a new one at ${path}, and restart skepd`
+  const remedy = `Put a new certificate at ${path}, and restart skepd.`
   return [
     withCode(
       'host-certificate-late',

@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import { vanishedRemedy } from '#engine/volume/volume-contents.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { describeLoss, lossesMax, lossesOf } from '#model/data/volume-loss.js'
@@ -14,19 +15,19 @@ export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'list
     (name): Finding => ({
       ...about(name),
       Code: 'volume-vanished',
-      Message: volumes.contents.describeVanished(name),
-      Remedy: vanishedRemedy(name),
+      Message: asSentence(volumes.contents.describeVanished(name)),
+      Remedy: asSentence(vanishedRemedy(name)),
     }),
   )
   for (const [name, labels] of volumes.listLabels()) {
     const losses = lossesOf(labels)
     if (losses.length === 0) continue
-    const limit = losses.length >= lossesMax ? '. No copies are kept for further losses' : ''
+    const limit = losses.length >= lossesMax ? ' No copies are kept for further losses.' : ''
     findings.push({
       ...about(name),
       Code: 'volume-shrunk',
-      Message: `volume ${name} has lost most of its content: ${losses.map(describeLoss).join('; then ')}${limit}`,
-      Remedy: `find a copy from before with "skep volume copies ${name}", and go back to it with "skep volume restore --id ID ${name}". If it was meant, run "skep volume confirm ${name}"`,
+      Message: `Volume ${name} has lost most of its content. ${asSentence(losses.map(describeLoss).join('. Then '))}${limit}`,
+      Remedy: `Restore an earlier copy from "skep volume copies ${name}" with "skep volume restore --id ID ${name}". If the loss was intended, run "skep volume confirm ${name}".`,
     })
   }
   return findings

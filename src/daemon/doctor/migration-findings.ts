@@ -1,4 +1,5 @@
 import { listSome } from '#base/list-some.js'
+import { capitalize } from '#base/sentence.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { describeRecovery, type MigrationState } from '#model/hosts/migration.js'
 import { problem, withCode } from './finding.js'
@@ -13,20 +14,24 @@ export function migrationFindings(
     const { Phase: phase, Services: services } = state
     const names = state.Names.join(' ')
     if (phase !== 'in-skep' && phase !== 'in-docker') {
-      const message = `the migration of ${names} was interrupted (${phase}), so its services may be down`
-      return withCode('migration-unfinished', problem('migration', message, describeRecovery(state)), names)
+      const message = `The migration of ${names} was interrupted (${phase}), so its services may be down.`
+      return withCode(
+        'migration-unfinished',
+        problem('migration', message, `${capitalize(describeRecovery(state))}.`),
+        names,
+      )
     }
     const twice = services.filter((name) => inDocker.includes(name) && (phase === 'in-skep' || isInSkep(name)))
     if (twice.length === 0) return []
     const [message, remedy] =
       phase === 'in-skep'
         ? [
-            `Docker runs ${listSome(twice)} again after the move to skep, and what it writes to volumes does not reach skep`,
-            `stop it there with "skep migrate stack ${names}", and point whatever has deployed it at skep`,
+            `Docker runs ${listSome(twice)} again after the move to skep. What it writes to volumes does not reach skep.`,
+            `Stop it there with "skep migrate stack ${names}", and point your deployments at skep.`,
           ]
         : [
-            `skep has ${listSome(twice)} again after the return to Docker, without Docker's data`,
-            `remove it from skep, and move it with "skep migrate stack ${names}"`,
+            `skep has ${listSome(twice)} again after the return to Docker, without Docker's data.`,
+            `Remove it from skep, then run "skep migrate stack ${names}".`,
           ]
     return withCode('runs-in-both-swarms', problem('migration', message, remedy), names)
   })

@@ -15,8 +15,8 @@ export function supersededFindings(volumes: ReadonlyMap<string, Record<string, s
         Code: 'volume-kept-aside',
         Subject: { Kind: 'volume', ID: name, Name: name },
         Level: 'warning',
-        Message: `volume ${name} is kept aside, because another node went on with a copy as of ${asOf}. ${state}`,
-        Remedy: `take from it what you need, then run "skep volume rm ${name}" on this node`,
+        Message: `Volume ${name} is kept aside, because another node took over with a copy from ${asOf}. ${state}.`,
+        Remedy: `Copy out what you need, then run "skep volume rm ${name}" on this node.`,
       },
     ]
   })

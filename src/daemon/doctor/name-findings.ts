@@ -1,6 +1,7 @@
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import { Semaphore } from '#base/semaphore.js'
+import { asSentence, capitalize } from '#base/sentence.js'
 import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
 import { listRoutes } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
@@ -17,12 +18,12 @@ const addressesMax = 16
 
 type FindingOf = readonly [subject: string, finding: Finding | undefined]
 
-/** One finding for all subjects that have the same fault. */
+/** One finding for all subjects that have the same fault. Each message continues the names of its subjects. */
 function merge(all: readonly FindingOf[]): Finding[] {
   const faults = all.flatMap(([subject, finding]) => (finding && finding.Level !== 'ok' ? [{ subject, finding }] : []))
   return [...groupBy(faults, ({ finding }) => finding.Message)].flatMap(([message, same]) => {
     const subjects = listSome(same.map(({ subject }) => subject))
-    return same.slice(0, 1).map(({ finding }) => ({ ...finding, Message: `${subjects}: ${message}` }))
+    return same.slice(0, 1).map(({ finding }) => ({ ...finding, Message: `${subjects} ${message}` }))
   })
 }
 
@@ -41,22 +42,28 @@ export async function nameFindings(
   const faults = new Map<string, Promise<string | undefined>>()
   const probeAddress = async (name: string, address: string): Promise<string | undefined> => {
     const connected = await probePort(deps, { name, address, port, usesTls: true }, signal)
-    if ('failure' in connected) return `its port ${port} fails (${connected.failure})`
-    return isOfSwarm(view, name, connected.value) ? undefined : `another server has its port ${port}`
+    if ('failure' in connected) return `Its port ${port} is unreachable (${connected.failure}).`
+    return isOfSwarm(view, name, connected.value) ? undefined : `Another server answers on its port ${port}.`
   }
   const untilMs = deps.clock.monotonicMs() + namesMaxMs
   const checkName = async (name: string): Promise<Finding | undefined> => {
-    if (deps.clock.monotonicMs() > untilMs) return warning('not checked for lack of time', 'skep network trace NAME')
+    if (deps.clock.monotonicMs() > untilMs)
+      return warning('could not be checked before the timeout.', 'Run "skep network trace NAME".')
     const resolved = await resolveName(deps, name, signal)
     if ('failure' in resolved)
-      return warning(`cannot look it up: ${resolved.failure}`, "check this host's name servers")
-    if (resolved.value.length === 0) return warning('it has no address here', recordRemedy)
+      return warning(`cannot be resolved. ${asSentence(resolved.failure)}`, "Check this host's DNS servers.")
+    if (resolved.value.length === 0)
+      return warning('cannot be found in DNS from this host.', `${capitalize(recordRemedy)}.`)
     const foreign = resolved.value.filter((address) => ownerOf(address) === undefined).slice(0, addressesMax)
     for (const address of foreign) if (!faults.has(address)) faults.set(address, probeAddress(name, address))
     const results = await Promise.all(foreign.map(async (address) => ({ address, fault: await faults.get(address) })))
     const failed = results.find(({ fault }) => fault !== undefined)
     return (
-      failed && warning(`it leads to ${failed.address}, which is no node, and ${failed.fault}`, foreignAddressRemedy)
+      failed &&
+      warning(
+        `resolved to ${failed.address}, which is not a node. ${failed.fault}`,
+        `${capitalize(foreignAddressRemedy)}.`,
+      )
     )
   }
   const turns = new Semaphore(lookUpsAtOnce)

@@ -1,3 +1,5 @@
+import { listSome } from '#base/list-some.js'
+import { asSentence } from '#base/sentence.js'
 import type { ClusterTables, Path } from '#agent/network/tables/cluster-tables.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
@@ -31,8 +33,11 @@ function portFindings(tables: ClusterTables): Finding[] {
     .refusedPorts()
     .slice(0, namedMax)
     .map(({ port, serviceName, reason }) => ({
-      ...findingWithCode('port-taken', `port ${port} does not lead to service ${serviceName}: ${reason}`),
-      Remedy: `stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" names there, or publish another port`,
+      ...findingWithCode(
+        'port-taken',
+        `Port ${port} cannot be published for service ${serviceName}. ${asSentence(reason)}`,
+      ),
+      Remedy: `Stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" shows on that host, or publish another port.`,
       Key: port,
     }))
 }
@@ -40,7 +45,7 @@ function portFindings(tables: ClusterTables): Finding[] {
 function closedPortFindings(tables: ClusterTables): Finding[] {
   const distinct = new Map(tables.closedPorts().map((closed) => [`${closed.serviceId} ${closed.port}`, closed]))
   return [...distinct.values()].slice(0, namedMax).map(({ serviceId, serviceName, port }) => ({
-    ...findingWithCode('route-port-closed', `a task of ${serviceName} runs, but does not listen on port ${port}`),
+    ...findingWithCode('route-port-closed', `A task of ${serviceName} runs, but does not listen on port ${port}.`),
     Remedy: problemCodes['route-port-closed'].remedy.replace('SERVICE', serviceName),
     Subject: { Kind: 'service', ID: serviceId, Name: serviceName },
     Key: String(port),
@@ -54,7 +59,7 @@ function damageFindings(tables: ClusterTables): Finding[] {
     .troubles()
     .filter(({ key }) => !ofProxy.has(key))
     .slice(0, namedMax)
-    .map(({ key, text }) => ({ ...findingWithCode('network-damaged', text), Key: key }))
+    .map(({ key, text }) => ({ ...findingWithCode('network-damaged', asSentence(text)), Key: key }))
 }
 
 function pathFindings({ peers }: ClusterTables, { kind, nodeId, port }: Path): Finding[] {
@@ -63,12 +68,12 @@ function pathFindings({ peers }: ClusterTables, { kind, nodeId, port }: Path): F
   const [message, Remedy] =
     kind === 'vxlan'
       ? [
-          `a task on ${name} does not answer over VXLAN: published ports do not lead to it`,
-          `open port ${port}/udp between the hosts`,
+          `A task on ${name} does not answer over VXLAN, so published ports cannot reach it.`,
+          `Open port ${port}/udp between the hosts.`,
         ]
       : [
-          `the proxy of ${name} no longer answers on port ${port}/tcp`,
-          `open that port in the firewall of ${name}, also for the other nodes`,
+          `The proxy of ${name} no longer answers on port ${port}/tcp.`,
+          `Open that port in the firewall of ${name}, also for the other nodes.`,
         ]
   return [{ ...findingWithCode('port-blocked', message), Remedy, Key: `${kind}/${nodeId}` }]
 }
@@ -77,7 +82,7 @@ function pathFindings({ peers }: ClusterTables, { kind, nodeId, port }: Path): F
 function tunnelFindings({ peers, lost }: ClusterTables, nodeIds: readonly string[]): Finding[] {
   const names = nodeIds.filter((id) => !lost.has(id)).map((id) => peers.get(id)?.hostname ?? id)
   if (names.length === 0) return []
-  const message = `no WireGuard handshake with ${names.slice(0, namedMax).join(', ')}${names.length > namedMax ? ', ...' : ''}: encrypted networks and HTTP routes do not reach tasks there`
+  const message = `There is no WireGuard handshake with ${listSome(names, namedMax)}. Encrypted networks and HTTP routes cannot reach tasks there.`
   return [findingWithCode('tunnel-down', message)]
 }
 
@@ -87,6 +92,6 @@ function httpNetworkFindings(tables: ClusterTables): Finding[] {
   if (isEncrypted(network.spec.driver.options))
     return [ok('routes', 'requests travel to tasks on other hosts encrypted')]
   if (tables.peers.size < 2) return []
-  const message = `requests travel to tasks on other hosts unencrypted: a node could not encrypt when network ${httpNetworkName} was created`
+  const message = `HTTP requests travel to tasks on other hosts unencrypted. A node could not encrypt when network ${httpNetworkName} was created.`
   return [{ ...findingWithCode('routes-unencrypted', message), Level: 'warning' }]
 }

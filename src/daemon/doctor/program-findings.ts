@@ -1,3 +1,4 @@
+import { capitalize } from '#base/sentence.js'
 import { isExecutable } from '#engine/runtime/programs.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { describeFiles, hostPrograms, installAdvice, type HostProgram } from '#model/hosts/host-programs.js'
@@ -18,18 +19,18 @@ export async function programFindings(initPath: string, environment: NodeJS.Proc
       findings.push({
         Check: 'programs',
         Level: 'warning',
-        Message: `${fault}: needed for ${program.purpose}`,
+        Message: `${fault}. It is needed for ${program.purpose}.`,
         Remedy,
         Code: 'program-missing',
         Key,
       })
     }
     if (program === hostPrograms.init && initPath !== '') {
-      if (!(await isExecutable(initPath))) warn(`cannot run ${initPath}`, 'install it, or correct "init-path"')
+      if (!(await isExecutable(initPath))) warn(`Cannot run ${initPath}`, 'Install it, or correct "init-path".')
       continue
     }
     const missing = await findMissingFiles(program, environment)
-    if (missing.length > 0) warn(`cannot find ${describeFiles(missing)}`, installAdvice(program))
+    if (missing.length > 0) warn(`Cannot find ${describeFiles(missing)}`, `${capitalize(installAdvice(program))}.`)
   }
   return findings
 }

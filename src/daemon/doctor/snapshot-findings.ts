@@ -1,3 +1,4 @@
+import { listSome } from '#base/list-some.js'
 import { isOnBtrfs, isSubvolume, readSubvolumeUuid } from '#engine/kernel/btrfs.js'
 import { programEnvironment } from '#engine/volume/programs.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
@@ -20,14 +21,13 @@ export async function snapshotFindings(
     .filter((name) => volumes.isPlainFolder(name) && isLeftOut(volumes.folder(name)))
     .sort()
   if (names.length === 0) return []
-  const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : ''
   return [
     {
       Check: 'btrfs snapshots',
       Level: 'warning',
       Code: 'volume-not-in-snapshots',
-      Message: `your btrfs snapshots of ${volumes.root} leave out these volumes, which are subvolumes: ${names.slice(0, namedMax).join(', ')}${more}`,
-      Remedy: `take snapshots of ${volumes.folder('NAME')} too, or back the volumes up with "skep volume backup"`,
+      Message: `Your btrfs snapshots of ${volumes.root} leave out ${listSome(names, namedMax)}. Each of these volumes is a subvolume.`,
+      Remedy: `Take snapshots of ${volumes.folder('NAME')} too, or back the volumes up with "skep volume backup".`,
     },
   ]
 }

@@ -1,32 +1,24 @@
-import type { BackupStatus } from '#model/data/backup-status.js'
+import { describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
 import { MetricsWriter } from '../metrics/metrics-writer.js'
 
 /** What `doctor` says about this host's scheduled backups of the swarm. */
 export function swarmBackupFindings(status: BackupStatus | undefined): Finding[] {
   if (!status) return []
-  const last = status.LastTime === undefined ? 'there is none yet' : `the last good one is of ${status.LastTime}`
-  const report = (Level: Finding['Level'], state: string, Remedy?: string): Finding[] => [
-    {
-      Check: 'swarm backup',
-      Level,
-      Message: `the backup of the swarm ${state}`,
-      ...(Remedy !== undefined && { Remedy }),
-    },
-  ]
-  if (status.State === 'failed')
-    return report(
-      'problem',
-      `has failed (${last}): ${status.Error}`,
-      `remove the cause: the next try is at ${status.NextTime}`,
-    )
-  if (status.State === 'overdue')
-    return report(
-      'problem',
-      `is overdue since ${status.OverdueSince} (${last})`,
-      `check that ${status.Repository} answers`,
-    )
-  return report('ok', `is next due at ${status.NextTime} (${last})`)
+  const { State, LastTime, NextTime = '', Repository } = status
+  const Check = 'swarm backup'
+  if (State !== 'failed' && State !== 'overdue') {
+    const last = LastTime === undefined ? 'there is none yet' : `the last good one is from ${describeTime(LastTime)}`
+    return [
+      { Check, Level: 'ok', Message: `the next backup of the swarm is due at ${describeTime(NextTime)} (${last})` },
+    ]
+  }
+  const Remedy =
+    State === 'failed'
+      ? `Fix the cause. The next attempt is at ${describeTime(NextTime)}.`
+      : `Check that ${Repository} is reachable.`
+  return [{ Check, Level: 'problem', Message: `The backup of the swarm ${describeLateBackup(status)}`, Remedy }]
 }
 
 export const helps = {

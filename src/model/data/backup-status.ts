@@ -1,3 +1,5 @@
+import { asSentence } from '#base/sentence.js'
+import { describeTime } from '../monitoring/problem-text.js'
 import type { LastBackup, ScheduleState } from './backup-record.js'
 import { missedSinceMs, nextRunMs, overdueAtMs } from './backup-schedule.js'
 
@@ -56,11 +58,15 @@ export function backupStatusOf(state: ScheduleState, last: LastBackup | undefine
 export function describeBackupFault({ volume, node, status }: VolumeBackupStatus): string | undefined {
   if (status.State !== 'failed' && status.State !== 'overdue') return undefined
   const subject = `the backup of volume ${volume} on ${node.name}${node.isDown ? ', which is down,' : ''}`
-  if (status.Damaged) return `${subject} may not restore: ${status.Error}`
-  const last = status.LastTime === undefined ? 'there is none yet' : `the last good one is of ${status.LastTime}`
-  return status.State === 'failed'
-    ? `${subject} has failed (${last}): ${status.Error}`
-    : `${subject} is overdue since ${status.OverdueSince} (${last})`
+  if (status.Damaged) return `${subject} may not be restorable. ${asSentence(status.Error ?? '')}`
+  return `${subject} ${describeLateBackup(status)}`
+}
+
+/** The rest of a sentence about a backup that has failed or is overdue, and then its cause and the last good backup. */
+export function describeLateBackup({ State, Error: error = '', OverdueSince = '', LastTime }: BackupStatus): string {
+  const state =
+    State === 'failed' ? `has failed. ${asSentence(error)}` : `is overdue since ${describeTime(OverdueSince)}.`
+  return `${state} ${LastTime === undefined ? 'There is no good backup yet' : `The last good backup is from ${describeTime(LastTime)}`}.`
 }
 
 /** The attributes of the events `backup` that a change of a schedule's state leads to. */
@@ -81,10 +87,9 @@ export function backupEventsOf(
 
 /** The remedy for the fault that `describeBackupFault` names. */
 export function backupRemedy({ volume, node, status }: VolumeBackupStatus): string {
-  if (node.isDown) return `bring ${node.name} back, or run "skep volume restore ${volume} --node NODE"`
-  if (status.Damaged)
-    return `back up to a new repository, or repair this one as "restic check --read-data" advises. "skep volume restore ${volume} --as NAME" shows whether a backup is whole`
+  if (node.isDown) return `Bring ${node.name} back, or run "skep volume restore ${volume} --node NODE".`
+  if (status.Damaged) return 'Back up to a new repository, or repair this one as "restic check --read-data" advises.'
   if (status.State === 'overdue')
-    return "it may still run, or wait for other backups. A service's volume also needs a leading manager"
-  return `remove the cause, and try it with "skep volume backup ${volume}"`
+    return 'It may still be running, or be queued behind other backups. In a swarm, check that there is a leader.'
+  return `Fix the cause, then run "skep volume backup ${volume}".`
 }

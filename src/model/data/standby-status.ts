@@ -1,4 +1,6 @@
 import { shortDuration } from '#base/human-duration.js'
+import { asSentence } from '#base/sentence.js'
+import { describeTime } from '../monitoring/problem-text.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from './volume-standby.js'
 
 /** How the standby copy of a volume fares. A manager's API shows it as `Status.Standby` of the volume. */
@@ -51,12 +53,12 @@ export function describeStandbyFault({ volumes, primary, status }: VolumeStandby
   if (status.State !== 'failed' && status.State !== 'overdue') return undefined
   const subject = `the standby copy of volume ${volumes.join(', ')} on ${primary.name}${primary.isDown ? ', which is down,' : ''}`
   const last =
-    status.AgeSeconds === undefined
-      ? 'there is none'
-      : `the last good one, on ${status.LastNode}, is ${shortDuration(status.AgeSeconds * 1e9)} old`
+    status.LastTime === undefined
+      ? 'There is no good copy.'
+      : `The last good copy, on ${status.LastNode}, is from ${describeTime(status.LastTime)}.`
   return status.State === 'failed'
-    ? `${subject} has failed (${last}): ${status.Error}`
-    : `${subject} is overdue (${last})`
+    ? `${subject} has failed. ${asSentence(status.Error ?? '')} ${last}`
+    : `${subject} is overdue. ${last}`
 }
 
 /** The attributes of the events `copy` that a change of a record leads to. A round that goes as the last one did has none. */

@@ -1,4 +1,5 @@
 import { rfc3339 } from '#base/clock.js'
+import { asSentence } from '#base/sentence.js'
 import { notDelegatedError } from './dns-challenge.js'
 import type { Finding } from '../monitoring/doctor-report.js'
 import type { AcmeAccount, CertificateSource, HttpCertificate } from './http-certificate.js'
@@ -123,29 +124,34 @@ export function failureEventsOf(
 
 /** The finding for a certificate. Its message does not have the name, which several may share. */
 export function certificateFinding(status: HttpCertificateStatus): Finding {
-  const { Source: source, State: state, NotAfter: end = '', Error: error, NextAttempt: next } = status
+  const { Name: name, Source: source, State: state, NotAfter: end = '', Error: error, NextAttempt: next } = status
   const origin = { acme: 'ACME', swarm: "the swarm's authority", secret: 'a secret' }[source]
   const day = end.slice(0, 10)
   const fact = {
-    pending: `there is no certificate from ${origin} yet`,
-    valid: `the certificate from ${origin} is valid until ${day}`,
-    expiring: `the certificate from ${origin} ends on ${day}`,
-    expired: `the certificate from ${origin} has ended on ${day}`,
+    pending: `${name} has no certificate from ${origin} yet.`,
+    valid: `The certificate of ${name} from ${origin} is valid until ${day}.`,
+    expiring: `The certificate of ${name} from ${origin} expires on ${day}.`,
+    expired: `The certificate of ${name} from ${origin} expired on ${day}.`,
   }[state]
   const isBroken = state === 'expired' || (state === 'pending' && error !== undefined)
   const level = isBroken ? 'problem' : state === 'valid' && error === undefined ? 'ok' : 'warning'
   const ofSecret =
     status.Wildcard !== undefined && state === 'valid'
-      ? `remove the cause, or give the route the same cert=SECRET as ${status.Wildcard}`
-      : 'store a new certificate with "skep secret update SECRET FILE"'
+      ? `Fix the cause, or give the route the same cert=SECRET as ${status.Wildcard}.`
+      : 'Store a new certificate with "skep secret update SECRET FILE".'
   const remedy =
     source === 'secret'
       ? ofSecret
-      : next && `remove the cause: the next attempt is at ${next.slice(0, 16).replace('T', ' ')} UTC`
+      : next && `Fix the cause. The next attempt is at ${next.slice(0, 16).replace('T', ' ')} UTC.`
   return {
     Check: 'certificate',
     Level: level,
-    Message: error === undefined ? fact : `${fact}: ${error}`,
+    Message:
+      level === 'ok'
+        ? `the certificate from ${origin} is valid until ${day}`
+        : error === undefined
+          ? fact
+          : `${fact} ${asSentence(error)}`,
     ...(level !== 'ok' && remedy && { Remedy: remedy }),
   }
 }

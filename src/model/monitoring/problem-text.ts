@@ -13,11 +13,17 @@ const commandAsProgram = /(exec: "[^\s"=\\]*(?:[\s=]|\\.))(?:[^"\\]|\\.)*"?(?:: 
  */
 export function withoutPrivateText(text: string): string {
   return text
-    .replace(/(unhealthy container|invalid template)\b.*/s, '$1')
+    .replace(/(unhealthy container|invalid template)\b.*/is, '$1')
+    .replace(/(failed its health check) \(.*/s, '$1.')
     .replace(/((?:post_start|pre_stop) hook) ".*/s, '$1 failed')
     .replaceAll(commandAsProgram, '$1…"')
     .replaceAll(/:\/\/[^\s/]*:[^\s/]*@/g, '://')
     .slice(0, textLengthMax)
+}
+
+/** `2026-01-02 03:04:05 UTC`, of a time in milliseconds or in RFC 3339. */
+export function describeTime(time: number | string): string {
+  return `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`
 }
 
 /** Replaces sizes, ages and times, such as `5.0`, `1m30s` and `2026-01-02T03:04:05Z`. A name such as `h2` stays. */

@@ -35,7 +35,10 @@ export interface Problem {
   subject: ProblemSubject
   /** A `problem` stops something from working. A `warning` will, or does in rare cases. It may change meanwhile. */
   level: 'warning' | 'problem'
-  /** It names the subject, and has no secret, variable or log line. It is not rewritten when only measurements change. */
+  /**
+   * One sentence that names the subject and says what is wrong, and then the cause. It has no secret, variable or log
+   * line. It is not rewritten when only measurements change, so it gives times and no ages.
+   */
   message: string
   remedy: string
   sinceMs: number

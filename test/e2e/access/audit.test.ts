@@ -151,7 +151,7 @@ describe('the record of who did what, on two managers and a worker', function ()
     renameSync(folder, `${folder}.kept`)
     writeFileSync(folder, '')
     await worker.skep('volume', 'create', 'unrecorded')
-    assert.match((await worker.trySkep('doctor')).stdout, /the audit log cannot be written/)
+    assert.match((await worker.trySkep('doctor')).stdout, /The audit log cannot be written/)
     const hasProblem = async (code: string): Promise<boolean> => {
       const { Problems } = JSON.parse((await first.api('GET', '/skep/v1/problems')).body) as ProblemsJson
       return Problems.some(({ Code, EndedAt }) => Code === code && EndedAt === undefined)

@@ -60,7 +60,7 @@ describe('backups that labels schedule', function () {
     assert.match((await deploy({ ...labels, keep: '0' })).stderr, /skep\.backup\.keep must be a number from 1/)
 
     await deploy({ ...labels, to: pathOf('no/disk/here') })
-    const fault = /the backup of volume shop_data on h2 has failed \(there is none yet\)/
+    const fault = /[Tt]he backup of volume shop_data on h2 has failed\..* There is no good backup yet/s
     await waitFor('the manager warns', async () => fault.test((await manager.trySkep('volume', 'ls')).stderr))
     assert.match((await manager.trySkep('doctor')).stdout, fault)
     const metrics = await manager.api('GET', '/metrics')

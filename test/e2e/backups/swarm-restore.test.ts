@@ -147,12 +147,12 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
 
   it('takes an old worker back: its only copy is used, and its newer database is set aside', async () => {
     const [manager, worker] = [lab.host(3), lab.host(2)]
-    assert.match((await manager.trySkep('doctor')).stdout, /h2 is down\n +-> run "skep swarm join MANAGER" there/)
+    assert.match((await manager.trySkep('doctor')).stdout, /h2 is down\.\n +-> Run "skep swarm join MANAGER" there/)
     await worker.startDaemon()
     await worker.skep('swarm', 'join', `${manager.ipv4}:2377`)
     assert.equal(await execIn(manager, 'unsaved', 'cat /data/file'), 'unsaved')
     const isNamed = async (): Promise<boolean> =>
-      /volume pgdata\.old-\w+ is kept aside.*only it has those writes/.test((await manager.trySkep('doctor')).stdout)
+      /Volume pgdata\.old-\w+ is kept aside.*only it has those writes/.test((await manager.trySkep('doctor')).stdout)
     await eventually('doctor names the old data', isNamed, slowly)
     await load?.assertIntact()
   })

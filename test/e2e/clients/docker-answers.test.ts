@@ -116,7 +116,7 @@ describe('answers about services, tasks and nodes', function () {
     assert.equal(lines?.length, 3, stdout)
     assert.match(
       lines.join('\n'),
-      /^failed is down: .*non-zero exit \(1\)\nfull is down: a task waits: no suitable node.*\nrejected is down: .*No such image: localhost:1\/none:1/,
+      /^failed is down\. .*exited with code 1\.\nfull is down\. A task has no suitable node.*\nrejected is down\. .*No such image: localhost:1\/none:1/,
     )
   })
 

@@ -378,8 +378,8 @@ describe('the policies for images, on every way to use one', function () {
       const { Hosts } = JSON.parse((await host.api('GET', '/skep/v1/doctor')).body) as DoctorReport
       return Hosts.flatMap(({ Findings }) => Findings.map(({ Message }) => Message)).join('\n')
     }
-    assert.match(await problems(), /plugin:late is down: its signature cannot be verified/)
-    assert.match(await problems(), /booting-vulnerable is down: image \S+ was refused: it has vulnerabilities/)
+    assert.match(await problems(), /plugin:late is down\. Its signature cannot be verified/)
+    assert.match(await problems(), /booting-vulnerable is down\. Image \S+ was refused: it has vulnerabilities/)
     await sign('team', plugin)
     await eventually('the plugin runs', createVolume, { timeoutMs: 90_000 })
     assert.doesNotMatch(await problems(), /plugin:late/)

@@ -187,7 +187,7 @@ describe('addresses of nodes', function () {
     await eventually('the old address is gone', async () => !(await ip(manager, 'address')).includes('10.77.0.11/'))
     await eventually('the manager is back', async () => (await manager.docker('node', 'ls')).includes('Leader'))
     await worker.startDaemon()
-    assert.match((await worker.trySkep('doctor')).stdout, /reaches no leading manager[^]*run "skep swarm join/)
+    assert.match((await worker.trySkep('doctor')).stdout, /cannot reach the leader[^]*run "skep swarm join/)
     const foreign = createJoinToken(`sha256:${'1'.repeat(64)}`)
     const refused = await worker.tryDocker('swarm', 'join', '--token', foreign, '10.77.0.31')
     assert.match(refused.stderr, /already part of a swarm/)

@@ -117,7 +117,7 @@ describe('joining a swarm', function () {
     await becomes(manager, worker, 'Down')
     const examined = await manager.trySkep('doctor')
     assert.equal(examined.code, 1)
-    assert.match(examined.stdout, /PROBLEM +nodes +h2 \(10\.77\.0\.2\) is down\n +-> start skepd there/)
+    assert.match(examined.stdout, /PROBLEM +nodes +h2 \(10\.77\.0\.2\) is down\.\n +-> Start skepd there/)
     await manager.docker('node', 'rm', id)
     assert.equal((await join(worker, await tokenOf(manager, 'worker'), manager)).code, 0)
     assert.notEqual(await worker.docker('info', '--format', '{{.Swarm.NodeID}}'), id)

@@ -63,7 +63,7 @@ describe('a standby copy', function () {
     const report = await manager.skep('doctor').catch(String)
     assert.match(
       report,
-      /the standby copy of volume data on h1 has failed \(the last good one, on h2, is \w+ old\): no node can take/,
+      /The standby copy of volume data on h1 has failed\. No node can take.* The last good copy, on h2, is from \d/,
     )
     // The client rounds the end down to a second.
     await eventually('the events show it', async () =>

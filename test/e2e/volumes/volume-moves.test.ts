@@ -149,7 +149,7 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
       for (const filler of fillers) rmSync(filler)
       execFileSync('sync', ['-f', mountPoint, other.dataRoot])
     }
-    assert.match((await manager.trySkep('doctor')).stdout, /the move of pgdata .* has failed/)
+    assert.match((await manager.trySkep('doctor')).stdout, /The move of pgdata .* has failed/)
     await assertStayed()
     assert.equal(await taskId(), task)
   })

@@ -30,6 +30,6 @@ describe('a standby copy that is promoted, with PostgreSQL under pgbench', funct
     await promoteTo(database, standby, copiedSinceMs)
     await home.startDaemon()
     const kept = await waitUntilSetAside(home)
-    assert.ok((await manager.trySkep('doctor')).stdout.includes(`volume ${kept} is kept aside`))
+    assert.ok((await manager.trySkep('doctor')).stdout.includes(`Volume ${kept} is kept aside`))
   })
 })

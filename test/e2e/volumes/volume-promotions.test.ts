@@ -83,7 +83,7 @@ describe('promotions of a standby copy, with PostgreSQL under pgbench, between e
     )
     assert.match(
       (await manager.trySkep('doctor')).stdout,
-      new RegExp(`volume ${name} is kept aside.* It has changed after`),
+      new RegExp(`Volume ${name} is kept aside.* It has changed after`),
     )
     assert.notEqual((await manager.trySkep('exec', 'db.1', 'cat', '/data/written')).code, 0)
   })

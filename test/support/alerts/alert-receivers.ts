@@ -157,7 +157,7 @@ function parseLines<T>(text: string): T[] {
 /** The alert in the words that the other receivers get. */
 function describeForwarded({ status, labels, annotations }: ForwardedAlert): string {
   const { summary, remedy, affected } = annotations
-  const about = `[${labels['alertname']}] ${`${labels['kind']} ${labels['name'] ?? ''}`.trim()}: ${summary}`
+  const about = `[${labels['alertname']}] ${`${labels['kind']} ${labels['name'] ?? ''}`.trim()}\n${summary}`
   if (status === 'resolved') return `RESOLVED ${about}`
   const lines = [`PROBLEM ${about}`, remedy && `Remedy: ${remedy}`, affected && `Also affected: ${affected}`]
   return lines.filter(Boolean).join('\n')

@@ -81,7 +81,7 @@ describe('scheduled backups of the swarm', () => {
     assert.equal(swarmBackupFindings(schedule.status())[0]?.Level, 'ok')
     node.hasMajority = false
     await passAnHour('failed')
-    assert.match(swarmBackupFindings(schedule.status())[0]?.Message ?? '', /has failed.*T03:00.*majority/)
+    assert.match(swarmBackupFindings(schedule.status())[0]?.Message ?? '', /has failed.*majority.* 03:00:00 UTC/)
     await passAnHour('overdue')
     assert.match(swarmBackupMetrics(schedule.status()), /_failed 1\n.*_overdue 1\n/s)
     assert.deepEqual(

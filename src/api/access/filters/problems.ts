@@ -86,5 +86,5 @@ export function filterFindings<T extends Finding>(scope: Scope, findings: T[]): 
 }
 
 function generalTexts(code: string, subject: SubjectJson | undefined): { Message: string; Remedy: string } {
-  return { Message: `${subject ? `${subject.Name}: ` : ''}${describeInGeneral(code)}`, Remedy: 'tell an admin' }
+  return { Message: `${subject ? `${subject.Name}: ` : ''}${describeInGeneral(code)}`, Remedy: 'Tell an admin.' }
 }

@@ -22,10 +22,10 @@ export function portsNotice(info: SystemInfo): string {
 export function portsWarning(info: SystemInfo): string {
   const { Cluster, DataPath } = info.Swarm?.Skep?.Ports ?? {}
   const describe = (port: string, risk: string, remedy: string): string =>
-    `WARNING: skep uses ${port}, a usual port of Docker's swarm, so ${risk}: ${remedy}.\n`
+    `WARNING: skep uses ${port}, a usual port of Docker's swarm, so ${risk}. ${remedy}\n`
   let text = ''
   if (Cluster === defaults.remoteApiPort || Cluster === defaults.probePort)
-    text += describe(`${Cluster}/tcp`, 'either may fail to start', 'leave the swarm, and name no port next time')
+    text += describe(`${Cluster}/tcp`, 'either may fail to start', 'Leave the swarm, and name no port next time.')
   if (DataPath === defaults.dataPathPort || DataPath === defaults.probePort)
     text += describe(`${DataPath}/udp`, 'overlay networks of either may fail', problemCodes['port-of-docker'].remedy)
   return text

@@ -33,7 +33,7 @@ async function examine(context: Context): Promise<DoctorReport> {
       Check: 'daemon',
       Level: 'problem',
       Message: messageOf(thrown),
-      Remedy: 'mend what is named below, then "systemctl start skepd"; "journalctl -u skepd" says why it ended',
+      Remedy: 'Fix any problem below, then run "systemctl start skepd". "journalctl -u skepd" shows why it stopped.',
     }
     const host = await examineHere(context.environment).catch((failure: unknown) => {
       if (errnoOf((failure as Error).cause) !== 'ENOENT') throw failure

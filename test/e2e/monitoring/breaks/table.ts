@@ -139,7 +139,7 @@ export const breaks: Break[] = [
     lane: managers,
     prepare: mountConfig,
     cause: inTurn(removePath('etc/nginx.conf'), killTask, killLeaderBeforeAlert),
-    alerts: ['service SITE: .*exit'],
+    alerts: ['service SITE\\n.*exit'],
   },
   {
     what: 'two of three managers die',
@@ -154,22 +154,22 @@ export const breaks: Break[] = [
     what: "the only manager's disk fills",
     lane: single,
     cause: fillDisk,
-    alerts: ['node HOST: .*(GB free|no space left)'],
+    alerts: ['node HOST\\n.*(GB free|no space left)'],
   },
   {
     what: "the only manager's disk turns read-only",
     lane: single,
     cause: failDisk,
-    alerts: ['node HOST: .*read-only'],
+    alerts: ['node HOST\\n.*read-only'],
   },
-  { what: "a worker's disk fills", lane: disks, cause: fillDisk, alerts: ['disk-filling. node HOST: .*GB free'] },
+  { what: "a worker's disk fills", lane: disks, cause: fillDisk, alerts: ['disk-filling. node HOST\\n.*GB free'] },
   {
     what: "a worker's disk runs out of inodes",
     lane: disks,
     cause: onHost('mkdir "$DATA/many"; cd "$DATA/many"; ! seq 33000 | xargs touch', 'rm -r "$DATA/many"'),
-    alerts: ['disk-filling. node HOST: .*more files'],
+    alerts: ['disk-filling. node HOST\\n.*more files'],
   },
-  { what: "a worker's disk turns read-only", lane: disks, cause: failDisk, alerts: ['node HOST: .*read-only'] },
+  { what: "a worker's disk turns read-only", lane: disks, cause: failDisk, alerts: ['node HOST\\n.*read-only'] },
 
   {
     what: "a firewall admits only SSH and the swarm's own ports",
@@ -186,7 +186,7 @@ export const breaks: Break[] = [
     what: 'a firewall drops forwarded packets',
     lane: firewalls,
     cause: addFirewall('forward', 'policy drop'),
-    alerts: ['firewall-drops. node HOST: .*admin'],
+    alerts: ['firewall-drops. node HOST\\n.*admin'],
   },
   {
     what: 'a firewall drops VXLAN',
@@ -198,13 +198,13 @@ export const breaks: Break[] = [
     what: 'a firewall drops WireGuard',
     lane: tunnels,
     cause: addFirewall('input', 'udp dport 51820-51839 drop'),
-    alerts: ['tunnel-down. node HOST: .*51820/udp'],
+    alerts: ['tunnel-down. node HOST\\n.*51820/udp'],
   },
   {
     what: "a host's MTU shrinks",
     lane: firewalls,
     cause: onHost('ip link set eth0 mtu 1300', 'ip link set eth0 mtu 1500'),
-    alerts: ['mtus-differ.*HOST takes 1300'],
+    alerts: ['mtus-differ.*1300 on HOST'],
   },
   { what: "a worker's cable is pulled", lane: ports, cause: pullCable, alerts: [hostIsDown] },
   {
@@ -241,13 +241,13 @@ export const breaks: Break[] = [
     what: "the host's nginx takes a published port",
     lane: ports,
     cause: (site) => bootWithNginx(site, [site.port]),
-    alerts: ['port-taken. node HOST: .*SITE'],
+    alerts: ['port-taken. node HOST\\n.*SITE'],
   },
   {
     what: "the host's nginx takes the ports 80 and 443",
     lane: ports,
     cause: (site) => bootWithNginx(site, [80, 443]),
-    alerts: ['proxy-failed. node HOST: .*\\b(80|443)\\b'],
+    alerts: ['proxy-failed. node HOST\\n.*\\b(80|443)\\b'],
   },
 
   {
@@ -255,20 +255,20 @@ export const breaks: Break[] = [
     lane: ownLane(),
     prepare: mountConfig,
     cause: inTurn(removePath('etc/nginx.conf'), killTask),
-    alerts: ['service SITE: .*exit'],
+    alerts: ['service SITE\\n.*exit'],
   },
   {
     what: 'the source of a bind mount is removed',
     lane: ownLane(),
     prepare: mountConfig,
     cause: inTurn(removePath('etc'), killTask),
-    alerts: ['service SITE: .*SITE/etc'],
+    alerts: ['service SITE\\n.*SITE/etc'],
   },
   {
     what: 'nginx is killed every 40 s',
     lane: ownLane(),
     cause: killTaskEvery(40_000),
-    alerts: ['service-restarting. service SITE: .*137'],
+    alerts: ['service-restarting. service SITE\\n.*137'],
   },
   {
     what: 'nginx is killed, and its start script lives on',
@@ -278,7 +278,7 @@ export const breaks: Break[] = [
       for (const pid of site.listProcesses().slice(1)) signal(pid, 'SIGKILL')
       site.remedies.defer(() => site.manager.skep('service', 'update', '-d', '--force', site.name))
     },
-    alerts: ['service SITE: .*port 80'],
+    alerts: ['service SITE\\n.*port 80'],
   },
   {
     what: 'a certificate expires',
@@ -288,7 +288,7 @@ export const breaks: Break[] = [
       site.remedies.defer(() => storeCertificate(site, 'update'))
       return storeCertificate(site, 'update', 20_000)
     },
-    alerts: ['certificate-late. route SITE.test: .*has ended'],
+    alerts: ['certificate-late. route SITE.test\\n.*expired on'],
   },
   {
     what: 'the disk for backups is removed',

@@ -105,7 +105,7 @@ async function expectAlerts(row: Break, site: Site, receivers: AlertReceiver[]):
         alertMs - (performance.now() - startMs),
       )
       assert.match(alert, /^Remedy: \S/m)
-      ends.push({ inbox, end: alert.slice(0, alert.indexOf(':') + 1).replace('PROBLEM', 'RESOLVED') })
+      ends.push({ inbox, end: alert.slice(0, alert.indexOf('\n') + 1).replace('PROBLEM', 'RESOLVED') })
     }
   const heard = secondsSince(startMs)
 

@@ -60,7 +60,7 @@ export const steps = {
     await shop.waitForWriter()
     await shop.waitForStandbyCopy()
     assert.ok(
-      (await shop.manager.trySkep('doctor')).stdout.includes(`volume ${shop.volume} has lost most of its content`),
+      (await shop.manager.trySkep('doctor')).stdout.includes(`Volume ${shop.volume} has lost most of its content`),
     )
     assert.match(await shop.run(`volume confirm -f ${shop.volume}`), /goes on with its present content/)
   },

@@ -17,24 +17,24 @@ describe('the findings of skep doctor', () => {
       reason: `cannot start container db${n}: refused`,
     }))
     const messages = startFindings('container', failures).map(({ Message }) => Message)
-    assert.deepEqual([messages[0], ...messages.slice(10)], ['db0 is down: refused', '2 more are down'])
+    assert.deepEqual([messages[0], ...messages.slice(10)], ['db0 is down. Refused.', '2 more containers are down.'])
   })
 
   it('name a missing part with its remedy', () => {
     assert.deepEqual(missingPart('conmon: it is not installed; install the package conmon'), {
       Check: 'conmon',
       Level: 'problem',
-      Message: 'it is not installed',
-      Remedy: 'install the package conmon',
+      Message: 'conmon is not installed.',
+      Remedy: 'Install the package conmon.',
     })
-    assert.equal(missingPart('skepd must run as root: it makes mounts').Message, 'it makes mounts')
-    assert.equal(missingPart('something else').Message, 'something else')
+    assert.equal(missingPart('skepd must run as root: it makes mounts').Message, 'It makes mounts.')
+    assert.equal(missingPart('Something else.').Message, 'something else')
   })
 
   it('tell of limits that the host does not give to its users', () => {
     assert.equal(delegatedFinding({ cpu: true, memory: true, pids: true }).Level, 'ok')
     const { Message } = delegatedFinding({ cpu: false, memory: true, pids: false })
-    assert.equal(Message, 'this host does not let its users limit cpu and pids of containers')
+    assert.equal(Message, 'This host does not let its users limit cpu and pids of containers.')
   })
 
   it('tell of limits that the kernel does not have', () => {
@@ -42,19 +42,19 @@ describe('the findings of skep doctor', () => {
       `#name\thierarchy\tnumber\tenabled\ncpu\t1\t7\t1\nmemory\t0\t1\t${memory}\npids\t2\t1\t1\n`
     assert.equal(controllerFinding(groups(1)).Level, 'ok')
     const { Level, Remedy } = controllerFinding(groups(0))
-    assert.deepEqual([Level, Remedy], ['warning', 'start it with cgroup_enable=memory'])
+    assert.deepEqual([Level, Remedy], ['warning', 'Boot it with "cgroup_enable=memory".'])
   })
 
   it('warn before the disk or its table of files is full', () => {
     const disk = (bavail: number, ffree: number) =>
       diskFinding('/data', { type: 0, bsize: 1e6, blocks: 1e5, bfree: bavail, bavail, files: 1000, ffree })
     assert.equal(disk(5e4, 900).Level, 'ok')
-    assert.deepEqual([disk(5e3, 900).Level, disk(5e3, 900).Message], ['warning', '/data has 5.0 GB free (5%)'])
+    assert.deepEqual([disk(5e3, 900).Level, disk(5e3, 900).Message], ['warning', '/data has 5.0 GB free (5%).'])
     assert.equal(disk(4e3, 900).Level, 'problem')
     assert.equal(disk(100, 900).Level, 'problem')
     assert.deepEqual(
       [disk(5e4, 10).Level, disk(5e4, 10).Message],
-      ['problem', '/data has room for only 10 more files (1%): too little for new tasks of a swarm'],
+      ['problem', '/data has room for only 10 more files (1%). That is too little for new tasks of a swarm.'],
     )
     // btrfs has no limit of files.
     const unlimited = { type: 0, bsize: 1, blocks: 10, bfree: 9, bavail: 9, files: 0, ffree: 0 }
@@ -64,7 +64,7 @@ describe('the findings of skep doctor', () => {
   it('compare the packets of containers with those of the host', () => {
     assert.equal(mtuFinding({ name: 'eth0', mtu: 1500 }, 1500).Level, 'ok')
     assert.equal(mtuFinding(undefined, 1500).Level, 'ok')
-    assert.match(mtuFinding({ name: 'eth0', mtu: 1400 }, 1500).Remedy ?? '', /^set "mtu": 1400 in daemon\.json/)
+    assert.match(mtuFinding({ name: 'eth0', mtu: 1400 }, 1500).Remedy ?? '', /^Set "mtu" to 1400 in daemon\.json/)
   })
 
   it('tell of a certificate that cannot be read', () => {
@@ -76,7 +76,7 @@ describe('the findings of skep doctor', () => {
     assert.equal(firewallFindings(['iptables-nft'], [], '0x1')[0]?.Message, 'iptables-nft let containers pass')
     assert.deepEqual(
       firewallFindings([], ['inet own forward'], '0x1').map(({ Level, Remedy }) => [Level, Remedy]),
-      [['problem', 'nft insert rule inet own forward meta mark and 0x1 != 0 accept']],
+      [['problem', 'Run "nft insert rule inet own forward meta mark and 0x1 != 0 accept".']],
     )
   })
 })

@@ -23,7 +23,7 @@ describe("the doctor's findings for the way from the proxy to tasks", () => {
   it('warn of unencrypted requests only if there is another host', () => {
     assert.equal(lines(new ClusterTables()), '')
     assert.equal(lines(tablesOf(false, ['a'])), '')
-    assert.match(lines(tablesOf(false, ['a', 'b'])), /^warning: requests .* unencrypted/)
+    assert.match(lines(tablesOf(false, ['a', 'b'])), /^warning: HTTP requests .* unencrypted/)
     assert.match(lines(tablesOf(true, ['a', 'b'])), /^ok: requests .* encrypted$/)
   })
 
@@ -37,7 +37,10 @@ describe("the doctor's findings for the way from the proxy to tasks", () => {
     const tables = tablesOf(true, ['a'])
     tables.troubles = () => [{ key: 'tunnels', networkId: undefined, text: 'no WireGuard' }]
     tables.refusedPorts = () => [{ port: '80/tcp', serviceName: 'web', reason: 'it is taken' }]
-    assert.equal(lines(tables), 'problem: port 80/tcp does not lead to service web: it is taken\nproblem: no WireGuard')
+    assert.equal(
+      lines(tables),
+      'problem: Port 80/tcp cannot be published for service web. It is taken.\nproblem: No WireGuard.',
+    )
     assert.deepEqual(
       networkFindings(tables, []).map(({ Code, Key }) => [Code, Key]),
       [
@@ -50,6 +53,6 @@ describe("the doctor's findings for the way from the proxy to tasks", () => {
   it('name nodes without a handshake, unless they do not answer at all', () => {
     const tables = tablesOf(true, ['a', 'b', 'c'])
     tables.setLostNodes(new Set(['c']))
-    assert.match(lines(tables, ['b', 'c']), /^problem: no WireGuard handshake with host-b:/)
+    assert.match(lines(tables, ['b', 'c']), /^problem: There is no WireGuard handshake with host-b\./)
   })
 })

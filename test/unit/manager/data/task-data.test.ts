@@ -122,7 +122,10 @@ describe("a task's data", () => {
     it('is a problem when the replica starts elsewhere, until it returns or the user accepts the node', async () => {
       await start()
       await setAvailability('drain')
-      assert.match(problems().join(), /^db has started on n[23] without its data in the directory \/srv\/db on n1$/)
+      assert.match(
+        problems().join(),
+        /^db has started on n[23] without its data\. The data is in the directory \/srv\/db on n1\.$/,
+      )
       await setAvailability('active')
       await put(specOf('db', [bind], newImage))
       assert.deepEqual([nodesOf('db'), problems()], [['n1'], []])

@@ -25,7 +25,7 @@ describe("the state of a user's own certificate", () => {
     assert.equal(statusOf(swarm, 'x.b.com').State, 'pending')
     await swarm.changeRecord('x.a.com', { error: 'no DNS record' })
     const { Level, Message, Remedy } = certificateFinding(statusOf(swarm, 'x.a.com'))
-    assert.match(`${Level} ${Message} ${Remedy}`, /^warning .*cannot get its own: no DNS record .*same cert=SECRET/)
+    assert.match(`${Level} ${Message} ${Remedy}`, /^warning .*cannot get its own: no DNS record\. .*same cert=SECRET/)
     await swarm.changeRecord('x.a.com', { issued: fromAcme(swarm.clock.nowMs(), 90) })
     assert.equal(statusOf(swarm, 'x.a.com').Source, 'acme')
   })

@@ -138,18 +138,18 @@ describe('the state of routes and certificates', () => {
     await swarm.passDays(7)
     const lines = await examine()
     assert.deepEqual(lines.slice(0, 5), [
-      'problem proxy: n2: HAProxy is not installed',
-      'problem proxy: n3: HAProxy is not installed',
-      'problem proxy: n4: it runs skep 0.1.0, which has no proxy: upgrade it to 0.2.0',
-      'problem certificate: a.com: there is no certificate from ACME yet: away',
-      'problem certificate: b.com: there is no certificate from ACME yet: away',
+      'problem proxy: The reverse proxy on n2 does not serve all routes. HAProxy is not installed.',
+      'problem proxy: The reverse proxy on n3 does not serve all routes. HAProxy is not installed.',
+      'problem proxy: The reverse proxy on n4 does not serve all routes. It runs skep 0.1.0, which has no proxy: upgrade it to 0.2.0.',
+      'problem certificate: a.com has no certificate from ACME yet. Away.',
+      'problem certificate: b.com has no certificate from ACME yet. Away.',
     ])
     assert.match(
       lines.slice(5).join('\n'),
-      /^problem certificate: c.com: the certificate from ACME ends on [\d-]+: away$/,
+      /^problem certificate: The certificate of c.com from ACME expires on [\d-]+\. Away\.$/,
     )
     await swarm.passDays(2)
-    assert.match((await examine())[5] ?? '', /^problem certificate: c.com: the certificate from ACME has ended/)
+    assert.match((await examine())[5] ?? '', /^problem certificate: The certificate of c.com from ACME expired/)
   })
 
   it('has doctor name the names that do not lead to the swarm, but not those behind NAT', async () => {
@@ -158,11 +158,14 @@ describe('the state of routes and certificates', () => {
     // No node or interface has this form of the loopback address.
     records = { 'nat.internal': ['::ffff:127.0.0.1'] }
     await swarm.setConfig({ httpsPort: proxy.port })
-    assert.deepEqual(await examine(), ['warning name: none.internal: it has no address here'])
+    assert.deepEqual(await examine(), ['warning name: none.internal cannot be found in DNS from this host.'])
     const { pem, keyPem } = await issueCertificate('other')
     using stranger = await serve({ chainPem: pem, keyPem })
     await swarm.setConfig({ httpsPort: stranger.port })
-    assert.match((await examine())[0] ?? '', /nat.internal: it leads to .* no node, and another server has its port/)
+    assert.match(
+      (await examine())[0] ?? '',
+      /nat.internal resolved to .* not a node\. Another server answers on its port/,
+    )
   })
 
   it('takes no other program on the port of plain HTTP for the proxy', async () => {

@@ -31,7 +31,10 @@ describe('the freezes of a standby copy', () => {
     standby.node('n1').pauseMs = 1_500
     await standby.pass(6 * minuteMs)
     const [fault] = listFaults()
-    assert.match(fault?.message ?? '', /volume data on \w+ freezes its tasks for 2\.5 % of their time, 1\.50 s in each/)
+    assert.match(
+      fault?.message ?? '',
+      /volume data on \w+ freezes its tasks for 2\.5% of the time\. Each copy freezes them for 1\.50 s/,
+    )
     const [, every = ''] = /skep\.copy-every=(\w+)/.exec(fault?.remedy ?? '') ?? []
     await standby.swarm.deploy('db', withLabels({ ...twoCopies, 'skep.copy-every': every }))
     await standby.pass(2_000)

@@ -35,7 +35,7 @@ describe('the loop for standby copies', () => {
     const settings = withLabels(twoCopies)
     await swarm.deploy('db', { ...settings, constraints: ['node.id==n1'] })
     await standby.pass(5_000)
-    assert.match(describeFault(), /has failed \(there is none\): no node can take the copy: .*constraints/)
+    assert.match(describeFault(), /has failed\. No node can take the copy: .*constraints.* There is no good copy/)
     await swarm.deploy('db', { ...settings, constraints: ['node.id!=n2'] })
     await standby.pass(5_000)
     assert.deepEqual([standby.holders, describeFault()], [['n3'], ''])
@@ -58,18 +58,18 @@ describe('the loop for standby copies', () => {
   it('has a problem for as long as a node reports that a full comparison found a difference', async () => {
     standby.node('n1').mismatch = 'one file differed'
     await standby.deploy()
-    assert.match(mismatchFaults(swarm.manager.store.view())[0]?.message ?? '', /not exact: one file differed/)
+    assert.match(mismatchFaults(swarm.manager.store.view())[0]?.message ?? '', /not exact\. One file differed/)
     standby.node('n1').mismatch = undefined
     await standby.pass(60_000)
     assert.deepEqual(mismatchFaults(swarm.manager.store.view()), [])
   })
 
-  it('never overlaps rounds, and shows a copy that is overdue with its age', async () => {
+  it('never overlaps rounds, and shows a copy that is overdue with its time', async () => {
     await standby.deploy()
     standby.stalled.add('receive')
     await standby.pass(178_000)
     assert.equal(countOf('n1 capture'), 2)
-    assert.match(describeFault(), /is overdue \(the last good one, on n2, is 3m\d+s old\)/)
+    assert.match(describeFault(), /is overdue\. The last good copy, on n2, is from 2023-11-14 22:13:2\d UTC/)
     const metrics = standbyMetrics([standbyStatusOf(standby.record, false, swarm.manager.clock.nowMs())])
     assert.match(metrics, /^skep_volume_standby_overdue\{.*volume="data".*\} 1$/m)
     const capturedByMs = swarm.manager.clock.nowMs() - 130_000
@@ -125,7 +125,10 @@ describe('the loop for standby copies', () => {
     await standby.deploy()
     swarm.node('n2').hasRoom = false
     await standby.pass(30_000)
-    assert.match(describeFault(), /has failed \(the last good one, on n2, is 1m\d*s? old\): n2: there is no room/)
+    assert.match(
+      describeFault(),
+      /has failed\. n2: there is no room.* The last good copy, on n2, is from 2023-11-14 22:13:2\d UTC/,
+    )
     await standby.pass(30_000)
     assert.deepEqual([standby.holders, standby.events], [['n3'], ['done', 'failed', 'done']])
   })

@@ -79,9 +79,9 @@ describe('alerts', () => {
 
   it('says in the alert of a dead manager that the quorum is at risk', async () => {
     await swarm.open('node/h2')
-    await swarm.open('swarm/quorum', { causeId: 'node/h2', message: 'one more ends the quorum' })
+    await swarm.open('swarm/quorum', { causeId: 'node/h2', message: 'The quorum is at risk.' })
     await hears(65, 'ops: firing node/h2')
-    assert.equal(swarm.store.view().get('alert', 'node/h2')?.message, 'down; one more ends the quorum')
+    assert.equal(swarm.store.view().get('alert', 'node/h2')?.message, 'down The quorum is at risk.')
   })
 
   it('takes a problem that comes and goes for one, and resolves it when it becomes a warning', async () => {
@@ -140,7 +140,7 @@ describe('alerts', () => {
     swarm.faults.set('ops', 'hang')
     await swarm.open('service/web')
     await hears(90)
-    assert.deepEqual(faults(), ['cannot send to the alert channel ops: no answer within 15s'])
+    assert.deepEqual(faults(), ['Alerts cannot be sent to the channel ops. No answer within 15s.'])
     await swarm.store.update((tx) => tx.remove('problem', 'service/web'))
     await hears(300)
     await swarm.add('later')

@@ -36,7 +36,11 @@ describe('the senders of alerts', function () {
       ca ? { of: async () => ({ id: '', insecure: false, ca: [ca] }) } : undefined,
     )
     const channel = { name: 'ops', url, isHeartbeat: alerts.length === 0 }
-    await sender.send(channel, { swarmId: 'swarm1', timeMs: Date.now(), alerts }, aborter.signal)
+    await sender.send(
+      channel,
+      { swarmId: 'swarm1', swarmName: 'swarm of h1', timeMs: Date.now(), alerts },
+      aborter.signal,
+    )
   }
 
   async function listen(server: Server): Promise<string> {
@@ -60,14 +64,14 @@ describe('the senders of alerts', function () {
   for (const name of ['ntfy', 'alertmanager', 'mail'] as const) {
     it(`tells ${name} of a problem with its remedy, and then of its end`, async () => {
       await send(receivers[name].url, [alert('h2')])
-      await waitFor(name, 'PROBLEM [node-down] node h2: it is down\nRemedy: start it\nAlso affected: service web')
+      await waitFor(name, 'PROBLEM [node-down] node h2\nit is down\nRemedy: start it\nAlso affected: service web')
       await send(receivers[name].url, [alert('h2', { status: 'resolved', endedMs: sinceMs + 120_000, isFirst: false })])
-      await waitFor(name, 'RESOLVED [node-down] node h2: it is down')
+      await waitFor(name, 'RESOLVED [node-down] node h2\nit is down')
     })
 
     it(`tells ${name} of a problem that has ended before its first delivery`, async () => {
       await send(receivers[name].url, [alert('h3', { status: 'resolved', endedMs: sinceMs + 120_000 })])
-      await waitFor(name, 'node h3: it is down')
+      await waitFor(name, 'node h3\nit is down')
     })
 
     it(`keeps names and errors text for ${name}, and mentions nobody`, async () => {
@@ -120,7 +124,7 @@ describe('the senders of alerts', function () {
       )
       await send(url, [alert('h2')], { ca })
       const seen = mails().map(({ isEncrypted, headers }) => [isEncrypted, headers['Subject']])
-      assert.deepEqual(seen, [[true, 'skep swarm1: PROBLEM [node-down] node h2']])
+      assert.deepEqual(seen, [[true, 'skep swarm of h1: PROBLEM [node-down] node h2']])
     })
   }
 

@@ -4,6 +4,7 @@ import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
 import type { HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
 import { findingOf } from '#model/monitoring/problem-json.js'
+import { lateAnswerError } from '#model/questions/question.js'
 
 describe('the comparison of hosts', () => {
   const node = (name: string, more: Partial<Node['status']> = {}, manager?: 'reachable' | 'unreachable'): Node =>
@@ -32,27 +33,33 @@ describe('the comparison of hosts', () => {
     const [clocks = ''] = found(nodes, answer('a', 0), answer('b', 5000), answer('c', -2000)).filter((one) =>
       one.includes('clocks'),
     )
-    assert.match(clocks, /^problem clocks: the clock of b is 7\.0 s ahead of that of c: /)
+    assert.match(clocks, /^problem clocks: The clock of b is 7\.0 s ahead of c\. /)
     assert.deepEqual(found(nodes, answer('a', 0), answer('b', 5000, 1500, 4500)), [])
   })
 
   it('names hosts that send larger packets than others take', () => {
     const all = found([node('a'), node('b')], answer('a', 0, 9000), answer('b', 0))
-    assert.ok(all.some((one) => one.startsWith('problem mtu: a sends packets of up to 9000 bytes, and b takes 1500')))
+    assert.ok(all.some((one) => one.startsWith('problem mtu: The MTU is 9000 on a, but 1500 on b.')))
   })
 
   it("names no address for a node from a swarm's backup", () => {
     const all = found([node('a'), node('b', { state: 'down', address: '' })], answer('a', 0))
-    assert.ok(all.includes('problem nodes: b is down'))
+    assert.ok(all.includes('problem nodes: b is down.'))
   })
 
   it('says when the loss of one more manager ends the quorum, except of a single one', () => {
     const isAtRisk = (count: number, lost: number): boolean =>
       found(Array.from({ length: count }, (_, at) => node(`m${at}`, {}, at < lost ? 'unreachable' : 'reachable'))).some(
-        (one) => one.includes('ends the quorum'),
+        (one) => one.includes('loses its quorum if one more manager fails'),
       )
     assert.deepEqual([isAtRisk(3, 1), isAtRisk(4, 1), isAtRisk(5, 2)], [true, true, true])
     assert.deepEqual([isAtRisk(1, 0), isAtRisk(3, 0), isAtRisk(5, 1)], [false, false, false])
+  })
+
+  it('calls a node that times out by its name, not by its id', () => {
+    const slow = { ...node('host1'), id: 'f3xb2n' } as Node
+    const { message } = lateAnswerError(slow.id, 60_000)
+    assert.deepEqual(found([slow], [slow.id, message]), ['warning nodes: host1 has not answered for 60 s.'])
   })
 
   it('names nodes that are down, silent or cut off', () => {
@@ -65,11 +72,11 @@ describe('the comparison of hosts', () => {
     ]
     const all = found(nodes, answer('a', 0), answer('c', 0), answer('d', 0), ['e', 'too old'])
     assert.deepEqual(all, [
-      'problem nodes: b (192.0.2.1) is down',
-      'problem ports: c: its data path is blocked',
-      'problem managers: the other managers do not reach d at 192.0.2.1:2377',
-      'warning nodes: e did not answer: too old',
-      'warning managers: there are two managers: if one fails, nothing can be changed',
+      'problem nodes: b (192.0.2.1) is down.',
+      'problem ports: Overlay networks do not work on c. Its data path is blocked.',
+      'problem managers: The other managers cannot reach d at 192.0.2.1:2377.',
+      'warning nodes: e cannot be checked. Too old.',
+      'warning managers: The swarm has two managers, so it loses its quorum if either one fails.',
     ])
   })
 })

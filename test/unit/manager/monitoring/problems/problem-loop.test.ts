@@ -202,7 +202,7 @@ describe('the set of problems', function () {
     await swarm.pass(20)
     const row = swarm.row('service-down/web')
     assert.deepEqual([row.level, row.sinceMs, row.endedMs], ['problem', sinceMs, undefined])
-    assert.match(row.message, /failed: unhealthy container$/)
+    assert.match(row.message, /failed its health check\.$/)
   })
 
   it('puts down to a dead host its services, those that wait for them, and the quorum', async () => {
@@ -278,7 +278,7 @@ describe('the set of problems', function () {
       actor: { kind: 'unknown' },
       cause: 'deploy',
       outcome: 'rolled_back',
-      message: '',
+      message: 'web: its update was rolled back: task: non-zero exit (3)',
     } as const
     await manager.store.update((tx) => tx.create('stack', { id: 'shop', revisions: [revision], openUntilMs: 0 }))
     await swarm.pass(120)
@@ -287,7 +287,9 @@ describe('the set of problems', function () {
 
   it('ends a deployment that was rolled back when the earlier version is deployed again', async () => {
     await rollBackDeployment()
-    assert.doesNotMatch(swarm.row('deployment-failed/shop').remedy, /rollback/)
+    const { message, remedy } = swarm.row('deployment-failed/shop')
+    assert.equal(message, 'The deployment of shop was rolled back: web exited with code 3.')
+    assert.equal(remedy, 'See "skep service logs web".')
     // A deployment that changes nothing adds no revision, and only clears this status.
     const { updateStatus: _, ...cleared } = manager.service('web')
     await manager.store.update((tx) => tx.update('service', cleared))
@@ -304,7 +306,7 @@ describe('the set of problems', function () {
     assert.deepEqual(swarm.open(), [`job-failed/${job.id} < update-failed/web`, 'update-failed/web'])
     assert.equal(
       swarm.row('update-failed/web').remedy,
-      '"skep service logs web_pre-start" shows why, "skep service update web" tries again',
+      'See "skep service logs web_pre-start". After a fix, "skep service update web" tries again.',
     )
   })
 
@@ -339,7 +341,7 @@ describe('the set of problems', function () {
     mended.abort()
     assert.deepEqual(
       swarm.rows().map(({ message }) => message),
-      [`the leader's loop "a" hangs`, `the leader's loop "b" keeps failing: broken`],
+      [`The leader's "a" loop hangs.`, `The leader's "b" loop keeps failing. Broken.`],
     )
     await swarm.pass(15)
     assert.deepEqual(swarm.open(), [])

@@ -49,14 +49,17 @@ function findings(mode: ServiceMode | number, tasks: (string | Task)[], over: Pa
 
 describe('findings about a service', () => {
   const up = 'slot1 h1 running>running 900s'
-  const crashes = ['slot1 h1 failed>shutdown 110s: exit (1)', 'slot1 h1 failed>shutdown 100s: exit (2)']
+  const crashes = [
+    'slot1 h1 failed>shutdown 110s: task: non-zero exit (1)',
+    'slot1 h1 failed>shutdown 100s: task: non-zero exit (2)',
+  ]
 
   it('are none if it runs, has recovered, was mended, is scaled to 0 or has done its work', () => {
     assert.deepEqual(findings(1, [up]), [])
     assert.deepEqual(findings(1, [...crashes, 'slot1 h1 running>running 90s']), [])
     assert.deepEqual(findings(1, [...crashes, parse('slot1 h1 running>running 2s', { specVersion: 9 })]), [])
     assert.deepEqual(findings(1, [up, 'slot1 h2 preparing>running 2s']), [])
-    assert.deepEqual(findings(0, ['slot1 h1 failed>remove 9s: exit (1)']), [])
+    assert.deepEqual(findings(0, ['slot1 h1 failed>remove 9s: task: non-zero exit (1)']), [])
     const spec = taskSpec({ restart: { condition: 'on-failure', maxAttempts: 0, windowNs: 0 } })
     assert.deepEqual(findings(1, [parse('slot1 h1 complete>shutdown 9s', { spec })]), [])
   })
@@ -64,10 +67,10 @@ describe('findings about a service', () => {
   it('give the whole reason for which a task waits', () => {
     const reason = `h2 holds its volume data ${'and is drained '.repeat(30)}`
     assert.deepEqual(findings(1, [`slot1 - pending>running 1s: ${reason}`]), [
-      `problem: db is down: a task waits: ${reason}`,
+      `problem: db is down. A task cannot start. ${reason.trim()}.`,
     ])
     assert.deepEqual(findings(3, [up, 'slot2 h1 preparing>running 1s', 'slot3 - new>running 1s: no address']), [
-      'problem: db runs 1 of 3 tasks: a task waits: no address',
+      'problem: db runs 1 of 3 tasks. A task cannot start. No address.',
     ])
   })
 
@@ -75,43 +78,51 @@ describe('findings about a service', () => {
     const levelOf = (...tasks: string[]): string | undefined => findings(1, tasks)[0]?.split(':')[0]
     assert.equal(levelOf('slot1 - pending>running 5s: waits until a is healthy'), 'warning')
     assert.deepEqual(findings(1, ['slot1 - pending>running 90s: waits until a is healthy']), [
-      'problem: db is down: a task waits until a is healthy',
+      'problem: db is down. A task waits until a is healthy.',
     ])
-    assert.equal(levelOf('slot1 h1 failed>shutdown 9s: exit (1)', 'slot1 h1 ready>ready 2s'), 'warning')
+    assert.equal(levelOf('slot1 h1 failed>shutdown 9s: task: non-zero exit (1)', 'slot1 h1 ready>ready 2s'), 'warning')
     assert.equal(levelOf('slot1 h1 preparing>running 5s'), 'warning')
     assert.deepEqual(findings(1, ['slot1 h1 preparing>running 90s']), [
-      'problem: db is down: a task on h1 is still preparing',
+      'problem: db is down. A task on h1 is still preparing.',
     ])
   })
 
   it('name a crash loop, also in the moment in which its task runs', () => {
     assert.deepEqual(findings(1, [...crashes, 'slot1 h2 ready>ready 1s']), [
-      'problem: db keeps failing on h1: exit (2)',
+      'problem: db keeps failing on h1. A task exited with code 2.',
     ])
     assert.deepEqual(findings(1, [...crashes, 'slot1 h2 running>running 1s']), [
-      'problem: db keeps failing on h1: exit (2)',
+      'problem: db keeps failing on h1. A task exited with code 2.',
     ])
   })
 
   it('name a task that is not restarted', () => {
-    assert.deepEqual(findings(1, crashes), ['problem: db is down: a task on h1 ended and is not restarted: exit (2)'])
+    assert.deepEqual(findings(1, crashes), [
+      'problem: db is down. A task on h1 was not restarted after it exited with code 2.',
+    ])
   })
 
   it('count the nodes that take part in a global service', () => {
     const left = ['slot0 gone running>shutdown 9s', 'slot0 h2 shutdown>shutdown 9s']
     assert.deepEqual(findings({ kind: 'global' }, [...left, up]), [])
     assert.deepEqual(findings({ kind: 'global' }, [up, 'slot0 h2 rejected>shutdown 9s: no image']), [
-      'problem: db runs 1 of 2 tasks: a task on h2 ended and is not restarted: no image',
+      'problem: db runs 1 of 2 tasks. A task on h2 was not restarted after it failed. No image.',
     ])
     assert.deepEqual(findings({ kind: 'global' }, left), [
-      'problem: db is down: no node that is ready and active meets its constraints',
+      'problem: db is down. No available node meets its constraints.',
     ])
   })
 
   it('name a paused update, even if the old tasks run', () => {
-    assert.deepEqual(findings(1, [up], { updateStatus: { state: 'paused', message: 'update paused due to x' } }), [
-      'problem: db: update paused due to x',
-    ])
+    assert.deepEqual(
+      findings(1, [up], {
+        updateStatus: {
+          state: 'paused',
+          message: 'update paused due to failure or early termination of task x1: no image',
+        },
+      }),
+      ['problem: The update of db is paused. A new task failed. No image.'],
+    )
   })
 
   describe('whose newer version does not run', () => {
@@ -126,7 +137,7 @@ describe('findings about a service', () => {
     const scheduled = { runs: { schedule: '@daily', recent: [] } } as unknown as Partial<Service>
 
     it('say what it waits for, whether the old one serves, sleeps or has a schedule', () => {
-      const waits = 'db: its new version waits until api is healthy'
+      const waits = 'The new version of db waits until api is healthy.'
       assert.deepEqual(findings(1, [up], held(5_000)), [`warning: ${waits}`])
       assert.deepEqual(findings(1, [up], held(90_000)), [`problem: ${waits}`])
       assert.deepEqual(findings(0, [], held(90_000)), [`problem: ${waits}`])
@@ -136,7 +147,7 @@ describe('findings about a service', () => {
     it('name the paused update of a job with a schedule', () => {
       const updateStatus = { state: 'paused', message: 'its pre_start has failed' } as const
       assert.deepEqual(findings(0, [], { ...held(0), ...scheduled, updateStatus }), [
-        'problem: db: its pre_start has failed',
+        'problem: The update of db failed. Its pre_start has failed.',
       ])
     })
   })
@@ -144,16 +155,16 @@ describe('findings about a service', () => {
   it('name stored settings that have no effect', () => {
     const withLabels = (labels: Record<string, string>): string =>
       findings(1, [up], { spec: serviceSpec('db', { labels }) }).join('\n')
-    assert.match(withLabels({ 'skep.backup.schedule': '@daily' }), /^warning: service db: .* belongs on a volume/)
-    assert.match(withLabels({ 'skep.http': 'db.test=port' }), /^problem: service db: .*db\.test=port/)
+    assert.match(withLabels({ 'skep.backup.schedule': '@daily' }), /^warning: Service db: .* belongs on a volume/)
+    assert.match(withLabels({ 'skep.http': 'db.test=port' }), /^problem: db has an invalid label\. .*db\.test=port/)
   })
 
   it('keep the failure of a scheduled job while its next run is under way', () => {
     const withRuns = (...states: string[]): string[] => {
-      const recent = states.map((state, number) => ({ number, state, error: 'exit (3)' }))
+      const recent = states.map((state, number) => ({ number, state, error: 'task 1: task: non-zero exit (3)' }))
       return findings(0, [], { runs: { recent } } as Partial<Service>)
     }
-    assert.deepEqual(withRuns('failed', 'running'), ['problem: db: run 0 failed: exit (3)'])
+    assert.deepEqual(withRuns('failed', 'running'), ['problem: Run 0 of db failed. Task 1 exited with code 3.'])
     assert.deepEqual(withRuns('failed', 'complete', 'running'), [])
   })
 
@@ -164,8 +175,8 @@ describe('findings about a service', () => {
         tasks.map(([line, jobIteration]) => parse(line, { jobIteration })),
         { jobStatus: { jobIteration: 2, lastExecutionMs: 0 } },
       )
-    const failed = 'slot1 h1 failed>shutdown 9s: exit (3)'
-    assert.deepEqual(job([failed, 2]), ['problem: db has failed: a task on h1 ended and is not restarted: exit (3)'])
+    const failed = 'slot1 h1 failed>shutdown 9s: task: non-zero exit (3)'
+    assert.deepEqual(job([failed, 2]), ['problem: db has failed. A task on h1 exited with code 3.'])
     assert.deepEqual(job([failed, 1], ['slot1 h1 preparing>complete 1s', 2]), [])
     assert.deepEqual(job([failed, 2], ['slot1 h1 complete>complete 1s', 2]), [])
   })

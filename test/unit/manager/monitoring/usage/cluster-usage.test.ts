@@ -194,7 +194,7 @@ describe('the usage of a swarm', () => {
     )
     assert.deepEqual(
       MissingNodes.map(({ Name, Reason }) => `${Name} ${Reason}`),
-      ['m2 runs skep 0.1.0, and nodes send figures since 0.2.0', 'w1 has sent no recent figures', 'w2 is down'],
+      ['m2 runs skep 0.1.0, and nodes send figures since 0.2.0', 'w1 has sent no recent metrics', 'w2 is down'],
     )
     const metrics = await usageMetrics(manager('m1'))
     assert.deepEqual(metrics.match(/^swarm_\w+_cpu_usage_cores.*/gm), [

@@ -1,7 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { hideNames } from '#manager/control/hidden-names.js'
 import { scheduledMountsOf } from '#manager/data/rules/backup-plans.js'
 import { imageAccess } from '#manager/specs/access/owners.js'
+import { rightsOf } from '#manager/users/rules/rights.js'
 import { refused } from '../../control/fixture.js'
 import { admin, changes, ci, fileOf, labelsOf, specOf, startTeam, volume, type Parts } from './team.js'
 
@@ -101,7 +103,7 @@ describe('a deployer beside another stack', () => {
   })
 
   it('reads neither its name nor a list of services, but the name of a granted network', async () => {
-    const { control, grant } = await startTeam()
+    const { control, store, grant } = await startTeam()
     await grant('app', '--volume app_eu_data-1 --network app_eu_net')
     const { warnings } = await control.createService(specOf(volume('app_eu_data-1')), ci)
     assert.match(String(warnings), /the stacks app and \[hidden\] both .* app_web shares its data with \[hidden\]/)
@@ -114,6 +116,9 @@ describe('a deployer beside another stack', () => {
       'in use by the following services: [hidden], [hidden]',
       control.removeSecret('app_key', ci),
     )
+
+    const view = store.view()
+    assert.equal(hideNames(view, rightsOf(view, ci), 'Service db has the route.'), 'Service [hidden] has the route.')
 
     const twice = specOf({ task: { Networks: [{ Target: 'netid' }, { Target: 'netid' }] } }, 'app', 'twice')
     await refused('invalid', 'network app_eu_net is given twice', control.createService(twice, ci))
