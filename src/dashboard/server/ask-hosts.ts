@@ -28,7 +28,7 @@ export function askHosts<Answer extends object>(
   const askHost = async (nodeId: string): Promise<HostAnswer<Answer>> => {
     const answer = ask(nodeId === ownId ? api : api.onNode(nodeId))
     try {
-      return { nodeId, ...(await withTimeout(clock, timeoutMs, answer, () => unavailable('no answer'))) }
+      return { nodeId, ...(await withTimeout(clock, timeoutMs, answer, () => unavailable('timeout'))) }
     } catch (thrown) {
       return { nodeId, error: messageOf(thrown) }
     }

@@ -1,6 +1,7 @@
 import type { ClusterEvent } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { categoryOf, type EventCategory } from '#model/monitoring/history.js'
+import { describeRevisionMessage } from '#model/monitoring/failure-text.js'
 
 /** An event of the swarm in words. */
 export interface TimelineEntry {
@@ -76,7 +77,10 @@ function describeDeployment({ revision, outcome = '', rollbackTo, commit, messag
     commit && `commit ${commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,}/, '$1')}`,
   ]
   const text = facts.filter(Boolean).join(', ')
-  return [outcome === 'running' ? 'deploying' : outcome, message ? `${text}: ${message}` : text]
+  return [
+    outcome === 'running' ? 'deploying' : outcome,
+    message ? `${text}: ${describeRevisionMessage(outcome, message)}` : text,
+  ]
 }
 
 function describeUpdate(attributes: Attributes): Wording {

@@ -170,7 +170,7 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     await create('flood', `${longLine}; ${flood}; echo finished; exec sleep 1d`)
     await page.goto('/logs?service=flood')
     await lineWith('after').waitFor()
-    assert.match((await readLines())[0] ?? '', /^x{8192}[\d.]+ [KM]iB more left out$/)
+    assert.match((await readLines())[0] ?? '', /^x{8192}[\d.]+ [KM]iB more omitted$/)
     const devTools = await page.context().newCDPSession(page)
     const measureHeap = async (): Promise<number> => {
       await devTools.send('HeapProfiler.collectGarbage')
@@ -185,7 +185,7 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     assert.deepEqual(await readLines(), held)
     await waitUntil('a note of the lines that are left out', async () => {
       await page.evaluate("document.querySelector('.log-rows').scrollTop = 0")
-      return (await page.locator('.log-note', { hasText: 'left out' }).count()) > 0
+      return (await page.locator('.log-note', { hasText: 'omitted' }).count()) > 0
     })
     await page.getByRole('button', { name: 'Follow new lines' }).click()
     await lineWith('finished').waitFor()

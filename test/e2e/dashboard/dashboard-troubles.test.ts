@@ -41,7 +41,7 @@ describe('the dashboard on bad days', function () {
     await initSwarm(host)
     await waitForText(page, '1 node · 0 services')
     await host.kill9()
-    await waitForText(page, 'No news from the daemon')
+    await waitForText(page, 'Connection lost.')
     await host.startDaemon()
     await host.skep('service', 'create', '-d', '--name', 'web', 'busybox', 'sleep', '1d')
     await waitForText(page, '1 of 1 task running')
@@ -64,7 +64,7 @@ describe('the dashboard on bad days', function () {
     try {
       // A sleep moves the time of day, but no timer.
       await page.evaluate(`{ const { now } = Date; Date.now = () => now() + ${8 * hourMs} }`)
-      await waitForText(page, 'Last current 8 h ago')
+      await waitForText(page, 'Last updated 8 h ago')
     } finally {
       other.thaw()
     }

@@ -102,12 +102,20 @@ describe("the dashboard's findings about nodes", () => {
   const Findings = [findingOf('mtu', 'ok', '1500'), findingOf('disk', 'warning', 'little room')]
   const report = {
     Hosts: [{ Hostname: 'h1', NodeID: 'n1', DataPathMtu: 0, Findings }],
-    Between: [findingOf('clocks', 'ok', 'agree'), down, findingOf('nodes', 'warning', 'h3 did not answer: late')],
+    Between: [
+      findingOf('clocks', 'ok', 'agree'),
+      down,
+      { ...findingOf('nodes', 'warning', 'h3 has not answered for 60 s.'), Code: 'node-silent' as const },
+    ],
   }
   const messagesOf = (all: Finding[]): string[] => all.map(({ Message }) => Message)
 
   it('has each one once, the worst first', () => {
-    assert.deepEqual(messagesOf(listSwarmFindings(live, report)), ['h2 is down', 'h3 did not answer: late', 'agree'])
+    assert.deepEqual(messagesOf(listSwarmFindings(live, report)), [
+      'h2 is down',
+      'h3 has not answered for 60 s.',
+      'agree',
+    ])
   })
 
   it('gives a node its own', () => {

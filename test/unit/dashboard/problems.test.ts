@@ -103,8 +103,8 @@ describe("the dashboard's list of problems", () => {
       { Id: '3', Names: ['/web'], State: 'running', Status: 'Up 2 hours' },
     ]
     assert.deepEqual(describeProblems({ containers, isManager: false }), [
-      'import keeps restarting: its command ends with exit code 3 -> /containers/1',
-      'db is unhealthy -> /containers/2',
+      'import keeps restarting. It exited with code 3. -> /containers/1',
+      'db is unhealthy. -> /containers/2',
     ])
   })
 })

@@ -28,7 +28,7 @@ export function DoctorFindings({ title, select, isOptional }: DoctorFindingsProp
   const all = select(findings.value, report && hasProblemSet.value ? withoutKeptProblems(report) : report)
   const passed = all.filter(({ Level }) => Level === 'ok')
   if (isOptional && passed.length === all.length) return null
-  const withoutFindings = report || error ? 'The doctor has no report.' : 'The hosts are being checked.'
+  const withoutFindings = report || error ? 'No results.' : 'Checking the hosts…'
   const again = (
     <button type="button" class="quiet" onClick={() => setRound(round + 1)}>
       Check again

@@ -12,6 +12,8 @@ import {
 
 const restartMs = 1_000
 const silenceCheckMs = 1_000
+/** The error of a stream that has sent nothing for too long. */
+export const daemonSilence = 'the daemon does not answer'
 
 interface FollowOptions<Name extends StreamName> extends StreamHandlers<ItemOf<Name>> {
   /** Called before each run, so that a run can go on where the last one ended. */
@@ -41,7 +43,7 @@ export function followStream<Name extends StreamName>(name: Name, options: Follo
     const endIfSilent = (): boolean => {
       if (silenceMaxMs === undefined) return false
       const isSilent = Math.abs(Date.now() - heardAtMs) > silenceMaxMs
-      if (isSilent) onEnd(unavailable('the daemon does not answer'))
+      if (isSilent) onEnd(unavailable(daemonSilence))
       else setTimer(silenceCheckMs, endIfSilent)
       return isSilent
     }

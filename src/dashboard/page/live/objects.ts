@@ -79,7 +79,7 @@ export function taskHealth(task: TaskSummary, node: Node | undefined): Health {
   if (state === 'running') return { tone: 'good', label: state }
   if (error) return { tone: 'warning', label: 'waiting' }
   // "Ready" would read as healthy, as it does for a node.
-  return { tone: 'busy', label: state === 'ready' ? 'waits to start' : state }
+  return { tone: 'busy', label: state === 'ready' ? 'waiting to start' : state }
 }
 
 export interface ServiceHealth extends Health {
@@ -115,7 +115,7 @@ export function serviceHealth(
   if (isJob(service))
     return desired > 0 ? health('busy', 'running') : health('idle', service.Skep?.Schedule ? 'scheduled' : 'complete')
   if (desired === 0) return health('idle', labels?.['skep.autoscale']?.includes('idle') ? 'asleep' : 'stopped')
-  if (running >= desired) return health('good', 'healthy')
+  if (running >= desired) return health('good', 'running')
   // A task that waits for the restart delay is not yet meant to run.
   if (tasks.some(hasFailed) && current.some(({ DesiredState }) => DesiredState === 'ready'))
     return health('warning', 'restarting')

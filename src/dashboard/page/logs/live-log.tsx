@@ -57,7 +57,7 @@ export function LiveLog(options: RowOptions): VNode {
           <span class="dot" />
           {error ? `Interrupted: ${error}` : paused ? 'Paused' : resolved.hasEnded ? 'Not running' : 'Following'}
         </span>
-        {leftOut > 0 && <span class="log-cut">{formatCount(leftOut, 'line')} left out above</span>}
+        {leftOut > 0 && <span class="log-cut">{formatCount(leftOut, 'line')} omitted above</span>}
         <button
           type="button"
           class={paused ? 'primary' : 'quiet'}
@@ -69,7 +69,7 @@ export function LiveLog(options: RowOptions): VNode {
       <div ref={scroller} class="log-rows" role="group" aria-label="Log lines" tabIndex={0} onScroll={onScroll}>
         {start === 0 && live && (search || mayHaveRemovedTasks || dropped > 0 || entries.length >= tail) && (
           <LogNote>
-            {dropped > 0 ? 'Earlier lines are left out.' : `${search ? 'Searched' : 'Begins with'} ${scope}.`}{' '}
+            {dropped > 0 ? 'Earlier lines are omitted.' : `${search ? 'Searched' : 'Showing'} ${scope}.`}{' '}
             {mayHaveRemovedTasks && 'Earlier lines include removed tasks. '}
             <a href={momentPath(selection, oldest?.time ?? new Date().toISOString(), search)}>
               {search ? 'Search earlier lines' : 'Show earlier lines'}

@@ -66,8 +66,8 @@ function Row(props: RowOptions & { entry: LogEntry; startsDay: boolean; isMarked
       return (
         <LogNote tone="warning">
           {entry.leftOut === 'unknown'
-            ? 'Lines from the time without a connection may be left out here.'
-            : `${formatCount(entry.leftOut, 'line')} left out: more came at once than the page shows.`}{' '}
+            ? 'Lines may be missing here, because the connection was lost.'
+            : `${formatCount(entry.leftOut, 'line')} omitted, because too many arrived at once.`}{' '}
           <a href={momentPath(selection, entry.time, search)}>Show them</a>
         </LogNote>
       )
@@ -96,7 +96,7 @@ function renderLine(line: LogLine, { selection, search, isRaw, isMarked }: RowOp
       {isMerged && renderOrigin(line.origin, selection)}
       <span class="log-text">
         {json ? renderJson(json, search) : splitColors(line.text).map((span) => renderSpan(span, search))}
-        {line.cutBytes && <span class="log-cut">{formatBytes(line.cutBytes)} more left out</span>}
+        {line.cutBytes && <span class="log-cut">{formatBytes(line.cutBytes)} more omitted</span>}
       </span>
     </div>
   )

@@ -59,9 +59,7 @@ function Logs({ query }: PageProps): VNode {
       </PageHeader>
       {!source && (at || shownKey.current !== key) ? (
         <Empty title={`There is no ${kind} ${name}`}>
-          {kind === 'task'
-            ? 'The earlier lines of its service may still have its log.'
-            : 'Its logs were removed with it.'}{' '}
+          {kind === 'task' ? 'The log of its service may still have its lines.' : 'Its logs were removed with it.'}{' '}
           <a href={paths.logs()}>Choose another log</a>.
         </Empty>
       ) : at ? (
@@ -133,9 +131,9 @@ function Subjects(): VNode {
   const command = host.value?.isManager ? 'skep service create --name web nginx' : 'skep run -d nginx'
   return (
     <>
-      <PageHeader title="Logs" summary={groups.length > 0 && 'Choose whose lines to follow.'} />
+      <PageHeader title="Logs" summary={groups.length > 0 && 'Choose a log to follow.'} />
       {groups.length === 0 && (
-        <Empty title="Nothing writes a log yet" command={command}>
+        <Empty title="No logs yet" command={command}>
           Start something, and it appears here.
         </Empty>
       )}

@@ -31,5 +31,5 @@ export function useLiveLog({ source, hasEnded }: ResolvedSelection, search: stri
     })
     return stop
   }, [JSON.stringify(source), hasEnded])
-  return reachesDaemon.value ? log : { ...log, error: 'the daemon is out of reach' }
+  return reachesDaemon.value ? log : { ...log, error: 'the daemon is unreachable' }
 }

@@ -50,7 +50,7 @@ export function describeActivation(node: Node, moves: readonly VolumeMoveJson[],
     (move) => move.SourceID === node.ID && move.Cause === 'drain' && move.Phase !== 'switched' && !moveHasEnded(move),
   )
   const steps: (Step | false)[] = [
-    isDown && { tone: 'bad', text: 'The node is down, and gets no task before it is back.' },
+    isDown && { tone: 'bad', text: 'The node is down, and gets no tasks until it is back.' },
     ...cancelled.map((move): Step => ({ tone: 'warning', text: `Cancels ${moveName(move)}.` })),
     {
       tone: 'good',

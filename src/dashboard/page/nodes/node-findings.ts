@@ -23,8 +23,8 @@ export function listNodeFindings(
 }
 
 /** Without the leader's set of problems, the live findings lack this one. */
-function isUnanswered({ Message }: Finding): boolean {
-  return Message.includes(' did not answer: ')
+function isUnanswered({ Code }: Finding): boolean {
+  return Code === 'node-silent'
 }
 
 function sortByLevel<One extends Finding>(all: One[]): One[] {

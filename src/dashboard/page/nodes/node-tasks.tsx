@@ -66,9 +66,9 @@ export function NodeTasks({ node }: { node: Node }): VNode {
       {rows.length > 0 ? (
         <Table label="Tasks of the node" columns={columns} rows={rows} keyOf={({ ID = '' }) => ID} />
       ) : (
-        <Empty title="No task runs here">
+        <Empty title="No running tasks">
           {node.Spec?.Availability === 'active'
-            ? 'New tasks come here when they fit.'
+            ? 'New tasks are scheduled here when they fit.'
             : 'The node gets tasks again once it is activated.'}
         </Empty>
       )}

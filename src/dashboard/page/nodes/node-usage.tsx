@@ -48,16 +48,14 @@ export function NodeUsage({ nodeId }: { nodeId: string }): VNode {
       <Section
         title="Host"
         aside={
-          item && !item.Host
-            ? 'The node has sent no recent figures of its host'
-            : 'All processes, and the disk of the data directory'
+          item && !item.Host ? 'No recent metrics from this host' : 'All processes, and the disk of the data directory'
         }
       >
         <div class="card padded host-resources">
           <HostMeters host={item?.Host} />
         </div>
       </Section>
-      <Section title="Usage of tasks" aside={note ?? 'All tasks together, up to an hour'}>
+      <Section title="Usage of tasks" aside={note ?? 'Sum of all tasks, last hour'}>
         <div class="card padded node-resources">
           {(['CPUs', 'MemoryBytes'] as const).map((resource) => (
             <div key={resource}>

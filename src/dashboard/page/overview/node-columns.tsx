@@ -44,10 +44,7 @@ export function NodeColumns(): VNode {
       <div class="grid node-columns">
         {unplaced && listTiles(unplaced, undefined, services.value, new Set()).length > 0 && (
           <div class="card node-column unplaced">
-            <div>
-              <h3>Without a node</h3>
-              <p class="node-facts">These tasks wait for a place.</p>
-            </div>
+            <h3>Not scheduled</h3>
             <Tiles tasks={unplaced} node={undefined} isDense={isDense} />
           </div>
         )}

@@ -103,7 +103,7 @@ function describeContainer(container: ContainerSummary): Problem[] {
   const { tone, label } = containerHealth(container)
   if (tone !== 'bad') return []
   const exitCode = /^Restarting \((\d+)\)/.exec(container.Status ?? '')?.[1]
-  const state = exitCode === undefined ? `is ${label}` : `keeps restarting: its command ends with exit code ${exitCode}`
+  const state = exitCode === undefined ? `is ${label}.` : `keeps restarting. It exited with code ${exitCode}.`
   const Message = `${containerName(container)} ${state}`
   return [{ Check: 'container', Level: 'problem', Message, href: paths.container(container.Id ?? '') }]
 }

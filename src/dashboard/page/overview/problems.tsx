@@ -1,3 +1,4 @@
+import { asSentence } from '#base/sentence.js'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
@@ -52,7 +53,7 @@ export function ProblemRow({ Level, Message, Remedy, Code, Subject, Since: since
   // The page can show the logs for which the remedy has a command.
   const hasLogs = Subject?.Kind === 'service' && /skep service (logs|runs --logs) /.test(Remedy ?? '')
   const remedy = Code === 'service-restarting' ? undefined : Remedy
-  const [, subject = Message, reason = ''] = /^(.+?)(: .*)$/s.exec(Message) ?? []
+  const [, subject = Message, reason = ''] = /^(.+?\.)( .*)$/s.exec(Message) ?? []
   const sentence = (
     <>
       <strong>{subject}</strong>
@@ -86,7 +87,7 @@ export function ProblemRow({ Level, Message, Remedy, Code, Subject, Since: since
 function findDoubt(doctorError: string | undefined): string | undefined {
   if (!hasLeader.value || !reachesDaemon.value) return 'This page is not live.'
   if (!hasProblemSet.value) {
-    if (doctorError !== undefined) return `The hosts cannot be checked: ${doctorError}`
+    if (doctorError !== undefined) return `The hosts cannot be checked. ${asSentence(doctorError)}`
     if (host.value?.isManager)
       return 'A manager is too old to keep track of problems, so some go unnoticed. Upgrade skep on all managers.'
     return lastReport ? undefined : 'Disks, certificates and backups are being checked.'
@@ -94,7 +95,9 @@ function findDoubt(doctorError: string | undefined): string | undefined {
   const unsettled = [...healthByService.value.values()].filter(
     ({ tone, running, desired }) => tone !== 'idle' && running < desired,
   )
-  return unsettled.length > 0 ? `Some tasks of ${formatCount(unsettled.length, 'service')} do not run yet.` : undefined
+  return unsettled.length > 0
+    ? `Some tasks of ${formatCount(unsettled.length, 'service')} are not running yet.`
+    : undefined
 }
 
 function NoProblemRow({ doubt }: { doubt: string | undefined }): VNode {
@@ -106,7 +109,7 @@ function NoProblemRow({ doubt }: { doubt: string | undefined }): VNode {
         <strong>
           {isSure
             ? `Everything ${host.value?.user?.stacks.length ? 'in your stacks ' : ''}runs as it should`
-            : 'No problem is known'}
+            : 'No known problems'}
         </strong>
         {doubt && <div class="problem-remedy">{doubt}</div>}
       </div>

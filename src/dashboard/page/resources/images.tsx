@@ -42,7 +42,7 @@ function Images(): VNode {
     >
       {missing.length > 0 && (
         <p class="error-note" data-tone="warning">
-          The images of {listSome(missing)} are missing.
+          No list of images from {listSome(missing)}.
         </p>
       )}
     </ResourceList>

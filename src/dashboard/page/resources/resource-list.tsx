@@ -56,7 +56,7 @@ export function ResourceList<Row extends { id: string; name: string }>(props: Re
       </PageHeader>
       <ErrorNote error={error} />
       {children}
-      {!all && error === undefined && <p class="muted">The {kind}s are being listed.</p>}
+      {!all && error === undefined && <p class="muted">Loading {kind}s…</p>}
       {all?.length === 0 && <Empty title={`No ${kind}s yet`} command={command} />}
       {all && all.length > 0 && rows.length === 0 && <Empty title={`No ${kind} matches`} />}
       {rows.length > 0 && <Table isStacked label={titles[kind]} columns={columns} rows={rows} keyOf={({ id }) => id} />}

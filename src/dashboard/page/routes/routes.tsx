@@ -92,7 +92,7 @@ function Routes({ query }: PageProps): VNode {
       {routes && routes.length > 0 && rows.length === 0 && <Empty title="No route matches" />}
       {routes?.length === 0 && (
         <Empty title="No routes yet" command="skep service update --http-add shop.example.com=8080 SERVICE">
-          A route puts a name with HTTPS in front of a service's port.
+          A route serves a service's port under a domain name, with HTTPS.
         </Empty>
       )}
     </>

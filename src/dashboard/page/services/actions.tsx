@@ -171,7 +171,7 @@ function describeWithoutChanges(kind: ActionKind, { service, tasks }: ServicePro
     return `${name}: replaces ${formatCount(countProgress({ service, tasks }).old, 'more task')} with the canary's version, of image ${image}`
   if (kind !== 'run') return 'Nothing to do.'
   const overlap = tasks.some(isCurrent)
-    ? '. A run is under way: the job’s --schedule-overlap decides whether it is replaced'
+    ? '. A run is in progress. The job’s --schedule-overlap decides whether it is replaced'
     : ''
   return `${name}: starts a run of image ${image}${overlap}`
 }

@@ -15,10 +15,7 @@ export function Charts({ id }: { id: string }): VNode | null {
   const hasFigures = item?.History?.MemoryBytes.some(Boolean)
   if (!hasFigures && item?.Requests === undefined && error === undefined) return null
   const missing = value?.MissingNodes.map(({ Name }) => Name) ?? []
-  const aside =
-    missing.length > 0
-      ? `Without the figures of ${missing.slice(0, 5).join(', ')}`
-      : 'All tasks together, up to an hour'
+  const aside = missing.length > 0 ? `No metrics from ${missing.slice(0, 5).join(', ')}` : 'Sum of all tasks, last hour'
   return (
     <Section title="Usage" aside={aside}>
       <ErrorNote error={error} />

@@ -15,7 +15,7 @@ export function Decisions({ service }: { service: SwarmService }): VNode | null 
   const decisions = service.Skep?.Decisions ?? []
   if (decisions.length === 0) return null
   return (
-    <Section title="Decisions" aside="Steps that the swarm took by itself">
+    <Section title="Decisions" aside="Automatic actions of the swarm">
       <ul class="card service-list">
         {decisions.toReversed().map(({ Time: at, Reason }) => (
           <li key={at + Reason}>

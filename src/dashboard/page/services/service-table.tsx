@@ -63,7 +63,7 @@ const columns: readonly Column<Row>[] = [
   },
 ]
 
-/** The services in trouble come first. */
+/** The services with problems come first. */
 export function ServiceTable({ services }: { services: readonly SwarmService[] }): VNode {
   const usage = useCall(
     'state.usage',
@@ -79,10 +79,10 @@ export function ServiceTable({ services }: { services: readonly SwarmService[] }
   return <Table label="Table of services" columns={columns} rows={rows} keyOf={({ name }) => name} />
 }
 
-/** `3 services · 1 in trouble`. */
+/** `3 services · 1 with problems`. */
 export function summarizeServices(services: readonly SwarmService[]): string {
   const troubled = services.filter(isTroubled).length
-  return `${formatCount(services.length, 'service')}${troubled > 0 ? ` · ${troubled} in trouble` : ''}`
+  return `${formatCount(services.length, 'service')}${troubled > 0 ? ` · ${troubled} with problems` : ''}`
 }
 
 function isTroubled({ ID: id = '' }: SwarmService): boolean {

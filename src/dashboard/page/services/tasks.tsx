@@ -42,7 +42,7 @@ export function Tasks({ service, tasks }: ServiceProps): VNode {
       {shown.length > 0 ? (
         <TaskTable service={service} rows={shown} />
       ) : (
-        <Empty title={view === 'current' ? 'No task runs' : 'No task has ended'}>
+        <Empty title={view === 'current' ? 'No running tasks' : 'No ended tasks'}>
           {view === 'current' &&
             (isJob(service) ? 'The next run starts some.' : 'Tasks start when the service has replicas.')}
         </Empty>

@@ -1,3 +1,4 @@
+import { explainWait } from '#model/monitoring/failure-text.js'
 import { computed } from '@preact/signals'
 import type { VNode } from 'preact'
 import { nowMs, Time } from '../components/time.js'
@@ -50,9 +51,9 @@ function TroubleRow({ kind, reason, task, slots, name }: Trouble & { name: strin
     <div class="service-trouble" data-tone={kind === 'failed' ? 'bad' : 'warning'}>
       <span class="dot" />
       <div>
-        <strong>{reason}</strong>
+        <strong>{kind === 'failed' ? reason : explainWait('A task', reason).cause}</strong>
         <p class="muted">
-          <a href={paths.task(task.ID ?? '')}>{name}</a> {kind === 'failed' ? 'failed' : 'began to wait'}{' '}
+          <a href={paths.task(task.ID ?? '')}>{name}</a> {kind === 'failed' ? 'failed' : 'started waiting'}{' '}
           <Time at={task.Status?.Timestamp} />
           {node && (
             <>
@@ -71,12 +72,12 @@ function TroubleRow({ kind, reason, task, slots, name }: Trouble & { name: strin
 function LastLines({ taskId }: { taskId: string }): VNode {
   const { value, error } = useCall('service.lastLines', { taskIds: [taskId], count: linesShown })
   const lines = value?.lines[taskId]
-  const note = error ?? value?.warnings[0] ?? (value ? 'The task wrote nothing.' : 'Reading the log…')
+  const note = error ?? value?.warnings[0] ?? (value ? 'The task has no log output.' : 'Reading the log…')
   return (
     <div class="service-lines">
       {lines ? <pre>{lines.join('\n')}</pre> : <p class="muted">{note}</p>}
       <a class="muted" href={paths.logs({ task: taskId })}>
-        Whole log
+        Full log
       </a>
     </div>
   )

@@ -1,6 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { describeCanaryFigures } from '#model/services/canary-text.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { describeUpdateCause } from '#model/monitoring/failure-text.js'
 import type { SpecChange } from '../../server/spec-changes.js'
 import { ErrorNote, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -17,7 +18,8 @@ export function OpenUpdate({ service, tasks, children }: ServiceProps & { childr
   const { tone = 'busy', label = 'Updating' } = updateHealth(service) ?? {}
   const { updated, starting, old } = countProgress({ service, tasks })
   const total = updated + starting + old
-  const detail = describeCanaryFigures(service) || (tone === 'bad' && service.UpdateStatus?.Message)
+  const message = (tone === 'bad' && service.UpdateStatus?.Message) || ''
+  const detail = describeCanaryFigures(service) || (describeUpdateCause('A new task', message) ?? message)
   return (
     <section class="card service-update" aria-label="Update" data-tone={tone}>
       <div class="padded">
@@ -41,7 +43,7 @@ export function OpenUpdate({ service, tasks, children }: ServiceProps & { childr
         </div>
         <p class="muted">
           {updated.toLocaleString('en')} of {formatCount(total, 'task')} replaced
-          {starting > 0 && ` · ${starting} starting`} · began <Time at={service.UpdateStatus?.StartedAt} />
+          {starting > 0 && ` · ${starting} starting`} · started <Time at={service.UpdateStatus?.StartedAt} />
         </p>
         {detail && <p>{detail}</p>}
       </div>

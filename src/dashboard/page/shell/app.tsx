@@ -89,7 +89,7 @@ function Navigation(): VNode {
 function CurrentPage(): VNode {
   const [failure] = useErrorBoundary(reportError) as [unknown, unknown]
   const { pathname, searchParams } = currentUrl.value
-  if (failure) return <ErrorNote error={`This page cannot be drawn: ${messageOf(failure)}`} />
+  if (failure) return <ErrorNote error={`This page cannot be shown: ${messageOf(failure)}`} />
   for (const { path, component: Component, needsSwarm, needsAdmin } of pages) {
     const match = matchPath(path, pathname)
     if (!match) continue
@@ -111,7 +111,7 @@ function CurrentPage(): VNode {
   return (
     <>
       <PageHeader title="Not found" />
-      <Empty title="No page has this address">
+      <Empty title="This page does not exist">
         Go to the <a href={paths.overview}>overview</a>, or press / to search.
       </Empty>
     </>

@@ -1,8 +1,10 @@
 import { computed } from '@preact/signals'
 import type { VNode } from 'preact'
+import { asSentence } from '#base/sentence.js'
 import { Dot } from '../components/status.js'
 import { Time } from '../components/time.js'
 import { connectionState, daemonError } from '../live/connection.js'
+import { daemonSilence } from '../live/follow-stream.js'
 import { currentAtMs, hasLeader, host } from '../live/state.js'
 
 /** Why the page may not show the present. Undefined while it does. */
@@ -11,9 +13,10 @@ const staleReason = computed((): string | undefined => {
     return 'This browser is not signed in. Open the newest address that "skep dashboard" has printed.'
   if (connectionState.value === 'lost')
     return 'The connection to "skep dashboard" is lost. Is the command still running?'
-  if (daemonError.value !== undefined) return `No news from the daemon: ${daemonError.value.replace(/(?<![.?])$/, '.')}`
+  if (daemonError.value === daemonSilence) return 'Connection lost.'
+  if (daemonError.value !== undefined) return `Connection lost. ${asSentence(daemonError.value)}`
   if (hasLeader.value) return undefined
-  return 'The swarm has no leader. Tasks keep running, but nothing can change until most managers reach each other.'
+  return 'The swarm has no leader. Tasks keep running, but nothing can change until more than half of the managers are connected.'
 })
 
 export function LiveMark(): VNode | null {
@@ -36,7 +39,7 @@ export function StaleBanner(): VNode {
       {reason !== undefined && currentAtMs.value !== undefined && (
         <span>
           {' '}
-          Last current <Time at={currentAtMs.value} />.
+          Last updated <Time at={currentAtMs.value} />.
         </span>
       )}
     </div>

@@ -16,7 +16,7 @@ export function LastLines({ selection }: { selection: Selection }): VNode {
   useLayoutEffect(() => scroller.current?.scrollTo(0, scroller.current.scrollHeight), [log])
   const link = (
     <a class="button" href={paths.logs({ [selection.kind]: selection.reference })}>
-      Whole log
+      Full log
     </a>
   )
   return (

@@ -13,15 +13,15 @@ export function Reason({ tone, text }: { tone: Tone; text: string | undefined })
 
 /** Why a task is not simply running. `health` is the task's. */
 export function explainTask({ Status }: TaskSummary, { label }: Health): string | undefined {
-  if (label === 'node down') return 'Its node is down, so nobody knows whether it still runs.'
+  if (label === 'node down') return 'Its node is down, so its state is unknown.'
   if (Status?.Err) return Status.Err
   return label === 'stopping' ? 'It is being stopped.' : undefined
 }
 
 export function explainContainer(state: string, facts: ResultOf<'container.inspect'>): string | undefined {
   if (facts.FailedCheck !== undefined && state === 'running')
-    return `Its health check fails: ${facts.FailedCheck.trim() || 'it prints nothing'}`
+    return `Its health check fails: ${facts.FailedCheck.trim() || 'no output'}`
   if (state === 'running' || state === 'paused') return undefined
   if (facts.OOMKilled) return 'It was killed because it ran out of memory.'
-  return facts.Error || (facts.ExitCode ? `It ended with exit code ${facts.ExitCode}.` : undefined)
+  return facts.Error || (facts.ExitCode ? `It exited with code ${facts.ExitCode}.` : undefined)
 }

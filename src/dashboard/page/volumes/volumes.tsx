@@ -108,9 +108,7 @@ function Volumes({ query }: PageProps): VNode {
         />
       )}
       {all.length > 0 && rows.length === 0 && <Empty title="No volume matches" />}
-      {!list.value && list.error === undefined && all.length === 0 && (
-        <p class="muted">The volumes are being listed.</p>
-      )}
+      {!list.value && list.error === undefined && all.length === 0 && <p class="muted">Loading volumes…</p>}
       {all.length === 0 && list.value && missing.length === 0 && !isPartial && (
         <Empty
           title="No volumes yet"

@@ -79,7 +79,7 @@ async function* watchContainers({ api, clock, signal }: OperationContext, role: 
   const readEvents = async (): Promise<void> => {
     // Health checks are execs, and change nothing by themselves.
     for await (const { Action = '' } of events) if (!Action.startsWith('exec_')) dueAtMs = 0
-    throw unavailable('the daemon has ended its events')
+    throw unavailable('the daemon closed the event stream')
   }
   readEvents().catch((thrown: unknown) => (failure = new StatusError(kindOf(thrown), messageOf(thrown))))
   for (;;) {

@@ -18,7 +18,7 @@ export const timelineOperations = {
         const entry = timelineEntryOf(event)
         if (entry && waiting.push(entry) > waitingMax) throw unavailable('the page is too far behind the events')
       }
-      throw unavailable('the daemon has ended its events')
+      throw unavailable('the daemon closed the event stream')
     }
     readEvents().catch((thrown: unknown) => (failure = new StatusError(kindOf(thrown), messageOf(thrown))))
     for (let isFirst = true; ; isFirst = false) {
