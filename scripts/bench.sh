@@ -36,4 +36,6 @@ cd "$(dirname "$0")/.."
 setup=(--bench)
 case " $* " in *" --peer docker "*|*" --peer=docker "*|*" migrate "*) setup+=(--peer) ;; esac
 bash scripts/setup.sh "${setup[@]}" >&2
+# The lab's shortcuts for tests would change the figures.
+export SKEP_LAB_PLAIN=1
 exec node --expose-gc --import tsx test/bench/main.ts "$@"

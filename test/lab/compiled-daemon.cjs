@@ -4,14 +4,15 @@
 const { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } = require('node:fs')
 const { createRequire } = require('node:module')
 const { basename, dirname, join } = require('node:path')
+const { cachedDataVersionTag, setFlagsFromString } = require('node:v8')
 const { Script } = require('node:vm')
 
 const folder = join(__dirname, '../../.cache/compiled-daemon')
 
-/** V8 compares only the length of the source, so the name has to tell builds apart. */
+/** V8 compares only the length of the source, so the name has to tell builds apart. The tag covers V8's flags. */
 function codePathOf(program) {
   const { ino, mtimeMs } = statSync(program)
-  return join(folder, `${process.version}-${ino}-${mtimeMs}`)
+  return join(folder, `${cachedDataVersionTag()}-${ino}-${mtimeMs}`)
 }
 
 /** The build writes only ASCII. The program's first line becomes a comment. */
@@ -23,7 +24,6 @@ function compile(program, cachedData) {
 function storeCode(program) {
   const path = codePathOf(program)
   if (existsSync(path)) return
-  const { setFlagsFromString } = require('node:v8')
   setFlagsFromString('--no-lazy')
   const script = compile(program)
   // V8 accepts code only if it was stored with the flags of the process that loads it.

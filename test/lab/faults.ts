@@ -7,7 +7,7 @@ import { cgroupsBelow, cgroupsOf, mountsOf, netnsFilesOf, processesOf, signal } 
 import type { Lab } from './lab.js'
 import type { LabHost } from './lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { nodes, tasks } from './swarm.js'
+import { containerIds, nodes, tasks } from './swarm.js'
 
 /** The processes in a host's containers, from its cgroups. */
 export function containerProcesses(lab: Lab, host: LabHost): number[] {
@@ -82,13 +82,11 @@ export async function noStrays(
       const found = await Promise.all(lab.hosts.filter((host) => host.running).map(runningContainers))
       return ids.length === count && JSON.stringify(found.flat().sort()) === JSON.stringify(ids)
     },
-    { timeoutMs, everyMs: 100 },
+    { timeoutMs },
   )
 }
 
-export async function runningContainers(host: LabHost): Promise<string[]> {
-  return (await host.docker('ps', '-q', '--no-trunc')).split('\n').filter((id) => id !== '')
-}
+export const runningContainers = (host: LabHost): Promise<string[]> => containerIds(host)
 
 /** Prints how long an action took. There is no assertion about it. */
 export function printDuration(what: string, sinceMs: number): void {

@@ -11,7 +11,8 @@ import { pathWithDocker } from '../support/hosts/docker-client.js'
 import { stretchByLoad } from '../support/eventually.js'
 import { programsFolder } from './lab-paths.js'
 import { LabDaemon } from './lab-daemon.js'
-import { runProgram, type Outcome } from './run-program.js'
+import { runProgram, type Outcome, type RunOptions } from './run-program.js'
+import { canRunInProcess, runSkepInProcess, skepProgram } from './skep-in-process.js'
 import type { Underlay } from './underlay.js'
 import { ipv4Of, ipv6Of } from './underlay.js'
 
@@ -23,6 +24,8 @@ export interface HttpAnswer {
   body: string
 }
 
+type ProgramOptions = Partial<Omit<RunOptions, 'netns'>>
+
 export interface LabHostDeps {
   /** The host's number on the underlay. */
   n: number
@@ -33,18 +36,36 @@ export interface LabHostDeps {
   daemon: readonly string[]
 }
 
+/** Benchmarks set this: each command gets its own process, and daemons keep V8's settings. */
+const isPlain = process.env['SKEP_LAB_PLAIN'] === '1'
+
 const skepd = join(programsFolder, 'skepd')
 const compiler = join(import.meta.dirname, 'compiled-daemon.cjs')
 let compiled: Promise<unknown> | undefined
 
+/**
+ * V8's defaults suit a daemon that runs for months. One that lives for a minute gains little from collecting garbage
+ * and optimizing code early, and spends an eighth of its CPU time on it.
+ */
+const shortLifeFlags = [
+  '--min-semi-space-size=8',
+  '--initial-old-space-size=128',
+  '--no-memory-reducer',
+  '--single-threaded-gc',
+  '--no-flush-bytecode',
+  // Later versions of V8 lack this flag.
+  ...(process.versions.v8.startsWith('11.') ? ['--interrupt-budget=1000000'] : []),
+]
+const node = [process.execPath, ...(isPlain ? [] : shortLifeFlags)]
+
 /** The command of the daemon in `dist/`, with the code that `compileDaemon` has stored. */
-export const builtDaemon: readonly string[] = [process.execPath, '--require', compiler, skepd]
-/** The same daemon without that code, which takes memory. */
+export const builtDaemon: readonly string[] = [...node, '--require', compiler, skepd]
+/** The same daemon without that code and those flags, which take memory. */
 export const plainDaemon: readonly string[] = [process.execPath, skepd]
 
 /** One process compiles, and the others wait for it. If it fails, daemons only start slower. */
 export async function compileDaemon(): Promise<void> {
-  compiled ??= exec('flock', [compiler, process.execPath, compiler, skepd], { env: { PATH: process.env['PATH'] } })
+  compiled ??= exec('flock', [compiler, ...node, compiler, skepd], { env: { PATH: process.env['PATH'] } })
   await compiled
 }
 
@@ -102,44 +123,31 @@ export class LabHost {
   }
 
   /** Runs a program until it ends. */
-  run(
-    program: string,
-    args: readonly string[],
-    options: { input?: string; env?: NodeJS.ProcessEnv; timeoutMs?: number } = {},
-  ): Promise<Outcome> {
-    const { input = '', env, timeoutMs = stretchByLoad(60_000) } = options
-    return runProgram(program, args, {
-      netns: this.netns,
-      input,
-      env: { ...environment(this.folder), ...env },
-      timeoutMs,
-    })
+  run(program: string, args: readonly string[], options: ProgramOptions = {}): Promise<Outcome> {
+    return runProgram(program, args, this.withDefaults(options))
   }
 
   /** Runs a program and returns its standard output without the last newline. Throws if it fails. */
-  async runOk(
-    program: string,
-    args: readonly string[],
-    options: { input?: string; env?: NodeJS.ProcessEnv; timeoutMs?: number } = {},
-  ): Promise<string> {
-    const { code, signal, stdout, stderr } = await this.run(program, args, options)
-    if (code === 0) return stdout.replace(/\n$/, '')
-    throw new Error(
-      `${this.name}: ${program} ${args.join(' ')}: ${signal ?? `exit code ${String(code)}`}\n${stdout}${stderr}`,
-    )
+  async runOk(program: string, args: readonly string[], options: ProgramOptions = {}): Promise<string> {
+    return this.outputOf(program, args, await this.run(program, args, options))
   }
 
   /** Runs the docker client with this host's daemon. Throws if it fails. */
   docker(...args: string[]): Promise<string> {
     return this.runOk('docker', ['-H', `unix://${this.socketPath}`, ...args])
   }
-  /** Runs the skep command line with this host's daemon. Throws if it fails. */
-  skep(...args: string[]): Promise<string> {
-    return this.runOk(process.execPath, [join(programsFolder, 'skep'), '-H', `unix://${this.socketPath}`, ...args])
+  /**
+   * Runs the skep command line with this host's daemon, mostly without a process of its own. Throws if it fails. A test
+   * of that process, such as its signals, terminal or environment, starts it with `run` or `spawn`.
+   */
+  async skep(...args: string[]): Promise<string> {
+    return this.outputOf('skep', args, await this.trySkep(...args))
   }
   /** The same for commands that may fail. */
   trySkep(...args: string[]): Promise<Outcome> {
-    return this.run(process.execPath, [join(programsFolder, 'skep'), '-H', `unix://${this.socketPath}`, ...args])
+    const words = ['-H', `unix://${this.socketPath}`, ...args]
+    if (isPlain || !canRunInProcess(args)) return this.run(process.execPath, [skepProgram, ...words])
+    return runSkepInProcess(words, this.withDefaults({}))
   }
   tryDocker(...args: string[]): Promise<Outcome> {
     return this.run('docker', ['-H', `unix://${this.socketPath}`, ...args])
@@ -174,6 +182,13 @@ export class LabHost {
       `${this.name}: ${method} ${path}`,
       body,
     )
+  }
+
+  /** The JSON at a path of the daemon's Engine API. Throws unless the status is 200. */
+  async getJson<T>(path: string, timeoutMs?: number): Promise<T> {
+    const { status, body } = await this.api('GET', path, undefined, timeoutMs)
+    if (status !== 200) throw new Error(`${this.name}: GET ${path}: ${status} ${body}`)
+    return JSON.parse(body) as T
   }
 
   /** The daemon that was started last. Undefined before the first start. */
@@ -229,6 +244,17 @@ export class LabHost {
   }
   heal(): void {
     this.deps.underlay.setPort(this.n, true)
+  }
+
+  private withDefaults({ input = '', env, timeoutMs = stretchByLoad(60_000) }: ProgramOptions): RunOptions {
+    return { netns: this.netns, input, env: { ...environment(this.folder), ...env }, timeoutMs }
+  }
+
+  private outputOf(program: string, args: readonly string[], { code, signal, stdout, stderr }: Outcome): string {
+    if (code === 0) return stdout.replace(/\n$/, '')
+    throw new Error(
+      `${this.name}: ${program} ${args.join(' ')}: ${signal ?? `exit code ${String(code)}`}\n${stdout}${stderr}`,
+    )
   }
 }
 

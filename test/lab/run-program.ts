@@ -12,15 +12,18 @@ export interface Outcome {
   stderr: string
 }
 
+export interface RunOptions {
+  netns: string
+  input: string
+  env: NodeJS.ProcessEnv
+  timeoutMs: number
+}
+
 /**
  * Runs a program in a network namespace until it ends, or kills it after `timeoutMs`. Rejects if it is missing.
  * Node.js would fork the large process of the tests, which takes more CPU time than most of these programs.
  */
-export async function runProgram(
-  program: string,
-  args: readonly string[],
-  options: { netns: string; input: string; env: NodeJS.ProcessEnv; timeoutMs: number },
-): Promise<Outcome> {
+export async function runProgram(program: string, args: readonly string[], options: RunOptions): Promise<Outcome> {
   const env: Record<string, string> = {}
   for (const [name, value] of Object.entries(options.env)) if (value !== undefined) env[name] = value
   const folders = program.includes('/') ? [''] : (env['PATH'] ?? '/usr/bin:/bin').split(delimiter)

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { writeFileSync } from 'node:fs'
+import type { Node, Service } from '#model/engine-api/swarm.js'
 import { Lab, type LabOptions } from './lab.js'
 import type { LabHost } from './lab-host.js'
 import { busyboxArchive, type ImageRecipe } from '../support/images/busybox-image.js'
@@ -42,10 +43,16 @@ export async function startLab(
  * Removes a host's containers with their anonymous volumes. A container that is removed at the same time is ignored.
  */
 export async function removeContainers(host: LabHost): Promise<void> {
-  const ids = (await host.docker('ps', '-aq')).split('\n').filter((line) => line !== '')
+  const ids = await containerIds(host, { all: true })
   if (ids.length === 0) return
   await host.tryDocker('rm', '-f', '-v', ...ids)
-  await eventually(`no container is left on ${host.name}`, async () => (await host.docker('ps', '-aq')) === '')
+  const areGone = async (): Promise<boolean> => (await containerIds(host, { all: true })).length === 0
+  await eventually(`no container is left on ${host.name}`, areGone)
+}
+
+/** The ids of a host's running containers, or of `all`. */
+export async function containerIds(host: LabHost, { all = false } = {}): Promise<string[]> {
+  return (await host.getJson<{ Id: string }[]>(`/containers/json?all=${Number(all)}`)).map(({ Id }) => Id)
 }
 
 /**
@@ -88,20 +95,20 @@ export async function joinSwarm(host: LabHost, manager: LabHost, role: 'worker' 
   await host.skep('swarm', 'join', '--token', await manager.skep('swarm', 'join-token', '-q', role), manager.ipv4)
 }
 
-/** `docker node ls`. */
+/** The nodes as `docker node ls` shows them, sorted by name. */
 export async function nodes(
   host: LabHost,
 ): Promise<{ hostname: string; status: string; availability: string; manager: string }[]> {
-  const text = await host.docker(
-    'node',
-    'ls',
-    '--format',
-    '{{.Hostname}}|{{.Status}}|{{.Availability}}|{{.ManagerStatus}}',
-  )
-  return text.split('\n').map((line) => {
-    const [hostname = '', status = '', availability = '', manager = ''] = line.split('|')
-    return { hostname, status, availability, manager }
-  })
+  const capitalize = (word = ''): string => word.charAt(0).toUpperCase() + word.slice(1)
+  const list = await host.getJson<Node[]>('/nodes')
+  return list
+    .map(({ Description, Status, Spec, ManagerStatus }) => ({
+      hostname: Description?.Hostname ?? '',
+      status: capitalize(Status?.State),
+      availability: capitalize(Spec?.Availability),
+      manager: ManagerStatus?.Leader ? 'Leader' : capitalize(ManagerStatus?.Reachability),
+    }))
+    .sort((a, b) => a.hostname.localeCompare(b.hostname, 'en', { numeric: true }))
 }
 
 export interface TaskJson {
@@ -126,9 +133,7 @@ export async function tasks(
   filters: Record<string, string[]> = {},
 ): Promise<TaskJson[]> {
   const query = encodeURIComponent(JSON.stringify({ service: [service], ...filters }))
-  const answer = await host.api('GET', `/v1.45/tasks?filters=${query}`)
-  if (answer.status !== 200) throw new Error(`tasks of ${service}: ${answer.status} ${answer.body}`)
-  return JSON.parse(answer.body) as TaskJson[]
+  return host.getJson<TaskJson[]>(`/v1.45/tasks?filters=${query}`)
 }
 
 /** Running tasks that should run. */
@@ -163,9 +168,7 @@ export async function spread(host: LabHost, some: readonly TaskJson[]): Promise<
 
 /** Host names by node id. */
 export async function hostnames(host: LabHost): Promise<Map<string, string>> {
-  const answer = await host.api('GET', '/v1.45/nodes')
-  if (answer.status !== 200) throw new Error(`nodes: ${answer.status} ${answer.body}`)
-  const list = JSON.parse(answer.body) as { ID: string; Description: { Hostname: string } }[]
+  const list = await host.getJson<{ ID: string; Description: { Hostname: string } }[]>('/v1.45/nodes')
   return new Map(list.map((node) => [node.ID, node.Description.Hostname]))
 }
 
@@ -183,14 +186,8 @@ export function updateState(host: LabHost, service: string, state: string, timeo
   return eventually(
     `the update of ${service} is ${state}`,
     async () => {
-      const text = await host.docker(
-        'service',
-        'inspect',
-        '--format',
-        '{{if .UpdateStatus}}{{.UpdateStatus.State}}: {{.UpdateStatus.Message}}{{end}}',
-        service,
-      )
-      return text.startsWith(`${state}:`) && text
+      const { UpdateStatus: update } = await host.getJson<Service>(`/v1.45/services/${service}`)
+      return update?.State === state && `${state}: ${update.Message ?? ''}`
     },
     { timeoutMs },
   )

@@ -8,7 +8,7 @@ export const stretchByLoad = (ms: number): number =>
  * Calls `check` until it returns something other than undefined or false. After `timeoutMs`, or later on a busy
  * machine, throws an error with `what` and the last failure. Use this instead of a sleep.
  *
- * Without `everyMs`, a check that is costly, because it starts a program for example, is repeated less and less often.
+ * Without `everyMs`, a check is repeated less and less often, above all a costly one that starts a program.
  * It would otherwise take a whole CPU from what it waits for. Measurements of time have to set `everyMs`.
  */
 export async function eventually<T>(
@@ -35,7 +35,7 @@ export async function eventually<T>(
       throw new Error(`not within ${Math.round(beforeMs)} ms: ${what}${why}`, { cause: last })
     }
     const checkMs = waitedMs() - beforeMs
-    const pauseMs = everyMs ?? Math.max(25, Math.min(20 * checkMs, waitedMs() / 2, 500))
+    const pauseMs = everyMs ?? Math.max(25, Math.min(Math.max(20 * checkMs, waitedMs() / 20), waitedMs() / 2, 500))
     await new Promise((resolve) => setTimeout(resolve, pauseMs))
   }
 }

@@ -28,7 +28,7 @@ describe('the backup of a running service with a standby copy', function () {
         const statuses = JSON.parse((await manager.api('GET', '/skep/v1/volume-statuses')).body) as VolumeStatusJson[]
         return statuses.some(({ Standby }) => Standby?.State === 'ok' && Date.parse(Standby.LastTime ?? '') > sinceMs)
       },
-      { timeoutMs: 60_000, everyMs: 200 },
+      { timeoutMs: 60_000 },
     )
 
   before(async () => {

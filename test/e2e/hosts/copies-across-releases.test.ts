@@ -37,7 +37,7 @@ describe('copies of a volume on btrfs, while its nodes are upgraded from 0.2.0',
       runShell(standby.dataRoot, `cat volumes/.standby/*/${place}/file 2>&1`).includes(`write ${writes}\n`)
     for (let round = 0; round < 2; round++) {
       write(primary)
-      await eventually(`${standby.name} has write ${writes}`, hasArrived, { timeoutMs: 90_000, everyMs: 250 })
+      await eventually(`${standby.name} has write ${writes}`, hasArrived, { timeoutMs: 90_000 })
     }
   }
 

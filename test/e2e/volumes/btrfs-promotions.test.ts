@@ -57,7 +57,7 @@ describe('PostgreSQL and MariaDB under load, with a standby copy every 5 s on bt
       assert.equal((JSON.parse(body) as VolumeStatusJson[]).filter(isNew).length, 2, body)
       return true
     }
-    await eventually(`${host.name} has new copies`, areCopied, { timeoutMs: 120_000, everyMs: 200 })
+    await eventually(`${host.name} has new copies`, areCopied, { timeoutMs: 120_000 })
     return sinceMs
   }
 

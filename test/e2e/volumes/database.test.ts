@@ -107,7 +107,7 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
         (await tasks(other, 'db', { 'desired-state': ['ready', 'running'] })).some(
           ({ Status: { State, Err = '' } }) => State === 'pending' && Err.includes('rows') && Err.includes(home.name),
         ),
-      { timeoutMs: 60_000, everyMs: 200 },
+      { timeoutMs: 60_000 },
     )
 
   it('keeps running through an upgrade from 0.1.0, host by host', async function () {

@@ -124,7 +124,7 @@ export class Pgbench implements AsyncDisposable {
   }
 
   private async waitForServer(): Promise<void> {
-    await eventually('the database answers', () => this.query('select 1'), { timeoutMs: 120_000, everyMs: 200 })
+    await eventually('the database answers', () => this.query('select 1'), { timeoutMs: 120_000 })
   }
 
   /** Runs until the connection breaks. */

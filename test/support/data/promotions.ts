@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { LabHost } from '../../lab/lab-host.js'
+import { nodes } from '../../lab/swarm.js'
 import type { DatabaseLab } from './database-lab.js'
 import { eventually } from '../eventually.js'
 
@@ -17,24 +18,24 @@ export async function waitForCopy(database: DatabaseLab, host: LabHost): Promise
     const [node, time = ''] = (await home.docker('volume', 'inspect', '-f', format, 'pgdata')).split(' ')
     return node === host.name && Date.parse(time) > sinceMs
   }
-  await eventually(`${host.name} has a new copy`, isCopied, { timeoutMs: 120_000, everyMs: 200 })
+  await eventually(`${host.name} has a new copy`, isCopied, { timeoutMs: 120_000 })
   return sinceMs
 }
 
 /** Another host whose session went through this one may be found down for a moment too. */
 export async function waitUntilDown({ manager }: DatabaseLab, { name }: LabHost): Promise<void> {
   const isOnlyDown = async (): Promise<boolean> => {
-    const lines = (await manager.docker('node', 'ls', '--format', '{{.Hostname}} {{.Status}}')).split('\n')
-    return lines.filter((line) => !line.endsWith(' Ready')).join() === `${name} Down`
+    const others = (await nodes(manager)).filter(({ status }) => status !== 'Ready')
+    return others.map(({ hostname, status }) => `${hostname} ${status}`).join() === `${name} Down`
   }
-  await eventually(`only ${name} is down`, isOnlyDown, { timeoutMs: 60_000, everyMs: 300 })
+  await eventually(`only ${name} is down`, isOnlyDown, { timeoutMs: 60_000 })
 }
 
 /** Promotes `pgdata`, and asserts that the database goes on on the host with all from before the stated moment. */
 export async function promoteTo(database: DatabaseLab, host: LabHost, copiedSinceMs: number): Promise<void> {
   const promote = (...flags: string[]): Promise<string> =>
     database.manager.skep('volume', 'promote', ...flags, 'pgdata')
-  await eventually('the copy is within reach', () => promote('--plan'), { timeoutMs: 60_000, everyMs: 300 })
+  await eventually('the copy is within reach', () => promote('--plan'), { timeoutMs: 60_000 })
   const output = await promote('--force')
   const [, name, time = '', seconds] =
     /^Promoted pgdata on (\w+), as of (\S+), with up to (\d+) s of writes lost\.$/m.exec(output) ?? assert.fail(output)
@@ -54,7 +55,6 @@ export async function waitUntilSetAside(host: LabHost, { except = [] }: { except
   }
   await eventually(`${host.name} sets its data aside`, async () => (await findName()) !== undefined, {
     timeoutMs: 120_000,
-    everyMs: 300,
   })
   assert.notEqual((await host.tryDocker('volume', 'inspect', 'pgdata')).code, 0)
   assert.equal(await host.docker('ps', '-q'), '')

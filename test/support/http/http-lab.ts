@@ -60,7 +60,7 @@ export function waitForRoute(lab: Lab, host: LabHost, url: string, request: Rout
     if (answer.status !== 200) throw new Error(`${answer.status} ${answer.body}`)
     return answer
   }
-  return eventually(`${host.name} serves ${url}`, ask, { timeoutMs: 60_000, everyMs: 100 })
+  return eventually(`${host.name} serves ${url}`, ask, { timeoutMs: 60_000 })
 }
 
 /** The processes of a host's proxy: the master first, then its workers. */
