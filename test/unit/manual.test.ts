@@ -91,6 +91,13 @@ describe('the manual', () => {
     assertNone(pages, (page) => (listed.has(page) ? [] : ['is not listed']))
   })
 
+  it('has a test that follows each guide', () => {
+    const tests = listFiles('test/e2e').filter((path) => /\/guide-[^/]+\.test\.ts$/.test(path))
+    assertNone(listPages('docs/guides'), (guide) =>
+      tests.some((test) => read(test).includes(`'${guide}'`)) ? [] : ['has no test/e2e/manual/guide-NAME.test.ts'],
+    )
+  })
+
   it('shows in the README the Compose file that its commands deploy', () => {
     const shown = readBlocks(read('README.md')).find(({ language }) => language === 'yaml')
     assert.deepEqual(parse(shown?.text ?? ''), parse(read('examples/https/compose.yml')))

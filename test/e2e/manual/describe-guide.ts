@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinSwarm, nodes, printLogs } from '../../lab/swarm.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
@@ -6,25 +6,20 @@ import { eventually } from '../../support/eventually.js'
 import { PageLab } from '../../support/manual/page-lab.js'
 import { startWithPublicImages } from '../../support/images/public-images.js'
 
-/** A guide that needs more than a swarm has a test file of its own. */
-const testedApart = ['ci.md', 'from-docker.md']
-const guides = readdirSync(join(repositoryRoot, 'docs/guides'))
-  .filter((name) => name.endsWith('.md') && !testedApart.includes(name))
-  .map((name) => `docs/guides/${name}`)
+/** Defines the test of a guide that needs only a swarm. Each guide has its own file, so that they run side by side. */
+export function describeGuide(guide: string): void {
+  describe('a guide, followed on a manager and two workers', function () {
+    this.timeout(900_000)
+    let pages: PageLab
 
-describe('the guides, followed on a manager and two workers', function () {
-  this.timeout(900_000)
-  let pages: PageLab
+    beforeEach(async () => {
+      pages = await PageLab.create()
+    })
+    afterEach(async function () {
+      if (this.currentTest?.state === 'failed') await printLogs(pages.lab, 10)
+      await pages?.lab.close()
+    })
 
-  beforeEach(async () => {
-    pages = await PageLab.create()
-  })
-  afterEach(async function () {
-    if (this.currentTest?.state === 'failed') await printLogs(pages.lab, 10)
-    await pages?.lab.close()
-  })
-
-  for (const guide of guides) {
     it(`prints what ${guide} shows`, async () => {
       const { lab } = pages
       const manager = lab.host(1)
@@ -36,5 +31,5 @@ describe('the guides, followed on a manager and two workers', function () {
       )
       await pages.follow(guide)
     })
-  }
-})
+  })
+}
