@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { errnoOf } from '#base/errors.js'
 import { processesOf, signal } from '../lab/lab-paths.js'
 import { environment, type LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
@@ -103,8 +104,14 @@ function filesOutside(): string[] {
 }
 
 function below(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name)
-    return entry.isDirectory() ? [path, ...below(path)] : [path]
-  })
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name)
+      return entry.isDirectory() ? [path, ...below(path)] : [path]
+    })
+  } catch (thrown) {
+    // Another lab's engine has just removed it.
+    if (errnoOf(thrown) === 'ENOENT') return []
+    throw thrown
+  }
 }

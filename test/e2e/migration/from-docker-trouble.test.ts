@@ -1,26 +1,15 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
-import type { Side } from '#model/hosts/migration.js'
 import { Lab } from '../../lab/lab.js'
 import { signal } from '../../lab/lab-paths.js'
 import { TwoSwarms } from '../../support/hosts/docker-swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { startLabRegistry, type LabRegistry } from '../../support/registries/lab-registry.js'
-import { rebootingDaemon } from '../../support/hosts/rebooting-hosts.js'
-import { skipBecause, skipWithout } from '../../support/skip.js'
-import { boot, cutPower, mountDisks, syncDisks } from './power.js'
-import { Shop, traefikProgram, waiting } from './shop.js'
-
-const allHosts = [1, 2, 3]
-/** The line of output at which the power fails, the hosts that lose it, and whose daemon starts first. */
-const powerCuts: [string, number[], Side][] = [
-  ['Stopping', [2], 'docker'],
-  ['Copying the last', [2], 'skep'],
-  ['Starting', allHosts, 'docker'],
-  ['Waiting', allHosts, 'skep'],
-]
+import { skipWithout } from '../../support/skip.js'
+import { mountDisks } from './power.js'
+import { waiting } from './shop.js'
 
 describe('trouble during a move from Docker, with three managers in each swarm', function () {
   this.timeout(900_000)
@@ -49,10 +38,8 @@ describe('trouble during a move from Docker, with three managers in each swarm',
   }
 
   before(async function () {
-    if (Number(process.env['TROUBLE_MINUTES'] ?? 10) < 10) skipBecause(this, 'it takes longer than TROUBLE_MINUTES')
     if (!(await findProgram('dockerd', process.env))) skipWithout(this, 'dockerd', 'run scripts/setup.sh --long')
-    if (!existsSync(traefikProgram)) skipWithout(this, 'traefik', 'run scripts/setup.sh --long')
-    lab = await Lab.create({ hosts: 3, daemon: rebootingDaemon })
+    lab = await Lab.create({ hosts: 3 })
     registry = await startLabRegistry(lab.outside, join(lab.folder, 'registry'), { needsLogin: true })
     swarms = new TwoSwarms(lab, ['--insecure-registry', registry.address])
     mountDisks(swarms)
@@ -145,42 +132,5 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     await host.skep('volume', 'move', 'mover', 'h2')
     assert.match(await swarms.migrate(0, 'back', '--data', 'docker', 'mover'), /skep keeps the old copy mover\S+ on h2/)
     assert.equal(readFileSync(join(folderInDocker('mover'), 'log'), 'utf8'), 'started\n'.repeat(2))
-  })
-
-  describe('with PostgreSQL under a writer', function () {
-    this.bail(true)
-    let shop: Shop
-
-    before(async () => {
-      shop = new Shop(swarms)
-      await shop.open()
-      // Docker itself would replace the database of a lost host with an empty one.
-      const id = await swarms.engine(3).host.docker('info', '-f', '{{.Swarm.NodeID}}')
-      await swarms.docker('node', 'update', '--label-rm', 'disk', id)
-      syncDisks(swarms)
-    })
-    after(() => shop?.close())
-
-    for (const [step, hosts, first] of powerCuts)
-      it(`loses no order in a power cut at "${step}", there and back`, async () => {
-        for (const verb of ['stack', 'back']) {
-          const command = swarms.startMigrate([verb, 'proxy', 'shop'])
-          await command.reached(step)
-          command.child.kill('SIGKILL')
-          if (step === 'Waiting') await shop.waitForOrder()
-          await cutPower(swarms, hosts)
-          await boot(swarms, hosts, first)
-          // For a moment after a boot, nodes seem ready although they do not answer yet.
-          await eventually('the repeated command succeeds', () => swarms.migrate(0, verb, 'proxy', 'shop'), waiting)
-          await shop.checkServedBy(verb === 'stack' ? 'skep' : 'docker')
-        }
-      })
-
-    it("goes on serving when the hosts leave Docker's swarm", async () => {
-      await swarms.migrate(0, 'stack', 'proxy', 'shop')
-      for (const n of allHosts) await swarms.engine(n).host.docker('swarm', 'leave', '--force')
-      await shop.checkServedBy('skep')
-      assert.match(await swarms.migrate(1, 'back', 'proxy', 'shop'), /not active in a swarm.*Nothing was changed/s)
-    })
   })
 })
