@@ -1,3 +1,4 @@
+import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
 import type { AlertChannelKind, AlertChannelSpec } from '#model/monitoring/alert.js'
 
@@ -14,6 +15,22 @@ export interface MailSettings {
   to: string
 }
 
+interface UrlRule {
+  matches(url: URL, isHeartbeat: boolean): boolean
+  /** Whether such a receiver can notice that heartbeats stop. */
+  takesHeartbeats: boolean
+  /** Throws `invalid` for a URL that the sender cannot use. */
+  check?(url: URL): void
+}
+
+/** A channel is of the first kind that matches, so `webhook` stays last. */
+const urlRules: Record<AlertChannelKind, UrlRule> = {
+  heartbeat: { matches: (_url, isHeartbeat) => isHeartbeat, takesHeartbeats: true },
+  smtp: { matches: ({ protocol }) => protocol.startsWith('smtp'), takesHeartbeats: false, check: mailSettingsOf },
+  alertmanager: { matches: ({ pathname }) => /\/api\/v2\/alerts\/?$/.test(pathname), takesHeartbeats: false },
+  webhook: { matches: () => true, takesHeartbeats: true },
+}
+
 /** Throws `invalid` for a URL that no sender can use. The errors never quote it. */
 export function checkChannelUrl({ url: text, isHeartbeat }: AlertChannelSpec): void {
   if (text.length > urlLengthMax) throw invalid(`invalid URL: it is longer than ${urlLengthMax} characters`)
@@ -23,19 +40,21 @@ export function checkChannelUrl({ url: text, isHeartbeat }: AlertChannelSpec): v
     throw invalid('invalid URL: check its host and port, and percent-encode special characters, such as %23 for "#"')
   const url = new URL(text)
   credentialsOf(url)
-  const kind = kindOfChannel({ url: text, isHeartbeat: false })
-  if (isHeartbeat && kind !== 'webhook')
+  const rule = urlRules[kindOfChannel({ url: text, isHeartbeat: false })]
+  if (isHeartbeat && !rule.takesHeartbeats)
     throw invalid(
       'neither Alertmanager nor a mail server notices that heartbeats stop: give the URL of a service that does, such as ntfy',
     )
-  if (kind === 'smtp') mailSettingsOf(url)
+  rule.check?.(url)
 }
 
 export function kindOfChannel({ url, isHeartbeat }: Omit<AlertChannelSpec, 'name'>): AlertChannelKind {
-  if (isHeartbeat) return 'heartbeat'
-  const { protocol, pathname } = new URL(url)
-  if (protocol.startsWith('smtp')) return 'smtp'
-  return /\/api\/v2\/alerts\/?$/.test(pathname) ? 'alertmanager' : 'webhook'
+  const parsed = new URL(url)
+  const kinds = Object.keys(urlRules) as AlertChannelKind[]
+  return must(
+    kinds.find((kind) => urlRules[kind].matches(parsed, isHeartbeat)),
+    'a webhook takes any URL',
+  )
 }
 
 /** The part of the URL that may be shown. Tokens are in the user, the path or the query. */

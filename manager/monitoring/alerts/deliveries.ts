@@ -1,5 +1,5 @@
 import { messageOf } from '#base/errors.js'
-import type { AlertChannel } from '#model/monitoring/alert.js'
+import type { AlertChannel, AlertChannelKind } from '#model/monitoring/alert.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { LoopDeps } from '../../store/store-loop.js'
@@ -83,9 +83,15 @@ function selectAlerts(channel: AlertChannel, alerts: readonly AlertState[], repe
   const pending = alerts
     .filter((alert) => isPending(alert, channel))
     .sort((a, b) => Number(b.status === 'firing') - Number(a.status === 'firing') || a.sinceMs - b.sinceMs)
-  const kind = kindOfChannel(channel)
-  if (kind === 'webhook' && pending.length <= detailedAlertsMax) return pending.slice(0, countFitting(pending))
-  if (kind !== 'alertmanager' || (pending.length === 0 && !repeats)) return pending
-  const known = alerts.filter(({ status, delivered }) => status === 'firing' && delivered[channel.id] !== undefined)
-  return [...new Set([...pending, ...known])]
+  const selections: Record<AlertChannelKind, () => AlertState[]> = {
+    webhook: () => (pending.length <= detailedAlertsMax ? pending.slice(0, countFitting(pending)) : pending),
+    heartbeat: () => pending,
+    smtp: () => pending,
+    alertmanager: () => {
+      if (pending.length === 0 && !repeats) return []
+      const known = alerts.filter(({ status, delivered }) => status === 'firing' && delivered[channel.id] !== undefined)
+      return [...new Set([...pending, ...known])]
+    },
+  }
+  return selections[kindOfChannel(channel)]()
 }

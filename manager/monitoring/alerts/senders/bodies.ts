@@ -1,10 +1,18 @@
+import type { AlertChannelKind } from '#model/monitoring/alert.js'
 import type { Notification, OutgoingAlert } from '../notification.js'
 import { chatText, detailedAlertsMax, plainAlert, titleOf } from '../text.js'
+
+/** The JSON that is posted to each kind of channel. A mail is plain text. */
+export const jsonBodies: Record<Exclude<AlertChannelKind, 'smtp'>, (notification: Notification) => object> = {
+  webhook: webhookBody,
+  heartbeat: webhookBody,
+  alertmanager: alertmanagerBody,
+}
 
 const isoTime = (ms: number): string => new Date(ms).toISOString()
 
 /** Slack reads `text`, and so does Discord at `…/slack`. ntfy picks fields with the templates in its URL. */
-export function webhookBody(notification: Notification): object {
+function webhookBody(notification: Notification): object {
   const { swarmId, alerts } = notification
   const isFiring = alerts.some(({ status }) => status === 'firing')
   const listed = alerts.slice(0, detailedAlertsMax).map(plainAlert)
@@ -30,7 +38,7 @@ export function webhookBody(notification: Notification): object {
 }
 
 /** The body of `POST /api/v2/alerts`: `postableAlerts` in Alertmanager's api/v2/openapi.yaml. */
-export function alertmanagerBody({ swarmId, timeMs, alerts }: Notification): object[] {
+function alertmanagerBody({ swarmId, timeMs, alerts }: Notification): object[] {
   return alerts.map(plainAlert).map((alert) => {
     const { id, code, subject, message, remedy, affected, sinceMs } = alert
     const about = { kind: subject.kind, ...(subject.kind !== 'swarm' && { name: subject.name }) }

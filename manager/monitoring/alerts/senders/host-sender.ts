@@ -1,5 +1,5 @@
 import { STATUS_CODES } from 'node:http'
-import type { AlertChannelSpec } from '#model/monitoring/alert.js'
+import type { AlertChannelKind, AlertChannelSpec } from '#model/monitoring/alert.js'
 import { connectionFailure } from '#registry/errors.js'
 import type { ProxySettings } from '#registry/proxies.js'
 import { secureContextOf } from '#registry/secure-context.js'
@@ -8,11 +8,24 @@ import { TrustStore } from '#registry/trust-store.js'
 import { version } from '#sys/version.js'
 import { kindOfChannel, mailSettingsOf } from '../channel-url.js'
 import { RefusalError, type AlertSender, type Notification } from '../notification.js'
-import { alertmanagerBody, webhookBody } from './bodies.js'
+import { jsonBodies } from './bodies.js'
+
+interface Delivery {
+  url: URL
+  notification: Notification
+  trust: Trust
+  signal: AbortSignal
+}
 
 /** Sends from this host, with its certificate authorities and the daemon's HTTP proxies. */
 export class HostAlertSender implements AlertSender, Disposable {
   private readonly transport: Transport
+  private readonly senders: Record<AlertChannelKind, (delivery: Delivery) => Promise<void>> = {
+    webhook: (delivery) => this.postJson(delivery, jsonBodies.webhook),
+    heartbeat: (delivery) => this.postJson(delivery, jsonBodies.heartbeat),
+    alertmanager: (delivery) => this.postJson(delivery, jsonBodies.alertmanager),
+    smtp: deliverMail,
+  }
 
   constructor(
     proxies: ProxySettings,
@@ -22,17 +35,19 @@ export class HostAlertSender implements AlertSender, Disposable {
   }
 
   async send(channel: AlertChannelSpec, notification: Notification, signal: AbortSignal): Promise<void> {
-    const url = new URL(channel.url)
-    const kind = kindOfChannel(channel)
     const trust = await this.trustStore.of([], false)
-    if (kind === 'smtp') {
-      // nodemailer is loaded with the first mail, so that it takes no memory until then.
-      const { sendMail } = await import('./mail.js')
-      const settings = mailSettingsOf(url)
-      return sendMail(settings, notification, settings.tls === 'off' ? undefined : await secureContextOf(trust), signal)
-    }
-    const body = kind === 'alertmanager' ? alertmanagerBody(notification) : webhookBody(notification)
-    const { status, headers, body: answer } = await this.post(url, body, trust, signal)
+    await this.senders[kindOfChannel(channel)]({ url: new URL(channel.url), notification, trust, signal })
+  }
+
+  [Symbol.dispose](): void {
+    this.transport[Symbol.dispose]()
+  }
+
+  private async postJson(
+    { url, notification, trust, signal }: Delivery,
+    bodyOf: (notification: Notification) => object,
+  ): Promise<void> {
+    const { status, headers, body: answer } = await this.post(url, bodyOf(notification), trust, signal)
     // The answer's text is not read, because it may be endless or quote the URL.
     answer.destroy()
     if (status >= 200 && status < 300) return
@@ -41,10 +56,6 @@ export class HostAlertSender implements AlertSender, Disposable {
       `${url.host} answers ${status} ${STATUS_CODES[status] ?? ''}`.trim() + advice,
       parseRetryAfter(headers['retry-after'] ?? '', notification.timeMs),
     )
-  }
-
-  [Symbol.dispose](): void {
-    this.transport[Symbol.dispose]()
   }
 
   private post(url: URL, json: object, trust: Trust, signal: AbortSignal): Promise<Answer> {
@@ -56,6 +67,13 @@ export class HostAlertSender implements AlertSender, Disposable {
       throw new Error(connectionFailure(url, (thrown as Error).cause))
     })
   }
+}
+
+async function deliverMail({ url, notification, trust, signal }: Delivery): Promise<void> {
+  // nodemailer is loaded with the first mail, so that it takes no memory until then.
+  const { sendMail } = await import('./mail.js')
+  const settings = mailSettingsOf(url)
+  await sendMail(settings, notification, settings.tls === 'off' ? undefined : await secureContextOf(trust), signal)
 }
 
 /** The header is a number of seconds or a date (RFC 9110, 10.2.3). Anything else gives 0 ms. */
