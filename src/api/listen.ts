@@ -59,7 +59,7 @@ export function listenOn(server: Server, address: ServedAddress): Promise<void> 
   return new Promise((resolve, reject) => {
     const onError = (cause: Error) => {
       const where = describe(address)
-      if (errnoOf(cause) === 'EADDRINUSE') reject(conflict(`cannot listen on ${where}: the address is in use`, cause))
+      if (errnoOf(cause) === 'EADDRINUSE') reject(conflict(`cannot listen on ${where}: address already in use`, cause))
       else reject(internal(`cannot listen on ${where}: ${messageOf(cause)}`, cause))
     }
     server.once('error', onError)

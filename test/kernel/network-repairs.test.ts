@@ -149,7 +149,7 @@ describe('networks that another program changes', function () {
     await mesh.both('incremental', [{ action: 'update', service }])
     const rules = run(hostNetns, 'nft --handle list ruleset')
     await clock.advance(60_000)
-    const reason = 'another program or container has it'
+    const reason = 'address already in use by another program or container'
     assert.deepEqual(
       [tables.refusedPorts(), tables.troubles()],
       [[{ port: '8070/tcp', serviceName: 'web', reason }], []],

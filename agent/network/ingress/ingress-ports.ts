@@ -130,7 +130,10 @@ export class IngressPorts {
         // SCTP sockets need a kernel module that some hosts lack. The rules do not.
         if (absent && port.protocol === 'sctp') families.add(family)
         else if ((!absent || family === 4) && !refused.has(key)) {
-          const cause = errnoOf(thrown) === 'EADDRINUSE' ? 'another program or container has it' : messageOf(thrown)
+          const cause =
+            errnoOf(thrown) === 'EADDRINUSE'
+              ? 'address already in use by another program or container'
+              : messageOf(thrown)
           const reason = family === 6 ? `${cause} (only IPv6)` : cause
           refused.set(key, { port: `${port.port}/${port.protocol}`, serviceName: port.serviceName, reason })
         }

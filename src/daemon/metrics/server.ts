@@ -40,7 +40,7 @@ export async function serveMetrics(
     server.once('error', (cause) =>
       reject(
         errnoOf(cause) === 'EADDRINUSE'
-          ? conflict(`cannot serve metrics on ${where}: the address is in use`, cause)
+          ? conflict(`cannot serve metrics on ${where}: address already in use`, cause)
           : internal(`cannot serve metrics on ${where}: ${cause.message}`, cause),
       ),
     )

@@ -173,7 +173,7 @@ export class GrpcServer implements AsyncDisposable {
           this.certificates.close()
           // grpc-js reports the system's error only as text.
           const reason = cause.message.includes('EADDRINUSE')
-            ? "another program, such as Docker's swarm, has that port in use (EADDRINUSE): stop it, or choose another port with --listen-addr and --advertise-addr"
+            ? "address already in use (EADDRINUSE). Stop the program that has the port, such as Docker's swarm, or choose another port with --listen-addr and --advertise-addr"
             : cause.message
           reject(new StatusError('unavailable', `cannot listen on ${this.options.address}: ${reason}`, { cause }))
           return

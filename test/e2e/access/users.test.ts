@@ -158,7 +158,7 @@ describe('users and their keys', function () {
       const moved = await lab.outside.run(process.execPath, [program, 'swarm', 'update', '--api-port', '2380'])
       assert.match(moved.stderr, /^WARNING: users' contexts and keys still have port 2378/)
       await eventually('doctor tells', async () =>
-        /2380: the address is in use/.test((await h3.trySkep('doctor')).stdout),
+        /2380: address already in use/.test((await h3.trySkep('doctor')).stdout),
       )
       await assert.rejects(skep('whoami'), /cannot use any manager/)
     } finally {

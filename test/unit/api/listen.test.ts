@@ -58,7 +58,7 @@ describe('a listening API server', () => {
     await new Promise<void>((resolve) => holder.listen(0, '127.0.0.1', resolve))
     const bound = holder.address()
     const port = typeof bound === 'object' && bound ? bound.port : 0
-    await assert.rejects(server.listen({ kind: 'tcp', host: '127.0.0.1', port }), /the address is in use/)
+    await assert.rejects(server.listen({ kind: 'tcp', host: '127.0.0.1', port }), /address already in use/)
     await new Promise((resolve) => holder.close(resolve))
   })
 

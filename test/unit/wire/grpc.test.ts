@@ -464,7 +464,8 @@ describe('the gRPC server and client', () => {
   it('report a port that is in use', async () => {
     await assert.rejects(listen(server.port), {
       kind: 'unavailable',
-      message: /cannot listen on 127\.0\.0\.1:\d+: another program.*EADDRINUSE.*--listen-addr/,
+      message:
+        /cannot listen on 127\.0\.0\.1:\d+: address already in use \(EADDRINUSE\).*Docker's swarm.*--listen-addr/,
     })
   })
 
