@@ -234,8 +234,9 @@ class ChangeWriter {
 
   private recordService(action: AppliedChange['action'], { service, warnings }: Written, old?: Service): void {
     const { name } = service.spec
-    const empty = action === 'remove' ? [] : (this.deployment.emptyVolumes.get(name) ?? [])
-    this.record({ kind: 'service', name, id: service.id, action, warnings: [...warnings, ...empty] }, old?.spec)
+    const empty = action === 'remove' ? undefined : this.deployment.emptyVolumes.get(name)
+    const said = [...warnings, ...(empty?.warnings ?? []), ...(empty?.notices ?? [])]
+    this.record({ kind: 'service', name, id: service.id, action, warnings: said }, old?.spec)
   }
 
   private record(change: AppliedChange, base: ServiceSpec | string | undefined): void {

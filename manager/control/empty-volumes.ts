@@ -1,3 +1,4 @@
+import type { WrittenService } from '#model/control.js'
 import { withScaledReplicas } from '#model/services/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
@@ -30,8 +31,8 @@ const namedNodesMax = 5
 export interface VolumeSurvey {
   /** The volumes of the new services that nodes have already. */
   presentVolumes: readonly PresentVolume[]
-  /** The warnings about volumes that will start empty, by the name of the service. */
-  emptyVolumes: ReadonlyMap<string, readonly string[]>
+  /** What to say of volumes that will start empty, by the name of the service. */
+  emptyVolumes: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
 }
 
 /** Asks the nodes about the services' volumes. Call it before the services are written, whose tasks then create them. */
@@ -54,8 +55,14 @@ export async function surveyVolumes(deps: ControlDeps, services: readonly Wanted
   )
   const emptyVolumes = new Map(
     wanted.map(({ id, spec }) => {
-      const sentences = unsettled.flatMap((use) => (use.service.id === id ? (describeUse(view, use, found) ?? []) : []))
-      return [spec.name, limited(sentences, `volumes of ${spec.name} start empty`)]
+      const own = unsettled.filter(({ service }) => service.id === id)
+      const describe = (some: Use[]): string[] =>
+        limited(
+          some.flatMap((use) => describeUse(view, use, found) ?? []),
+          `volumes of ${spec.name} start empty`,
+        )
+      const fresh = new Set(own.filter((use) => isNewVolume(view, use, found)))
+      return [spec.name, { warnings: describe(own.filter((use) => !fresh.has(use))), notices: describe([...fresh]) }]
     }),
   )
   return { presentVolumes: present, emptyVolumes }
@@ -87,6 +94,15 @@ function findUses(view: ReadTx, service: WantedService): Use[] {
     }
   }
   return uses
+}
+
+/** Whether no data can be missing: the swarm has no record of the volume, and each node for the task says that it has none. */
+function isNewVolume(view: ReadTx, { volume, nodes, hasHome }: Use, found: VolumesByNode): boolean {
+  return (
+    !hasHome &&
+    nodes.every((node) => found.has(node) && !hasVanished(view, node.id, volume)) &&
+    ![...found.values()].some((names) => names.has(volume))
+  )
 }
 
 function describeUse(view: ReadTx, use: Use, found: VolumesByNode): string | undefined {

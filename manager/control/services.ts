@@ -109,8 +109,9 @@ function resolveToRun(tx: WriteTx, actor: Actor, ref: string): Service {
 }
 
 function answerOf({ service, warnings: ofSpec }: Written, { emptyVolumes }: VolumeSurvey): WrittenService {
-  const warnings = [...ofSpec, ...(emptyVolumes.get(service.spec.name) ?? [])]
-  return warnings.length > 0 ? { ...service, warnings } : service
+  const { warnings: ofVolumes = [], notices = [] } = emptyVolumes.get(service.spec.name) ?? {}
+  const warnings = [...ofSpec, ...ofVolumes]
+  return { ...service, ...(warnings.length > 0 && { warnings }), ...(notices.length > 0 && { notices }) }
 }
 
 /**

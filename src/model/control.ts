@@ -180,6 +180,8 @@ export interface Control {
 /** A service after a write, with what the writer should know. A leader before 0.3.0 has no warnings. */
 export interface WrittenService extends Service {
   warnings?: string[]
+  /** What is ordinary but worth knowing, such as that a new volume starts empty. */
+  notices?: string[]
 }
 
 /**

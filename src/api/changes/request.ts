@@ -125,7 +125,7 @@ export async function completeRequest(
       return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)
     }),
   )
-  const warningsOf = new Map(completed.map(({ spec, warnings }) => [spec.name, warnings]))
+  const warningsOf = new Map(completed.map(({ spec, warnings, notices }) => [spec.name, [...warnings, ...notices]]))
   return {
     request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
     errors: [...errors, ...lostImages],

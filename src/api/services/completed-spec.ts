@@ -10,28 +10,32 @@ import { volumeOptionWarnings } from './volume-options.js'
 export type CompletionDeps = Pick<ApiDeps, 'images' | 'serviceImages' | 'swarm' | 'clock'>
 
 /**
- * The spec that the managers get for the one that a client has sent, with warnings for the client. Plans and changes both
- * use it, so that they agree. `stored` is absent for a new service.
+ * The spec that the managers get for the one that a client has sent, with warnings and notices for the client. Plans and
+ * changes both use it, so that they agree. `stored` is absent for a new service.
  */
 export async function completeSpec(
   deps: CompletionDeps,
   sent: ServiceSpec,
   stored: Service | undefined,
   intent: ImageIntent,
-): Promise<{ spec: ServiceSpec; warnings: string[] }> {
+): Promise<{ spec: ServiceSpec; warnings: string[]; notices: string[] }> {
   const given = withIsolationOf(stored?.spec, sent)
   const { image = '', fixedImage } = given.task.container ?? {}
   // A client that asks for this host's own image does not want the registry's digest back.
   const wantsOwn = fixedImage?.builds.length === 0 && deps.serviceImages.hasOwn(image)
   const kept = wantsOwn ? { spec: given, warnings: [] } : await withKeptDigest(deps, given, stored?.spec)
   const { spec, warnings } = await deps.serviceImages.pin(kept.spec, stored, intent)
+  const uncovered = await imageVolumeWarnings(deps, spec, stored)
+  // A new service without mounts has no data yet, and no mount that misses the image's volume.
+  const isOrdinary = !stored && spec.task.container?.mounts.length === 0
   return {
     spec,
+    notices: isOrdinary ? uncovered : [],
     warnings: [
       ...kept.warnings,
       ...warnings,
       ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec)),
-      ...(await imageVolumeWarnings(deps, spec, stored)),
+      ...(isOrdinary ? [] : uncovered),
       ...(await hostPortWarnings(deps, spec)),
     ],
   }

@@ -17,6 +17,7 @@ import { encodeRun, encodeService, withDefaults } from './encode.js'
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
+import { noticesFor } from './notices.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
@@ -87,9 +88,9 @@ function serviceHandlers(deps: Deps) {
     const sent = withAuth(await exchange.readJson(decodeServiceSpec), rawAuthHeader(exchange.headers))
     const named = sent.name === '' ? { ...sent, name: randomName() } : sent
     const intent = { wasLookedUp: isLookedUp(exchange, sent), isRollback: false }
-    const { spec, warnings } = await completeSpec(deps, named, undefined, intent)
+    const { spec, warnings, notices } = await completeSpec(deps, named, undefined, intent)
     const created = await control.createService(spec, exchange.actor, noteDeployedService(exchange, spec))
-    warnings.push(...(created.warnings ?? []))
+    warnings.push(...(created.warnings ?? []), ...noticesFor(exchange, notices, created.notices))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, created)))
     exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
@@ -119,7 +120,7 @@ function serviceHandlers(deps: Deps) {
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
-    const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service, intent)
+    const { spec: wanted, warnings, notices } = await completeSpec(deps, withAuth(spec, auth), service, intent)
     const deployed = noteDeployedService(exchange, wanted)
     const updated = await control.updateService(
       service.id,
@@ -129,7 +130,7 @@ function serviceHandlers(deps: Deps) {
       exchange.actor,
       deployed,
     )
-    warnings.push(...(updated.warnings ?? []))
+    warnings.push(...(updated.warnings ?? []), ...noticesFor(exchange, notices, updated.notices))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings })

@@ -18600,6 +18600,9 @@ export namespace skep {
             /** ServiceWarnings warnings. */
             warnings: string[];
 
+            /** ServiceWarnings notices. */
+            notices: string[];
+
             /**
              * Creates a new ServiceWarnings instance using the specified properties.
              * @param [properties] Properties to set
@@ -18634,6 +18637,9 @@ export namespace skep {
 
                 /** ServiceWarnings warnings */
                 warnings?: (string[]|null);
+
+                /** ServiceWarnings notices */
+                notices?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

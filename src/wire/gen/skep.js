@@ -28588,6 +28588,7 @@ export const skep = $root.skep = (() => {
 
             const ServiceWarnings = function (properties) {
                 this.warnings = [];
+                this.notices = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -28595,6 +28596,7 @@ export const skep = $root.skep = (() => {
             };
 
             ServiceWarnings.prototype.warnings = $util.emptyArray;
+            ServiceWarnings.prototype.notices = $util.emptyArray;
 
             ServiceWarnings.create = function(properties) {
                 return new ServiceWarnings(properties);
@@ -28610,6 +28612,9 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(802).string(message.warnings[i]);
+                if (message.notices != null && message.notices.length)
+                    for (let i = 0; i < message.notices.length; ++i)
+                        writer.uint32(810).string(message.notices[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28649,6 +28654,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 101: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.notices && message.notices.length))
+                                message.notices = [];
+                            message.notices.push(reader.stringVerify());
                             continue;
                         }
                     }

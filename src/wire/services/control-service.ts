@@ -70,14 +70,21 @@ const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const actOnRef = unary(refCodec, emptyCodec, managers)
 const invitationCodec = codec<{ invitation: string }>(skep.v1.InvitationResponse)
 
-const warningsCodec = codec<{ warnings: string[] }>(skep.v1.ServiceWarnings)
+const warningsCodec = codec<{ warnings: string[]; notices: string[] }>(skep.v1.ServiceWarnings)
 /** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
 const writtenServiceCodec: Codec<WrittenService> = {
   encode: (written) => Buffer.concat(writtenServiceCodec.encodeParts(written)),
-  encodeParts: ({ warnings = [], ...written }) => [serviceCodec.encode(written), warningsCodec.encode({ warnings })],
+  encodeParts: ({ warnings = [], notices = [], ...written }) => [
+    serviceCodec.encode(written),
+    warningsCodec.encode({ warnings, notices }),
+  ],
   decode(bytes) {
-    const { warnings } = warningsCodec.decode(bytes)
-    return { ...serviceCodec.decode(bytes), ...(warnings.length > 0 && { warnings }) }
+    const { warnings, notices } = warningsCodec.decode(bytes)
+    return {
+      ...serviceCodec.decode(bytes),
+      ...(warnings.length > 0 && { warnings }),
+      ...(notices.length > 0 && { notices }),
+    }
   },
 }
 

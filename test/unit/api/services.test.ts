@@ -7,14 +7,17 @@ import { TaskState } from '#model/task-state.js'
 import { FakeDaemon } from '../../support/api/fake-backends.js'
 import { task } from '../../support/cluster/objects.js'
 
+type Written = { Warnings?: string[] }
+
 describe('services and tasks in the API', () => {
   const spec = { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'app:v1' } } }
   let daemon: FakeDaemon
   let id: ServiceId
 
-  const call = <T>(method: string, path: string, body?: object): Promise<T> =>
+  const call = <T>(method: string, path: string, body?: object, client = 'Docker-Client/29.7.2'): Promise<T> =>
     new Promise((resolve, reject) => {
-      const options = { socketPath: daemon.socketPath, method, path, headers: { 'Content-Type': 'application/json' } }
+      const headers = { 'Content-Type': 'application/json', 'User-Agent': client }
+      const options = { socketPath: daemon.socketPath, method, path, headers }
       request({ ...options, agent: false }, (answer) => resolve(json(answer) as Promise<T>))
         .on('error', reject)
         .end(JSON.stringify(body))
@@ -47,6 +50,30 @@ describe('services and tasks in the API', () => {
       const path = `/services/${id}/update?version=${control.services.get(id)?.meta.version}`
       assert.deepEqual(await call('POST', path, { ...spec, TaskTemplate: { ContainerSpec } }), { Warnings })
     }
+  })
+
+  it("give warnings to every client, and notices only to skep's own", async () => {
+    const { theControl: control } = daemon.deps.swarm
+    const written = { ...control.services.get(id), warnings: ['risk'], notices: ['new'] }
+    Object.assign(control, { createService: async () => written, updateService: async () => written })
+    for (const path of ['/services/create', `/services/${id}/update?version=1`]) {
+      assert.deepEqual((await call<Written>('POST', path, spec)).Warnings, ['risk'])
+      assert.deepEqual((await call<Written>('POST', path, spec, 'skep')).Warnings, ['risk', 'new'])
+    }
+  })
+
+  it("name an image's uncovered volume to Docker's client, unless they are new and have no mounts", async () => {
+    Object.assign(daemon.deps.images, { inspect: async () => ({ Config: { Volumes: { '/data/db': {} } } }) })
+    const create = async (Name: string, Mounts: object[], client?: string) => {
+      const body = { Name, TaskTemplate: { ContainerSpec: { Image: 'db:1', Mounts } } }
+      return (await call<Written>('POST', '/services/create', body, client)).Warnings
+    }
+    assert.equal(await create('plain', []), undefined)
+    assert.match(String(await create('own', [], 'skep')), /\/data\/db/)
+    assert.match(String(await create('missed', [{ Type: 'bind', Source: '/srv', Target: '/data' }])), /\/data\/db/)
+    const version = daemon.deps.swarm.theControl.services.get(id)?.meta.version
+    const updated = await call<Written>('POST', `/services/${id}/update?version=${version}`, spec)
+    assert.match(String(updated.Warnings), /\/data\/db/)
   })
 
   it('list the tasks of a removed service only until they have ended', async () => {

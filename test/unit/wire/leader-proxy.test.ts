@@ -144,7 +144,8 @@ describe('calls to the leader', () => {
           warnings: [JSON.stringify(actor ?? null)],
         })
     const { response } = controlService.methods.createService
-    const written = response.encode({ ...(service as Service), warnings: ['a'] })
+    const written = response.encode({ ...(service as Service), warnings: ['a'], notices: ['b'] })
+    assert.deepStrictEqual(response.decode(written), { ...service, warnings: ['a'], notices: ['b'] })
     assert.deepStrictEqual(serviceCodec.decode(written), service)
     assert.deepStrictEqual(response.decode(serviceCodec.encode(service as Service)), service)
   })

@@ -467,6 +467,21 @@ describe('a service with a local volume', () => {
       assert.match(warnings?.join() ?? '', /data of db starts empty, because n1 does not have it/)
     })
 
+    it('is a notice if it is new, and a warning if its data may be elsewhere', async () => {
+      await haveVolumes({ n1: [], n2: ['other'], n3: [] })
+      const create = async (name: string, settings: Settings) => {
+        const { warnings, notices } = await control.createService(withVolume(name, settings))
+        return { warnings: warnings?.length, notices }
+      }
+      assert.deepEqual(await create('a', { source: 'new' }), {
+        warnings: undefined,
+        notices: ['the volume new of a starts empty'],
+      })
+      assert.deepEqual(await create('b', { source: 'other', on: 'n1' }), { warnings: 1, notices: undefined })
+      await setState('n2', 'down')
+      assert.deepEqual(await create('c', { source: 'unknown' }), { warnings: 1, notices: undefined })
+    })
+
     it('is not held by a node that its constraints exclude', async () => {
       await haveVolumes({ n1: ['data'], n2: [], n3: [] })
       await deploy('db', { on: 'n2' })
