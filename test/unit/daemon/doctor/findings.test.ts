@@ -28,7 +28,7 @@ describe('the findings of skep doctor', () => {
       Remedy: 'Install the package conmon.',
     })
     assert.equal(missingPart('skepd must run as root: it makes mounts').Message, 'It makes mounts.')
-    assert.equal(missingPart('Something else.').Message, 'something else')
+    assert.equal(missingPart('something else').Message, 'Something else.')
   })
 
   it('tell of limits that the host does not give to its users', () => {
