@@ -1,7 +1,9 @@
 // Builds the files that only `skep dashboard` reads. They are not in dist/skep, whose size slows every command's start.
 import { build } from 'esbuild'
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { findComponents, listBundledFiles } from './licences/components.mjs'
+import { collectLicences } from './licences/notices.mjs'
 
 /** A plugin of esbuild for dist/skep: the WebSocket library is loaded from the dashboard's directory. */
 export const webSocketsApart = {
@@ -9,6 +11,7 @@ export const webSocketsApart = {
   setup: ({ onResolve }) => onResolve({ filter: /^ws$/ }, () => ({ path: './dashboard/ws.js', external: true })),
 }
 
+/** Returns the files that went into the bundles. */
 export async function buildDashboard(root, out) {
   const page = join(root, 'src/dashboard/page')
   const common = { absWorkingDir: root, bundle: true, minify: true, metafile: true, legalComments: 'none' }
@@ -32,21 +35,7 @@ export async function buildDashboard(root, out) {
     }),
   ])
   cpSync(join(page, 'icon.svg'), join(out, 'assets/icon.svg'))
-  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs))
-  writeFileSync(join(out, 'LICENSES.txt'), collectLicences(root, inputs))
-}
-
-/** The licence of each package that one of the files is from. */
-function collectLicences(root, files) {
-  const packages = new Set(files.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []))
-  const texts = [...packages]
-    .sort((a, b) => (a < b ? -1 : 1))
-    .map((path) => {
-      const directory = join(root, path)
-      const { name, version } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'))
-      const file = readdirSync(directory).find((one) => /^licen[cs]e/i.test(one))
-      if (file === undefined) throw new Error(`${name} has no licence file`)
-      return `${name} ${version}\n\n${readFileSync(join(directory, file), 'utf8').trim()}\n`
-    })
-  return texts.join(`\n${'-'.repeat(80)}\n\n`)
+  const files = results.flatMap(listBundledFiles)
+  writeFileSync(join(out, 'LICENSES.txt'), collectLicences(findComponents(root, files)))
+  return files
 }

@@ -1,13 +1,18 @@
 // Bundles the two programs into dist/skep and dist/skepd. Packages with native code cannot be bundled, so they are
-// copied to dist/node_modules. dist/ still works after it was moved.
+// copied to dist/node_modules. dist/ still works after it was moved. Each bundle has a <name>.LICENSES.txt beside it, and
+// inputs.json lists the files that went into each, for the packages.
 //   node scripts/build.mjs [skep] [skepd] [FOLDER]     both programs into dist/ by default
 import { build } from 'esbuild'
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildDashboard, webSocketsApart } from './build-dashboard.mjs'
 import { asciiOnly, firstLine, lateModules, writeCached } from './fast-start.mjs'
+import { findComponents, listBundledFiles } from './licences/components.mjs'
+import { collectLicences } from './licences/notices.mjs'
+import { copyNativePackages, native } from './native-packages.mjs'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const programs = ['skep', 'skepd']
@@ -17,8 +22,6 @@ const out = resolve(args.find((arg) => !programs.includes(arg)) ?? join(root, 'd
 const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version
 /** The modules that other programs import. */
 const library = 'client.mjs'
-/** Packages that load a .node file. */
-const native = ['koffi', 'lmdb', 'node-unix-socket']
 
 // Only the owner may write to the programs, whatever the umask is.
 process.umask(0o022)
@@ -32,28 +35,29 @@ writeFileSync(
   `${JSON.stringify({ name: 'skep', version, type: 'commonjs', private: true })}\n`,
 )
 
-const copied = new Set()
-function copyPackage(name, from) {
-  if (copied.has(name)) return
-  const folder = findPackage(name, from)
-  if (!folder) return
-  copied.add(name)
-  cpSync(folder, join(staging, 'node_modules', name), { recursive: true, dereference: true })
-  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  for (const dependency of Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })) {
-    copyPackage(dependency, folder)
-  }
-}
-function findPackage(name, from) {
-  for (let folder = from; ; folder = dirname(folder)) {
-    const candidate = join(folder, 'node_modules', name)
-    if (existsSync(join(candidate, 'package.json'))) return candidate
-    if (folder === dirname(folder)) return undefined
-  }
-}
 /** The command line needs none. */
 const needed = wanted.length === 0 || wanted.includes('skepd') ? native : []
-for (const name of needed) copyPackage(name, root)
+if (needed.length > 0) copyNativePackages(root, staging)
+
+/** The files in each bundle, by its name. */
+const inputs = {}
+/** Runs esbuild for the bundle with this name, or for a part of it. */
+async function bundle(name, entry, options) {
+  const result = await build({
+    absWorkingDir: root,
+    entryPoints: [entry],
+    bundle: true,
+    metafile: true,
+    platform: 'node',
+    target: 'node20',
+    minifySyntax: true,
+    legalComments: 'none',
+    logLevel: 'warning',
+    ...options,
+  })
+  inputs[name] = [...(inputs[name] ?? []), ...listBundledFiles(result)]
+  return result
+}
 
 /** Moves what was built into place. */
 function install() {
@@ -62,17 +66,16 @@ function install() {
     renameSync(join(staging, name), join(out, name))
   }
   const files = entries.flatMap(({ name, startsOften }) => (startsOften ? [`${name}.cache`, name] : [name]))
-  for (const name of ['package.json', library, ...files]) renameSync(join(staging, name), join(out, name))
+  const notices = bundles.map((name) => `${name}.LICENSES.txt`)
+  for (const name of ['package.json', 'inputs.json', ...notices, library, ...files])
+    renameSync(join(staging, name), join(out, name))
 }
 
 /** The commit the programs were built from, for `version`. */
 function commit() {
-  const head = join(root, '.git/HEAD')
-  if (!existsSync(head)) return 'unknown'
-  const text = readFileSync(head, 'utf8').trim()
-  if (!text.startsWith('ref: ')) return text.slice(0, 7)
-  const ref = join(root, '.git', text.slice(5))
-  return existsSync(ref) ? readFileSync(ref, 'utf8').trim().slice(0, 7) : 'unknown'
+  if (!existsSync(join(root, '.git'))) return 'unknown'
+  const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' })
+  return status === 0 ? stdout.slice(0, 7) : 'unknown'
 }
 
 const entries = [
@@ -83,24 +86,18 @@ const entries = [
     nodeFlags: ['--min-semi-space-size=2', '--max-semi-space-size=32', '--no-deprecation'],
   },
 ].filter(({ name }) => wanted.length === 0 || wanted.includes(name))
+const bundles = ['client', ...entries.map(({ name }) => name)]
 
 /**
  * Bundles a program that the daemon runs in threads or processes, as a text within the daemon's own file. `home` is an
  * expression for the daemon's path, from which packages are resolved.
  */
 async function textOf(entry, home) {
-  const { outputFiles } = await build({
-    entryPoints: [join(root, entry)],
+  const { outputFiles } = await bundle('skepd', entry, {
     write: false,
-    bundle: true,
-    platform: 'node',
-    target: 'node20',
     format: 'cjs',
     external: native,
-    minifySyntax: true,
     minifyWhitespace: true,
-    legalComments: 'none',
-    logLevel: 'warning',
     define: { 'import.meta.url': '""' },
     banner: { js: '(function(require){' },
     footer: { js: `})(require('node:module').createRequire(${home}))` },
@@ -113,34 +110,18 @@ const [fileThread, scanThread, fileProcess] = await Promise.all([
   textOf('agent/engine/file-processes/program.ts', 'process.argv[1]'),
 ])
 
-await build({
-  entryPoints: [join(root, 'src/library/main.ts')],
-  outfile: join(staging, library),
-  bundle: true,
-  platform: 'node',
-  target: 'node20',
-  format: 'esm',
-  minifySyntax: true,
-  legalComments: 'none',
-  logLevel: 'warning',
-})
-if (entries.some(({ name }) => name === 'skep')) await buildDashboard(root, join(staging, 'dashboard'))
+await bundle('client', 'src/library/main.ts', { outfile: join(staging, library), format: 'esm' })
+if (entries.some(({ name }) => name === 'skep'))
+  inputs.dashboard = await buildDashboard(root, join(staging, 'dashboard'))
 await Promise.all(
   entries.map(async ({ entry, name, nodeFlags, startsOften }) => {
-    await build({
-      entryPoints: [join(root, entry)],
+    await bundle(name, entry, {
       outfile: join(staging, name),
-      bundle: true,
-      platform: 'node',
-      target: 'node20',
       format: 'cjs',
       external: native,
       plugins: startsOften ? [lateModules, webSocketsApart] : [],
-      minifySyntax: true,
       minifyWhitespace: true,
       keepNames: false,
-      legalComments: 'none',
-      logLevel: 'warning',
       // Modules that look for files beside themselves use import.meta. In a CommonJS bundle, that is the bundle.
       banner: {
         js: `${firstLine(nodeFlags)}\nconst __bundleUrl=require('node:url').pathToFileURL(__filename).href;`,
@@ -163,6 +144,11 @@ await Promise.all(
     chmodSync(path, 0o755)
   }),
 )
+for (const name of bundles)
+  writeFileSync(join(staging, `${name}.LICENSES.txt`), collectLicences(findComponents(root, inputs[name])))
+// A build of one program leaves the other in place.
+const kept = existsSync(join(out, 'inputs.json')) ? JSON.parse(readFileSync(join(out, 'inputs.json'), 'utf8')) : {}
+writeFileSync(join(staging, 'inputs.json'), JSON.stringify({ ...kept, ...inputs }))
 // Load every native package once, so that a broken copy fails the build and not the first start. Other systems
 // cannot run the daemon, and Windows lacks one of the packages.
 const require = createRequire(join(staging, 'package.json'))

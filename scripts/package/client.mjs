@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import tar from 'tar-stream'
+import { findBundledComponents } from '../licences/components.mjs'
 
-/** Builds in the directory `work`, writes skep-client-<version>.tgz into `out`, and returns its path. */
+/** Builds in the directory `work`, writes skep-client-<version>.tgz into `out`, and returns its path and components. */
 export async function packClient(root, work, out) {
   const { version, license, engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const built = join(work, 'client')
@@ -32,6 +33,7 @@ export async function packClient(root, work, out) {
   add('LICENSE', readFileSync(join(root, 'LICENSE')))
   // skep.cache is left out, because it fits only the Node.js that wrote it.
   add('skep', readFileSync(join(built, 'skep')), 0o755)
+  add('skep.LICENSES.txt', readFileSync(join(built, 'skep.LICENSES.txt')))
   for (const name of readdirSync(join(built, 'dashboard'), { recursive: true })) {
     const path = join(built, 'dashboard', name)
     if (statSync(path).isFile()) add(`dashboard/${name.replaceAll('\\', '/')}`, readFileSync(path))
@@ -39,5 +41,5 @@ export async function packClient(root, work, out) {
   archive.finalize()
   const path = join(out, `skep-client-${version}.tgz`)
   writeFileSync(path, gzipSync(await buffer(archive)))
-  return path
+  return { path, components: findBundledComponents(built, ['skep', 'dashboard']) }
 }

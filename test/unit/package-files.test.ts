@@ -14,6 +14,7 @@ describe('the packages for distributions', () => {
       ...['a/index.js.map', 'a/index.d.ts', 'a/README.md', 'a/tests/x.js', 'a/.idea/x.xml', 'a/src/x.hh', 'a/test.js'],
       ...['a/.claude/b/index.js', 'a/rollup.config.js', 'a/tsconfig.json', 'a/x.musl.node', 'a/node.abi115.glibc.node'],
       ...['lmdb/dependencies/lz4/lib/liblz4.pc.in', 'a/test-worker.js', 'a/build-test.js', 'a/binding.gyp'],
+      'a/.idea/copy/LICENSE',
     ]
     assert.deepEqual([...needed, ...others].filter(isNeededAtRuntime), needed)
   })

@@ -43,7 +43,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
 
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
-    const archive = await packClient(repositoryRoot, at('work'), at('.'))
+    const { path: archive } = await packClient(repositoryRoot, at('work'), at('.'))
     await execOk('npm', [
       'install',
       '-g',
@@ -71,6 +71,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
       'dashboard',
       'package.json',
       'skep',
+      'skep.LICENSES.txt',
     ])
     assert.doesNotMatch(readFileSync(at('npm/bin/skep'), 'latin1'), /require\("(koffi|lmdb|node-unix-socket)"\)/)
   })

@@ -1,0 +1,218 @@
+// The packages with a Node.js of their own: skep_<version>_<arch>.deb and skep-<version>-linux-<arch>.tar.gz.
+import { spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import {
+  chmodSync,
+  cpSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
+import { downloadNode } from '../download-node.mjs'
+import { describeNode, findBundledComponents, mergeComponents } from '../licences/components.mjs'
+import { collectLicences } from '../licences/notices.mjs'
+import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary, native } from '../native-packages.mjs'
+import { debianRelations, shellChecks } from './programs.mjs'
+import { isNeededAtRuntime } from './runtime-files.mjs'
+
+const root = join(import.meta.dirname, '../..')
+const { version, description } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const downloads = join(root, '.cache/package')
+/** The line with long-term support that starts fastest. */
+const nodeVersion = '24.24.0'
+const cpus = { amd64: 'x64', arm64: 'arm64' }
+export const architectures = Object.keys(cpus)
+const home = '/usr/lib/skep'
+/** `SKEP_DEB_COMPRESSION=none` saves tests the minutes that xz takes. */
+const compression = process.env.SKEP_DEB_COMPRESSION ?? 'xz'
+/** What Node.js is linked with. */
+const libraries = ['libc6 (>= 2.28)', 'libstdc++6 (>= 5)', 'libgcc-s1 | libgcc1']
+/** The control group above the containers of a daemon with the default exec root. */
+const cgroup = `skep-${createHash('sha256').update('/run/skep').digest('hex').slice(0, 8)}`
+
+function run(program, args, options = {}) {
+  const { status, error, stdout } = spawnSync(program, args, {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    encoding: 'utf8',
+    maxBuffer: 2 ** 26,
+    ...options,
+  })
+  if (error) throw new Error(`cannot run ${program}: ${error.message}`)
+  if (status !== 0) throw new Error(`${program} ${args.join(' ')} ended with exit code ${status}`)
+  return stdout
+}
+
+const isOwnPlatform = (arch) => process.platform === 'linux' && cpus[arch] === process.arch
+
+/**
+ * Downloads what the packages of an architecture contain. Returns the path of Node.js, and the project that has the native
+ * modules in the versions of package-lock.json. Throws if the registry lacks one.
+ */
+export function download(work, arch) {
+  const program = downloadNode(downloads, nodeVersion, cpus[arch])
+  const project = isOwnPlatform(arch) ? root : join(work, `npm-${arch}`)
+  if (project !== root) {
+    mkdirSync(project, { recursive: true })
+    for (const name of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(root, name), join(project, name))
+    const platform = [`--cpu=${cpus[arch]}`, '--os=linux', '--libc=glibc']
+    run('npm', ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error', ...platform], {
+      cwd: project,
+    })
+  }
+  const lacking = listPackagesWithoutBinary(project)
+  if (lacking.length > 0)
+    throw new Error(
+      `npm did not get the ${arch} binary of ${lacking.join(' and ')}, without which skepd cannot start. Use a registry that has it.`,
+    )
+  return { program, project }
+}
+
+/** Writes the files of the package, as they are on the host. Returns their directory and components. */
+function tree(work, arch) {
+  const runsHere = isOwnPlatform(arch)
+  const folder = join(work, `tree-${arch}`)
+  rmSync(folder, { recursive: true, force: true })
+  const at = (path) => {
+    const whole = join(folder, path)
+    mkdirSync(dirname(whole), { recursive: true })
+    return whole
+  }
+  const { program, project } = download(work, arch)
+  // The compiled code beside the program is for the Node.js that wrote it.
+  const builder = runsHere ? program : process.execPath
+  run(builder, [join(root, 'scripts/build.mjs'), at(`${home}/.`)], {
+    env: { ...process.env, SKEP_INTERPRETER: `${home}/node` },
+  })
+  if (!runsHere) {
+    rmSync(at(`${home}/skep.cache`), { force: true })
+    rmSync(at(`${home}/node_modules`), { recursive: true })
+    copyNativePackages(project, at(`${home}/.`))
+  }
+  const components = mergeComponents([
+    describeNode(program, nodeVersion),
+    ...findBundledComponents(at(`${home}/.`), ['skep', 'skepd', 'dashboard']),
+    ...findNativeComponents(at(`${home}/.`)),
+  ])
+  rmSync(at(`${home}/inputs.json`))
+  // Programs get it from the npm package.
+  for (const name of ['client.mjs', 'client.LICENSES.txt']) rmSync(at(`${home}/${name}`))
+  prune(at(`${home}/node_modules`))
+  if (runsHere) run(program, ['-e', native.map((name) => `require('${name}')`).join()], { cwd: at(`${home}/.`) })
+  cpSync(program, at(`${home}/node`))
+  chmodSync(at(`${home}/node`), 0o755)
+  symlinkSync(`..${home.slice(4)}/skep`, at('/usr/bin/skep'))
+  mkdirSync(at('/usr/sbin/.'), { recursive: true })
+  symlinkSync(`..${home.slice(4)}/skepd`, at('/usr/sbin/skepd'))
+  for (const [folder, manager] of [
+    ['examples/systemd', 'system'],
+    ['examples/systemd-user', 'user'],
+  ]) {
+    for (const name of readdirSync(join(root, folder))) {
+      const unit = readFileSync(join(root, folder, name), 'utf8')
+        .replace('/usr/local/bin/skepd', '/usr/sbin/skepd')
+        .replace('file:///opt/skep/README.md', 'man:skepd(8)')
+      writeFileSync(at(`/usr/lib/systemd/${manager}/${name}`), unit)
+    }
+  }
+  writeFileSync(at('/etc/skep/daemon.json'), '{}\n')
+  const shells = {
+    bash: '/usr/share/bash-completion/completions/skep',
+    zsh: '/usr/share/zsh/vendor-completions/_skep',
+    fish: '/usr/share/fish/vendor_completions.d/skep.fish',
+  }
+  for (const [shell, path] of Object.entries(shells))
+    writeFileSync(at(path), run(process.execPath, [at(`${home}/skep`), 'completion', shell]))
+  // It may have the pages of another version.
+  rmSync(join(work, 'man'), { recursive: true, force: true })
+  run(process.execPath, ['--import', 'tsx', join(root, 'scripts/write-docs.ts'), '--man', join(work, 'man')])
+  for (const page of readdirSync(join(work, 'man'))) {
+    const target = at(`/usr/share/man/man${page.slice(-1)}/${page}`)
+    cpSync(join(work, 'man', page), target)
+    run('gzip', ['-9nf', target])
+  }
+  // The remedies of `doctor` name pages of the manual.
+  for (const name of ['README.md', 'docs'])
+    cpSync(join(root, name), at(`/usr/share/doc/skep/${name}`), { recursive: true })
+  writeFileSync(at('/usr/share/doc/skep/copyright'), collectLicences(components))
+  return { folder, components }
+}
+
+/** Removes what only developers need. */
+function prune(modules) {
+  for (const path of readdirSync(modules, { recursive: true })) {
+    const whole = join(modules, path)
+    if (!lstatSync(whole).isDirectory() && !isNeededAtRuntime(path)) rmSync(whole)
+  }
+  run('find', [modules, '-type', 'd', '-empty', '-delete'])
+}
+
+const service = readFileSync(join(root, 'scripts/package/service.sh'), 'utf8')
+const script = (body) => `#!/bin/sh\nset -e\nCGROUP=${cgroup}\n${service}\n${body}\n`
+
+function deb(out, arch, folder) {
+  const size = Number(run('du', ['-sk', folder]).split('\t')[0])
+  const control = join(folder, 'DEBIAN')
+  mkdirSync(control)
+  const fields = {
+    Package: 'skep',
+    Version: version,
+    Architecture: arch,
+    Maintainer: 'skep <noreply@skep.invalid>',
+    'Installed-Size': size,
+    Depends: [...libraries, ...debianRelations('required')].join(', '),
+    Recommends: debianRelations('feature', 'someHosts').join(', '),
+    Suggests: debianRelations('rare').join(', '),
+    Section: 'admin',
+    Priority: 'optional',
+    Description: description,
+  }
+  writeFileSync(
+    join(control, 'control'),
+    `${Object.entries(fields)
+      .map(([key, value]) => `${key}: ${value}`)
+      .join('\n')}\n`,
+  )
+  writeFileSync(join(control, 'conffiles'), '/etc/skep/daemon.json\n')
+  const scripts = {
+    postinst: 'if [ "$1" = configure ]; then add_group; start_service "$2"; fi',
+    prerm: 'if [ "$1" = remove ]; then stop_service; fi',
+    postrm:
+      'case "$1" in\n  remove)\n    ! has_systemd || systemctl daemon-reload\n    clean_kernel\n    say_what_stays "apt purge skep"\n    ;;\n  purge) purge_host ;;\nesac',
+  }
+  for (const [name, body] of Object.entries(scripts)) writeFileSync(join(control, name), script(body), { mode: 0o755 })
+  const path = join(out, `skep_${version}_${arch}.deb`)
+  // An interrupted run must leave no package that a later command would take.
+  run('dpkg-deb', ['--root-owner-group', `-Z${compression}`, '--build', folder, `${path}.partial`])
+  renameSync(`${path}.partial`, path)
+  rmSync(control, { recursive: true })
+  return path
+}
+
+/** The same files with a script that installs and removes them, for other distributions. */
+function archive(work, out, arch, folder) {
+  const name = `skep-${version}-linux-${arch}`
+  const staging = join(work, name)
+  rmSync(staging, { recursive: true, force: true })
+  mkdirSync(staging)
+  renameSync(folder, join(staging, 'files'))
+  const installer = readFileSync(join(root, 'scripts/package/install.sh'), 'utf8')
+  writeFileSync(join(staging, 'install.sh'), script(`${shellChecks()}\n${installer}`), { mode: 0o755 })
+  const path = join(out, `${name}.tar.gz`)
+  run('tar', ['--owner=0', '--group=0', '-czf', path, '-C', work, name])
+  rmSync(staging, { recursive: true })
+  return path
+}
+
+/** Builds in the directory `work`, writes the packages into `out`, and returns their paths and components. */
+export function packLinux(work, out, arch, { isDebOnly = false } = {}) {
+  const { folder, components } = tree(work, arch)
+  const paths = [deb(out, arch, folder), ...(isDebOnly ? [] : [archive(work, out, arch, folder)])]
+  return paths.map((path) => ({ path, components }))
+}
