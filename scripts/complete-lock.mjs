@@ -32,10 +32,17 @@ for (const entry of Object.values(lock.packages)) {
     // The package for this system must come from the registry with its checksum. Anything else is a broken lock.
     if (os === 'linux' && (cpu === 'x64' || cpu === undefined)) throw new Error(`${name} is missing from the lock`)
     if (!os) continue
-    lock.packages[`node_modules/${name}`] = { version, optional: true, os: [os], ...(cpu && { cpu: [cpu] }) }
+    lock.packages[`node_modules/${name}`] = {
+      version,
+      ...(cpu && { cpu: [cpu] }),
+      ...(entry.dev && { dev: true }),
+      optional: true,
+      os: [os],
+    }
     added++
   }
 }
-lock.packages = Object.fromEntries(Object.entries(lock.packages).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)))
+// In npm's order, which it would restore at the next install.
+lock.packages = Object.fromEntries(Object.entries(lock.packages).sort(([a], [b]) => a.localeCompare(b, 'en')))
 writeFileSync(path, `${JSON.stringify(lock, null, 2)}\n`)
 console.log(`added ${added} entries`)

@@ -176,14 +176,10 @@ if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache
   say "installing npm packages: up to a minute"
   mkdir -p .cache
   rm -f .cache/package-lock.installed
-  # The build needs the development packages, also with NODE_ENV=production: they include the libraries that it bundles.
+  # The build needs the development packages, also with NODE_ENV=production.
   # The project's own scripts would build it before it is known whether that is needed.
   npm ci --include=dev --ignore-scripts --no-fund --no-audit --loglevel=error
   cp package-lock.json .cache/package-lock.installed
 fi
 
-# Build again if a source file is newer than the bundle.
-if [ ! -x dist/skepd ] || [ ! -x dist/skep ] || [ -n "$(find src agent manager scripts/build.mjs scripts/fast-start.mjs package-lock.json -newer dist/skepd -print -quit)" ]; then
-  say "building dist/skep and dist/skepd: about 20 seconds"
-  node scripts/build.mjs
-fi
+node scripts/ensure-built.mjs

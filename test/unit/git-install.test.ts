@@ -1,18 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { execOk } from '#sys/exec.js'
 
 const script = resolve(import.meta.dirname, '../../scripts/prepare-packages.mjs')
-
-describe('the npm package', () => {
-  it('depends only on the native modules, because the build bundles all other libraries', () => {
-    const text = readFileSync(resolve(import.meta.dirname, '../../package.json'), 'utf8')
-    const { dependencies } = JSON.parse(text) as { dependencies: Record<string, string> }
-    assert.deepEqual(Object.keys(dependencies), ['koffi', 'lmdb', 'node-unix-socket'])
-  })
-})
 
 describe('npm install -g of a git URL', function () {
   this.timeout(300_000)

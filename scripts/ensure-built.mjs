@@ -1,0 +1,25 @@
+// Builds dist/ unless it is newer than all sources. npm runs `prepare` in both `npm install` and `npm link`.
+//   node scripts/ensure-built.mjs [--types]     with --types, also the types of the client library
+import { spawnSync } from 'node:child_process'
+import { readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+
+const root = join(import.meta.dirname, '..')
+const changedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
+// The time of a directory tells that a file was removed from it.
+const listTree = (directory) => [
+  directory,
+  ...readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
+]
+const sources = ['package.json', 'package-lock.json', ...['agent', 'manager', 'scripts', 'src'].flatMap(listTree)]
+const newestSourceMs = Math.max(...sources.map(changedMs))
+
+function ensureCurrent(outputs, script) {
+  if (outputs.every((output) => changedMs(output) > newestSourceMs)) return
+  console.log(`==> building ${outputs.join(' and ')}: about 20 seconds`)
+  const { status } = spawnSync(process.execPath, [join(root, script)], { stdio: 'inherit' })
+  if (status !== 0) process.exit(status ?? 1)
+}
+
+ensureCurrent(['dist/skep', 'dist/skepd'], 'scripts/build.mjs')
+if (process.argv.includes('--types')) ensureCurrent(['dist/client.d.mts'], 'scripts/client-types.mjs')
