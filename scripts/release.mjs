@@ -1,0 +1,78 @@
+// Runs all tests, then writes the packages with their SBOMs and SHA256SUMS into dist/release-<version>.
+//   npm run release             for amd64 and arm64
+//   npm run release -- amd64    for one of them
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { architectures, download } from './package/linux.mjs'
+
+const root = join(import.meta.dirname, '..')
+const work = join(root, '.cache/release')
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const wanted = process.argv.length > 2 ? [...new Set(process.argv.slice(2))] : architectures
+/** A test whose program is missing fails, instead of being skipped. */
+const env = { ...process.env, SKEP_REQUIRE_PROGRAMS: '1' }
+
+/** What git prints, or undefined if it fails. */
+function git(...args) {
+  const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' })
+  return status === 0 ? stdout.trimEnd() : undefined
+}
+
+function findMachineFaults() {
+  const isInstalled = (program) => spawnSync('sh', ['-c', 'command -v "$0"', program]).status === 0
+  // The set-up uses micromamba and Go for programs that Debian lacks. It installs the last three only in a CI.
+  const forTests = process.env.CI === 'true' ? [] : ['firewalld', 'apparmor_parser', 'systemd-analyze']
+  return [
+    ...(process.getuid?.() === 0 ? [] : ['The tests of a release need root. Run it as root.']),
+    ...['dpkg-deb', 'micromamba', 'go', ...forTests]
+      .filter((program) => !isInstalled(program))
+      .map((program) => `A release needs the program ${program}. Install it.`),
+  ]
+}
+
+function findCloneFaults(commit) {
+  if (commit === undefined || git('rev-parse', '--show-prefix') !== '')
+    return ['git cannot read this directory as a clone. Make the release in a clone of your own.']
+  const changes = git('status', '--porcelain', '--untracked-files=normal')
+  const tagged = git('rev-parse', '--verify', `refs/tags/v${version}^{commit}`) ?? commit
+  return [
+    changes !== '' && `These changes are not committed. Commit or remove them.\n${changes}`,
+    git('rev-parse', 'HEAD') !== commit && 'Another commit was checked out during the release. Run it again.',
+    git('rev-parse', '--is-shallow-repository') === 'true' &&
+      'The tests of upgrades need the history. Run "git fetch --unshallow".',
+    tagged !== commit && `The tag v${version} is on another commit. Raise the version in package.json.`,
+  ].filter(Boolean)
+}
+
+function refuse(faults) {
+  if (faults.length > 0) throw new Error(faults.join('\n'))
+}
+
+function npm(...args) {
+  console.log(`==> npm ${args.join(' ')}`)
+  const { status } = spawnSync('npm', args, { cwd: root, env, stdio: 'inherit' })
+  if (status !== 0) throw new Error(`"npm ${args.join(' ')}" failed.`)
+}
+
+process.umask(0o022)
+try {
+  const commit = git('rev-parse', 'HEAD')
+  const unknown = wanted.filter((arch) => !architectures.includes(arch))
+  refuse(unknown.map((arch) => `Unknown architecture '${arch}'. Name ${architectures.join(' or ')}.`))
+  refuse([...findMachineFaults(), ...findCloneFaults(commit)])
+  npm('run', 'setup')
+  // Before the tests, which take hours.
+  for (const arch of wanted) download(work, arch)
+  npm('test', '--', 'all')
+  npm('test', '--', 'host')
+  refuse(findCloneFaults(commit))
+  // It needs the npm packages that the set-up has installed.
+  const { packRelease } = await import('./package/release.mjs')
+  const out = join(root, `dist/release-${version}`)
+  await packRelease(root, work, out, wanted)
+  console.log(`skep ${version}, commit ${commit.slice(0, 7)}, is in ${out}`)
+} catch (thrown) {
+  console.error(`${thrown.message}\nNo release was made.`)
+  process.exit(1)
+}

@@ -1,0 +1,184 @@
+import { strict as assert } from 'node:assert'
+import { createHash } from 'node:crypto'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { currentRelease } from '#model/release.js'
+import { exec, execOk } from '#sys/exec.js'
+import { repositoryRoot } from '../../lab/lab-paths.js'
+import {
+  assertHasNotices,
+  listBundledPackages,
+  listNativePackages,
+  nameOfPackage,
+} from '../../support/releases/notices.js'
+
+const arch = process.arch === 'x64' ? 'amd64' : process.arch
+
+// In a copy of the repository whose `npm test` only records its arguments, because this test is a part of the real one.
+describe('npm run release', function () {
+  this.timeout(900_000)
+  let directory: string
+  const at = (...path: string[]): string => join(directory, ...path)
+  const read = (...path: string[]): string => readFileSync(at(...path), 'utf8')
+  const out = `clone/dist/release-${currentRelease}`
+  const git = (...words: string[]): Promise<string> =>
+    execOk('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: at('clone') })
+
+  /** `during` is a command that the copy's `npm test` ends with. Returns the errors, and the suites that were run. */
+  async function release(
+    during = 'true',
+    ...prefix: string[]
+  ): Promise<{ code: unknown; stderr: string; suites: string }> {
+    writeFileSync(at('suites'), '')
+    writeFileSync(at('test.sh'), `echo "$1 $SKEP_REQUIRE_PROGRAMS" >>../suites\n${during}\n`)
+    const PATH = [process.env['PATH'], at('bin')].join(delimiter)
+    const env = { ...process.env, PATH, CI: 'true', SKEP_DEB_COMPRESSION: 'none', SKEP_REQUIRE_PROGRAMS: '' }
+    const { code, stderr } = await exec('env', [...prefix, process.execPath, 'scripts/release.mjs', arch], {
+      cwd: at('clone'),
+      env,
+    })
+    return { code, stderr, suites: read('suites') }
+  }
+
+  async function assertRefused(result: ReturnType<typeof release>, reason: RegExp, suitesRun = ''): Promise<void> {
+    const { code, stderr, suites } = await result
+    assert.match(stderr, reason)
+    assert.deepEqual([code, suites, existsSync(at(out))], [1, suitesRun, false])
+  }
+
+  before(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'skep-release-'))
+    for (const path of [at('bin'), at('clone/.cache'), join(repositoryRoot, '.cache/package')])
+      mkdirSync(path, { recursive: true })
+    // Only the real tests need these.
+    for (const name of ['micromamba', 'go']) writeFileSync(at('bin', name), '', { mode: 0o755 })
+    const files = readdirSync(repositoryRoot).filter(
+      (name) => !['.cache', '.git', 'dist', 'node_modules'].includes(name),
+    )
+    await execOk('cp', ['-R', ...files, at('clone')], { cwd: repositoryRoot })
+    for (const path of ['node_modules', '.cache/package']) symlinkSync(join(repositoryRoot, path), at('clone', path))
+    const manifest = JSON.parse(read('clone/package.json')) as { scripts: object }
+    manifest.scripts = { ...manifest.scripts, setup: 'true', test: 'sh ../test.sh' }
+    writeFileSync(at('clone/package.json'), JSON.stringify(manifest))
+    await git('init', '-q')
+    await git('add', '.')
+    await git('commit', '-qm', 'one')
+  })
+  after(() => rmSync(directory, { recursive: true, force: true }))
+
+  it('refuses to run without root', () =>
+    assertRefused(release('true', 'unshare', '--map-user=1000', '--map-group=1000'), /need root/))
+
+  it('refuses changes that are not committed, also if they appear during the tests', async () => {
+    await assertRefused(release('touch stray'), /not committed.*\n\?\? stray/, 'all 1\nhost 1\n')
+    await assertRefused(release(), /not committed.*\n\?\? stray/)
+    rmSync(at('clone/stray'))
+  })
+
+  it('refuses a version whose tag is on another commit', async () => {
+    await git('tag', `v${currentRelease}`)
+    await git('commit', '-qm', 'two', '--allow-empty')
+    await assertRefused(release(), /is on another commit/)
+    await git('tag', '-d', `v${currentRelease}`)
+  })
+
+  it('stops at a suite that fails', async () => {
+    await assertRefused(release('false'), /"npm test -- all" failed/, 'all 1\n')
+    await assertRefused(release('[ "$1" = all ]'), /"npm test -- host" failed/, 'all 1\nhost 1\n')
+  })
+
+  describe('after the tests have passed', () => {
+    const linux = { bundles: ['skep', 'skepd', 'dashboard'], hasNode: true }
+    const packages = {
+      [`skep_${currentRelease}_${arch}.deb`]: { ...linux, notices: 'usr/share/doc/skep/copyright' },
+      [`skep-${currentRelease}-linux-${arch}.tar.gz`]: { ...linux, notices: 'files/usr/share/doc/skep/copyright' },
+      [`skep-${currentRelease}.tgz`]: {
+        bundles: ['skep', 'skepd', 'client', 'dashboard'],
+        hasNode: false,
+        notices: 'dist/*.LICENSES.txt dist/dashboard/LICENSES.txt',
+      },
+      [`skep-client-${currentRelease}.tgz`]: {
+        bundles: ['skep', 'dashboard'],
+        hasNode: false,
+        notices: 'skep.LICENSES.txt dashboard/LICENSES.txt',
+      },
+    }
+
+    before(async () => {
+      const { code, stderr } = await release()
+      assert.equal(code, 0, stderr)
+      for (const name of Object.keys(packages)) {
+        mkdirSync(at(name))
+        if (name.endsWith('.deb')) await execOk('dpkg-deb', ['-x', at(out, name), at(name)])
+        else await execOk('tar', ['-xzf', at(out, name), '--strip-components=1', '-C', at(name)])
+      }
+    })
+
+    it('has checksums of all packages and SBOMs', async () => {
+      const names = Object.keys(packages)
+        .flatMap((name) => [name, `${name}.cdx.json`])
+        .sort()
+      assert.deepEqual(readdirSync(at(out)).sort(), ['SHA256SUMS', ...names])
+      const checked = await execOk('sha256sum', ['-c', 'SHA256SUMS'], {
+        cwd: at(out),
+        env: { ...process.env, LC_ALL: 'C' },
+      })
+      assert.equal(checked, names.map((name) => `${name}: OK\n`).join(''))
+    })
+
+    it('names its commit in the programs', async () => {
+      const commit = (await git('rev-parse', 'HEAD')).slice(0, 7)
+      const version = await execOk(process.execPath, [at(`skep-${currentRelease}.tgz`, 'dist/skep'), '--version'])
+      assert.equal(version, `skep version ${currentRelease}, build ${commit}\n`)
+    })
+
+    for (const [name, { bundles, hasNode, notices }] of Object.entries(packages)) {
+      const listPackages = (): string[] => [
+        ...listBundledPackages(...bundles),
+        ...(hasNode ? listNativePackages() : []),
+      ]
+
+      it(`has the notices of all that ${name} contains`, async () => {
+        const text = await execOk('sh', ['-c', `cat ${notices}`], { cwd: at(name) })
+        assertHasNotices(text, listPackages())
+        for (const part of [
+          'Node.js is licensed for use as follows',
+          '- OpenSSL, located at',
+          'The OpenLDAP Public License',
+        ])
+          assert.equal(text.includes(part), hasNode, part)
+      })
+
+      it(`lists exactly the npm packages of ${name} in its SBOM`, () => {
+        const { metadata, components } = JSON.parse(read(out, `${name}.cdx.json`)) as {
+          metadata: { component: { hashes: { content: string }[] } }
+          components: { name: string; version?: string; purl?: string }[]
+        }
+        const sha256 = createHash('sha256')
+          .update(readFileSync(at(out, name)))
+          .digest('hex')
+        assert.equal(metadata.component.hashes[0]?.content, sha256)
+        const listed = components
+          .filter(({ purl }) => purl?.startsWith('pkg:npm/'))
+          .map((one) => `${one.name} ${one.version}`)
+        assert.deepEqual(listed.sort(), [...new Set(listPackages().map(nameOfPackage))].sort())
+        for (const part of ['Node.js', 'LMDB'])
+          assert.equal(
+            components.some((one) => one.name === part),
+            hasNode,
+            part,
+          )
+      })
+    }
+  })
+})
