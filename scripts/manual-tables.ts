@@ -18,6 +18,7 @@ import type { DeclaredLabel } from '#model/settings/setting.js'
 import { settings } from '#model/settings/settings.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
 import { apiFieldsPage } from './api-fields.js'
+import { clientPage } from './client-reference.js'
 import { formatReleaseTable, formatTable, generatedTable } from './markdown-table.js'
 
 /** Takes a text as it is in the repository, and returns what it should be. */
@@ -28,6 +29,7 @@ export const pageUpdates: Readonly<Record<string, Update>> = {
   'docs/install.md': replaceTable(programsTable),
   'docs/reference/api-fields.md': apiFieldsPage,
   'docs/reference/api-routes.md': replaceTable(routesTable),
+  'docs/reference/client.md': clientPage,
   'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
   'docs/reference/labels.md': replaceTable(labelsTable),
   'docs/reference/metrics.md': replaceTable(metricsTable),
