@@ -74,7 +74,9 @@ describe('the manual', () => {
   })
 
   it('links only to files and headings that exist', () => {
-    assertNone([...pages, ...listPages('examples')], (page) => listLinks(page).filter(isBroken))
+    assertNone([...pages, 'CONTRIBUTING.md', 'SECURITY.md', ...listPages('examples')], (page) =>
+      listLinks(page).filter(isBroken),
+    )
   })
 
   it('has the pages and headings that errors, help, comments and examples name', () => {
