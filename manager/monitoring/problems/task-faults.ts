@@ -83,7 +83,8 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
   }
   if (!trouble || (trouble.isPassing && ofLoop.length > 0)) return ofLoop
   const wanted = mode.kind === 'replicated' ? mode.replicas : slots.length
-  return [fault(running === 0 ? 'is down' : `runs ${running} of ${wanted} tasks`, trouble), ...ofLoop]
+  const state = running < wanted ? `runs ${running} of ${wanted} tasks` : 'cannot replace a task'
+  return [fault(running === 0 ? 'is down' : state, trouble), ...ofLoop]
 }
 
 /** The message is the same whether a task runs at this moment or not. */

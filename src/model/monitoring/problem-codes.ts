@@ -219,7 +219,7 @@ export const problemCodes = {
     section: 'host',
     check: 'disk',
     meaning: "Less than a tenth of the data directory's disk is free.",
-    remedy: 'Free some space. "skep system df" shows what uses it.',
+    remedy: 'Free some space. "skep system df" shows what uses it, and "skep system prune" removes what is unused.',
   },
   'disk-failed': {
     section: 'host',

@@ -169,7 +169,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     const routes = ['shop.localhost=80 https=off', 'api.localhost=80', 'old.localhost=80 cert=own']
     await createService('shop', ...routes.flatMap((route) => ['--http', route]))
     await followProblem(/The certificate of old\.localhost from a secret expires on/)
-    await findRow('https://old.localhost', 'expiring', /ends in \d+ min/).waitFor()
+    await findRow('https://old.localhost', 'expiring', /expires in \d+ min/).waitFor()
     await findRow('https://api.localhost', '1 of 1', 'valid').waitFor()
     await page.getByText('skep secret update SECRET FILE').waitFor()
     await eventually(

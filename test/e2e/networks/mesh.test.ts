@@ -219,8 +219,16 @@ describe('the routing mesh of a swarm', function () {
       )
     try {
       await service('--name', 'late', '-p', '8070:80', 'asked:1')
-      await says(second, ['network', 'trace', 'late'], /8070\/tcp does not lead to the service .*: another program/)
-      await says(first, ['doctor'], /Port 8070\/tcp cannot be published for service late\. Another program/)
+      await says(
+        second,
+        ['network', 'trace', 'late'],
+        /8070\/tcp does not lead to the service .*: address already in use by another program/,
+      )
+      await says(
+        first,
+        ['doctor'],
+        /Port 8070\/tcp cannot be published for service late\. Address already in use by another program/,
+      )
       assert.doesNotMatch((await first.trySkep('doctor')).stdout, /every service runs as it should/)
       await says(first, ['network', 'trace', 'late'], /h2: Port 8070\/tcp cannot be published for service late/)
     } finally {

@@ -93,5 +93,5 @@ function stackHealth(rows: readonly ServiceRow[]): Health {
   const tone = worstFirst.find((one) => rows.some((row) => row.tone === one)) ?? 'idle'
   const troubled = rows.filter(isTroubled).length
   if (troubled > 0) return { tone, label: `${troubled} of ${rows.length} with problems` }
-  return { tone, label: tone === 'busy' ? 'changing' : tone === 'good' ? 'healthy' : 'idle' }
+  return { tone, label: tone === 'busy' ? 'changing' : tone === 'good' ? 'running' : 'idle' }
 }

@@ -129,7 +129,7 @@ function Certificate({ certificate, routeName }: { certificate: HttpCertificateS
       <Badge {...health} /> {Name !== routeName && `${Name} `}
       {NotAfter && (
         <>
-          {State === 'expired' ? 'ended' : 'ends'} <Time at={NotAfter} />
+          {State === 'expired' ? 'expired' : 'expires'} <Time at={NotAfter} />
         </>
       )}
       <p class="cell-note">

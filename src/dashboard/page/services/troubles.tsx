@@ -18,11 +18,13 @@ const coarseNowMs = computed(() => nowMs.value - (nowMs.value % 10_000))
 
 /** The service's problems, and why its tasks fail or wait, with the last lines that a failed one wrote. */
 export function Troubles({ service, tasks }: ServiceProps): VNode | null {
-  const troubles = listTroubles({ service, tasks }, coarseNowMs.value)
   // An update that is paused or waits has a section of its own.
   const problems = findings.value.filter(
     ({ ServiceID, Check }) => ServiceID === service.ID && !(Check === 'update' && isUpdateOpen(service)),
   )
+  const isTold = ({ kind, reason }: Trouble): boolean =>
+    kind !== 'failed' && problems.some(({ Message }) => Message.endsWith(explainWait('A task', reason).cause))
+  const troubles = listTroubles({ service, tasks }, coarseNowMs.value).filter((trouble) => !isTold(trouble))
   if (troubles.length + problems.length === 0) return null
   return (
     <section class="card service-troubles" aria-label="What is wrong">

@@ -154,7 +154,7 @@ export const breaks: Break[] = [
     what: "the only manager's disk fills",
     lane: single,
     cause: fillDisk,
-    alerts: ['node HOST\\n.*(GB free|no space left)'],
+    alerts: ['node HOST\\n.*(GB free|[Nn]o space left)'],
   },
   {
     what: "the only manager's disk turns read-only",

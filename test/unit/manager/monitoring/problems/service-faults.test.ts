@@ -74,6 +74,12 @@ describe('findings about a service', () => {
     ])
   })
 
+  it('do not count tasks while the old one still serves', () => {
+    assert.deepEqual(findings(1, [up, 'slot1 - pending>running 90s: no suitable node']), [
+      'problem: db cannot replace a task. A task has no suitable node.',
+    ])
+  })
+
   it('only warn of a start at first', () => {
     const levelOf = (...tasks: string[]): string | undefined => findings(1, tasks)[0]?.split(':')[0]
     assert.equal(levelOf('slot1 - pending>running 5s: waits until a is healthy'), 'warning')
