@@ -99,7 +99,7 @@ export class Forecast {
     change.warnings.push(...warnOfRivals(this.after, service))
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     if (!lacksRoom || problem !== '') return change
-    const warning = `${service.spec.name} has the order start-first, but no node has room for a new task beside the old one (host port, reservation or limit of replicas), so the old one stops first`
+    const warning = `${service.spec.name} will be updated stop-first instead of start-first. No node has room for a second task, because of a host port, a reservation or the limit of replicas per node`
     return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
   }
 
@@ -205,7 +205,7 @@ function placeOf(service: Service, { nodeId, slot }: Task): Place {
 
 /** Why tasks start or are replaced, other than for a difference of the specs. */
 function otherCauses(old: Service, { service, replaced, follows }: TaskChanges): string[] {
-  if (follows !== undefined) return [`restarts after ${follows}`]
+  if (follows !== undefined) return [`follows the restart of ${follows}`]
   if (old.jobStatus?.jobIteration !== service.jobStatus?.jobIteration) return ['runs again']
-  return replaced.length > 0 && deepEqual(old.spec, service.spec) ? ['goes on with its update'] : []
+  return replaced.length > 0 && deepEqual(old.spec, service.spec) ? ['resumes its update'] : []
 }

@@ -125,7 +125,9 @@ class RollbackPlanner {
       const [spec, service] = [entry.service, present.get(name)]
       if (!spec) continue
       if (isJobMode(spec.mode) && service?.runs && !this.hasSchedule(spec)) {
-        this.notes.add(`job ${name} gets the schedule "off": it had none then, and would run at once without one`)
+        this.notes.add(
+          `job ${name} gets the schedule "off", because it had no schedule in that revision and would run immediately`,
+        )
         this.restoreService(entry, { ...spec, labels: { ...spec.labels, [scheduleLabel]: 'off' } }, service)
       } else if (this.wouldRunOnce(spec, service, awaited)) this.leaveJob(spec, service)
       else this.restoreService(entry, spec, service)
@@ -158,7 +160,7 @@ class RollbackPlanner {
       this.notes.add(`job ${name} is removed, because it still waits to run`)
     } else {
       this.untouched.push(name)
-      this.notes.add(`job ${name} stays as it is: it does not run again, and what it has done is not undone`)
+      this.notes.add(`job ${name} is not rolled back. It does not run again, and its effects are not undone`)
     }
   }
 
@@ -184,8 +186,7 @@ class RollbackPlanner {
     this.request.services.push(spec)
     const autoscale = autoscaleOf(spec)
     if (service && autoscale?.min === 0 && isAsleep(service.spec)) this.notes.add(`${name} stays asleep`)
-    else if (service && autoscale)
-      this.notes.add(`${name} keeps the replicas that it has, within its limits for autoscaling`)
+    else if (service && autoscale) this.notes.add(`${name} keeps its current replicas, within its autoscaling limits`)
     if (spec.before?.preStart.length) this.notes.add(`${name} starts without its pre_start`)
   }
 
@@ -223,8 +224,10 @@ class RollbackPlanner {
         if (!present) this.refuse(spec, `${table} ${name}`, `skep ${table} create`)
         else {
           const why =
-            stackOf(present) === stack ? `that of revision ${number} was removed` : "it is not the stack's own"
-          this.notes.add(`${table} ${name} keeps its present content: ${why}`)
+            stackOf(present) === stack
+              ? `the content of revision ${number} was removed`
+              : 'it does not belong to the stack'
+          this.notes.add(`${table} ${name} keeps its current content, because ${why}`)
         }
         return { ...reference, id: present?.id ?? id }
       })
@@ -246,12 +249,14 @@ class RollbackPlanner {
     if (present?.task.container?.image === image && deepEqual(ids, pinnedIdsOf(present.task))) return
     if (ids.length === 0) {
       if (!image.includes('@'))
-        this.notes.add(`${name} gets what ${image} means today: revision ${this.number} has no digest for it`)
+        this.notes.add(
+          `${name} gets the image that ${image} points to today, because revision ${this.number} recorded no digest`,
+        )
     } else if (ids.every((id) => this.images.holdersOf(id).length === 0)) {
       const build = `build ${ids[0]?.replace('sha256:', '').slice(0, 12)} of image ${image}`
       this.errors.add(
         this.images.isComplete
-          ? `service ${name}: revision ${this.number} needs ${build}, which no node has: bring back a node that has it, load it with "skep load", or choose another revision`
+          ? `service ${name}: revision ${this.number} needs ${build}, which no node has. Load it with "skep load", or choose another revision`
           : `service ${name}: no node has reported ${build} to the new leader yet: try again in a moment`,
       )
     }
@@ -259,7 +264,7 @@ class RollbackPlanner {
 
   private refuse({ name }: ServiceSpec, object: string, command: string): void {
     this.errors.add(
-      `service ${name}: revision ${this.number} needs ${object}, which was removed: make it again with "${command}", or choose another revision`,
+      `service ${name}: revision ${this.number} needs ${object}, which was removed. Create it again with "${command}", or choose another revision`,
     )
   }
 }

@@ -171,7 +171,7 @@ class ChangeWriter {
       .filter(({ spec }) => spec.labels[stackLabel] !== stack && !isOneOff(spec))
       .map(
         ({ spec }) =>
-          `service ${spec.name} is not of the stack ${stack}, and gets the new content of ${table} ${name} too`,
+          `service ${spec.name} is outside the stack ${stack}, but also gets the new content of ${table} ${name}`,
       )
     return limited(sentences, 'services get it')
   }

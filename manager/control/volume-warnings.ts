@@ -57,7 +57,7 @@ function warnOfSharedUse(tx: ReadTx, service: Service): string[] {
     if (ownLocation(tx, service, name)?.kind === 'mounted') continue
     if (replicas > 1 && !isPerSlot)
       warnings.push(
-        `the ${replicas} replicas of ${spec.name} share the name of the local volume ${name}: each node has its own data under that name, and replicas on one node have it open together. Put {{.Task.Slot}} into the name, or set --volume-policy fresh if it is a cache`,
+        `the ${replicas} replicas of ${spec.name} use the local volume ${name}, which is not shared between nodes. Replicas on different nodes see different data, and replicas on one node open the same files. For one volume per replica, put {{.Task.Slot}} into its name. For a cache, set --volume-policy fresh`,
       )
     if (order && !readOnly)
       warnings.push(
@@ -75,7 +75,7 @@ function warnOfPlacement(tx: ReadTx, service: Service): string[] {
   const stays = tasks.flatMap((task) => describeStay(task, homes.of(task)))
   const leftBehind = uniqueVolumes(tasks.flatMap((task) => homes.leftBehindBy(task))).map(
     ({ volume, nodeName }) =>
-      `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
+      `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}. Its constraints exclude that node`,
   )
   return [...stays, ...leftBehind]
 }
@@ -100,7 +100,7 @@ function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {
   return boundVolumes(tx, service, volumeUserOf(service, 1)).flatMap(({ name }) => {
     const job = ownLocation(tx, service, name) ? undefined : findStrayJob(tx, name, spec)
     if (!job) return []
-    return `the job ${job.spec.name} may fill the volume ${name} on another node than that of ${spec.name}: give it the same constraints`
+    return `the job ${job.spec.name} may fill the volume ${name} on a different node than ${spec.name}. Give the job the same constraints`
   })
 }
 
@@ -174,7 +174,7 @@ function describeStay({ serviceAnnotations, slot }: VolumeUser, homes: readonly 
   const home = homes.find(({ outlastsDrain, moveError }) => outlastsDrain && moveError !== undefined)
   if (!home) return []
   return [
-    `${serviceAnnotations.name}.${slot} stays on ${home.nodeName} although that is drained, because its volume ${home.volume} did not move: ${home.moveError}. Run "skep volume move ${home.volume} NODE" before you turn ${home.nodeName} off`,
+    `${serviceAnnotations.name}.${slot} stays on the drained node ${home.nodeName}, because its volume ${home.volume} did not move: ${home.moveError}. Run "skep volume move ${home.volume} NODE" before you turn ${home.nodeName} off`,
   ]
 }
 

@@ -22,7 +22,7 @@ export const checkCanary: FormCheck = once((spec) => {
   if (text === undefined) return
   const { weight, limits } = parseCanary(text)
   if (spec.mode.kind !== 'replicated' && spec.mode.kind !== 'global')
-    throw invalid(`job ${spec.name} cannot have a canary: an update runs a job again. Leave --update-canary out`)
+    throw invalid(`job ${spec.name} cannot have a canary, because updating a job runs it again. Remove --update-canary`)
   if ((weight !== undefined || limits) && httpRoutesOf(spec.labels).length === 0)
     throw invalid(
       `the canary of service ${spec.name} needs an HTTP route for ${limits ? 'max-failures' : 'weight'}. Add one, such as --http app.example.com=3000, or give only the number of tasks, as in --update-canary 1`,

@@ -83,7 +83,7 @@ export function findReplacedServices(
       else if (isRenamed && (isRollback || !isJustCreated(tx, other, nowMs))) names.push(name)
       else
         warnings.push(
-          `${spec.name} and ${name} run the same program on ${describeData(data)}, which damages most databases: remove one of them, or set the label ${sharesVolumesLabel}=true if that is meant`,
+          `${spec.name} and ${name} run the same program on ${describeData(data)}, which damages most databases. Remove one of them, or set the label ${sharesVolumesLabel}=true if this is intended`,
         )
     }
   }

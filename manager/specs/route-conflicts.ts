@@ -51,7 +51,7 @@ const takenAddress = listing(function* (spec, context) {
     for (const address of addressesOf(route)) {
       const other = otherRouteOwner(context, 'address', address, (one) => addressesOf(one).includes(address))
       if (other)
-        yield `HTTP route ${address} is already in use by service '${other.spec.name}' (${other.id}): choose another name or path, or remove the route there first`
+        yield `HTTP route ${address} is already in use by service '${other.spec.name}'. Choose another name or path, or remove the route there first`
     }
     if (route.certificateSecret === undefined) continue
     const own = certificates.get(route.name) ?? route.certificateSecret
@@ -83,7 +83,7 @@ const takenProxyPort = listing(function* (spec, context) {
   const found = publisherOf(tx, ports, context)
   if (!found) return
   const { service, port } = found
-  yield `HTTP routes need port '${port}', which is already in use by service '${service.spec.name}' (${service.id}): remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+  yield `HTTP routes need port '${port}', which is already in use by service '${service.spec.name}'. Remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
 })
 
 const unknownOption = once<CheckContext>(({ labels }, { tx, isRollback }) => {

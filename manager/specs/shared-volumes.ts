@@ -17,7 +17,7 @@ export function sharedVolumeWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
     for (const volume of namedAfterStack(other).filter((name) => volumes.has(name)))
       warnings.set(
         volume,
-        `the stacks ${stack} and ${otherStack} both make the volume ${volume}, so ${spec.name} shares its data with ${other.name}: give one of the volumes another name, or write "external: true" if that is meant`,
+        `the stacks ${stack} and ${otherStack} both create the volume ${volume}, so ${spec.name} shares its data with ${other.name}. Rename one of the volumes, or write "external: true" if this is intended`,
       )
   }
   return [...warnings.values()]

@@ -74,7 +74,7 @@ function explainFailure(thrown: unknown): string {
   return explanations[errnoOf(cause) ?? ''] ?? messageOf(thrown)
 }
 
-const noAnswer = (): Error => unavailable('no answer in time')
+const noAnswer = (): Error => unavailable('the connection timed out')
 
 /** Connects a user to a manager that has a quorum. It stays with one, because a build's requests must meet there. */
 export class ManagerDialer {

@@ -22,7 +22,7 @@ function suggestRestore(tx: ReadTx, nodeId: string, volume: string): string {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
   if (!last) return ''
   const elsewhere = tx.get('node', nodeId)?.status.state === NodeState.ready ? '' : ' --node NODE'
-  return `. Or run "skep volume restore ${volume}${elsewhere}", which goes on with the backup of ${new Date(last.timeMs).toISOString()}`
+  return `. Or run "skep volume restore ${volume}${elsewhere}" to use the backup of ${new Date(last.timeMs).toISOString()}`
 }
 
 function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
@@ -33,5 +33,5 @@ function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): st
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${seconds} s, or more if ${nodeName(node)} is only cut off)` : ''
-  return `. Or run "skep volume promote ${volume}", which goes on with the standby copy on ${copy.nodeName}, and loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
+  return `. Or run "skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
 }

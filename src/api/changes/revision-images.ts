@@ -43,7 +43,7 @@ export async function findLostImages(
       } catch (thrown) {
         // Nodes may have a login that this host lacks.
         if (['forbidden', 'unauthorized'].includes(kindOf(thrown))) return []
-        return `service ${service}: revision ${details.revision.number} needs image ${image}, which no node has and the registry does not give (${messageOf(thrown)}): push it again, pull it on a node, or choose another revision`
+        return `service ${service}: revision ${details.revision.number} needs image ${image}, which no node has and which cannot be pulled (${messageOf(thrown)}). Push it again, or choose another revision`
       }
     }),
   )

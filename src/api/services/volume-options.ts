@@ -26,7 +26,7 @@ export async function volumeOptionWarnings(deps: Deps, spec: ServiceSpec, stored
     if (others.length === 0 && (isCertain || !before.has(name))) return []
     const where = others.length > 0 ? ` (${others.join(', ')})` : ''
     return [
-      `the volume ${name} keeps its driver and options on each node that has it already${where}, so tasks of ${spec.name} do not get the new ones there: give the volume a new name, or remove it on those nodes`,
+      `the volume ${name} keeps its old driver and options on each node where it already exists${where}, so tasks of ${spec.name} do not get the new ones there. Rename the volume, or remove it on those nodes`,
     ]
   }
   return (await Promise.all([...driversOf(spec)].map(check))).flat()

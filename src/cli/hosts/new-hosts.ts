@@ -80,7 +80,7 @@ export function warnOfForeignAddress(context: Context, { name, facts }: Examined
   warn(
     context,
     name,
-    `it has ${own.join(', ') || 'no address'}, so --advertise-addr ${wanted} works only if NAT leads it there`,
+    `it has ${own.join(', ') || 'no address'}, so --advertise-addr ${wanted} works only if NAT forwards it to this host`,
   )
 }
 

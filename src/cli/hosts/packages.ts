@@ -119,7 +119,7 @@ function readPackage(path: string): Buffer {
   if (!found) throw invalid(`the file does not exist: ${remedy}`)
   const content = found.isFile() && found.size <= packageBytesMax ? readFileSync(path) : undefined
   if (content?.toString('latin1', 0, 21) !== '!<arch>\ndebian-binary')
-    throw invalid(`it is no Debian package: ${remedy}`)
+    throw invalid(`it is not a Debian package: ${remedy}`)
   let end = 8
   for (let member = 0; member < 3; member++) {
     const header = end + (end % 2)

@@ -57,7 +57,7 @@ export function listTakenPorts(
     ]
   return [`${Cluster}/tcp`, `${DataPath}/udp`]
     .filter((port) => facts.boundPorts.has(port))
-    .map((port) => `another program has port ${port}: stop it ("ss -lntup" names it)`)
+    .map((port) => `another program is using port ${port}. Find it with "ss -lntup", and stop it`)
 }
 
 type PeerPath = Path & { to: Peer }

@@ -27,7 +27,7 @@ export class RemoteHost {
   /** Throws `invalid` unless `url` begins with `ssh://`. Nothing connects yet. */
   constructor({ clock, environment }: Pick<Context, 'clock' | 'environment'>, url: string) {
     const address = url.startsWith('ssh://') ? parseHost(url, false) : undefined
-    if (address?.kind !== 'ssh') throw invalid(`"${url}" is no ssh address: write ssh://[USER@]HOST[:PORT]`)
+    if (address?.kind !== 'ssh') throw invalid(`"${url}" is not an ssh address: write ssh://[USER@]HOST[:PORT]`)
     this.address = address
     this.url = hostText(address)
     this.dial = createSharedSshDialer({ clock, environment })

@@ -45,7 +45,7 @@ export class ServiceCheck {
     for (const { name, state } of degraded)
       faults.add(
         `service ${name}`,
-        `it ${state}: see "skep service ps ${name}", or go on with --allow-degraded ${name}`,
+        `it ${state}: see "skep service ps ${name}", or continue with --allow-degraded ${name}`,
       )
   }
 

@@ -28,7 +28,7 @@ export function objectRequest(objects: Objects, skep: Survey, contents?: Readonl
 export function checkObjects({ hosts }: Swarms, objects: Objects, skep: Survey, { faults, notes }: Remarks): void {
   for (const { Spec } of objects.secrets.filter((secret) => secret.Spec?.Templating && !isIn(skep, secret)))
     faults.push(
-      `the secret ${Spec?.Name} is a template, which Docker gives out only filled in: create it in skep first`,
+      `the secret ${Spec?.Name} is a template, and Docker only reveals its rendered content. Create it in skep first`,
     )
   for (const network of objects.networks) {
     const other = findOverlap(network, skep.networks)

@@ -65,5 +65,5 @@ async function describePause({ hosts }: Swarms, { services, entry, images, volum
   const sums = hosts.map((host) => volumes.reduce((sum, one) => sum + (one.host === host ? (one.bytes ?? 0) : 0), 0))
   const likely = switchSeconds + healthNs / 1e9
   const longest = likely + graceNs / 1e9 + Math.max(...sums) / comparedBytesPerSecond
-  return `about ${Math.ceil(likely)} s and the programs' own start; ${Math.ceil(longest)} s if they stop slowly and all files change`
+  return `about ${Math.ceil(likely)} s plus the startup time of the services; ${Math.ceil(longest)} s if they stop slowly and all files change`
 }

@@ -71,7 +71,7 @@ export function translateSpec(service: Service, networks: readonly Network[]): S
   return spec
 }
 
-/** One request for each stack, and one for the hand-made services. The specs are translated already. */
+/** One request for each stack, and one for the standalone services. The specs are translated already. */
 export function serviceRequests(services: readonly Service[], places: readonly Place[]): Changes[] {
   return [...groupBy(services, ({ Spec }) => Spec.Labels?.[stackLabel])].map(([stack, own]) => ({
     ...(stack !== undefined && { Stack: stack }),

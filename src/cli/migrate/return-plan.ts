@@ -55,7 +55,7 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   if (entry.Phase !== 'in-skep' && options.data === undefined && !entry.KeepsDockersData)
     plan.faults.push(...findRestarted(await listOwn(swarms, 'docker', entry), entry))
   if (entry.Outdated && entry.KeepsDockersData)
-    plan.faults.push("volumes have changed hosts, and Docker's may be old copies already: go on with --data skep")
+    plan.faults.push("volumes have changed hosts, and Docker's may be old copies already. Continue with --data skep")
   if (entry.Phase === 'leaving-skep') return plan
   const surveys = await surveyBoth(swarms)
   const { docker, skep } = surveys
@@ -85,7 +85,7 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   for (const name of new Set(Object.values(stored.Volumes).flat()))
     if (!copied.includes(name) && options.data === undefined)
       plan.faults.push(
-        `no node of skep in reach has the volume ${name}. To go on with Docker's older one, use --data skep`,
+        `no reachable skep node has the volume ${name}. To continue with Docker's older copy, use --data skep`,
       )
   if (swarms.faults.length === 0) checkHosts(swarms, inDocker, plan)
   await onEach(swarms.hosts, async (host) => {
@@ -158,7 +158,7 @@ function checkServices(
     for (const task of skep.tasks.filter((one) => one.ServiceID === service.ID && mayRun(one)))
       if (!members.some(({ id }) => id === task.NodeID))
         faults.push(
-          `${name} may still run on the node ${task.NodeID}, which is out of reach: bring it back, or remove it`,
+          `${name} may still run on the node ${task.NodeID}, which is unreachable. Bring it back, or remove it`,
         )
   }
   const own = new Set(services.flatMap((service) => listShareable(skep, service)))

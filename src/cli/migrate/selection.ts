@@ -23,7 +23,7 @@ export function selectGroups(groups: readonly Group[], names: readonly string[])
 export function findUnknownNames(groups: readonly Group[], names: readonly string[]): string[] {
   return names
     .filter((name) => !groups.some((group) => group.names.includes(name)))
-    .map((name) => `Docker has no stack or hand-made service ${JSON.stringify(name)}: "skep migrate plan" lists them`)
+    .map((name) => `Docker has no stack or standalone service ${JSON.stringify(name)}: "skep migrate plan" lists them`)
 }
 
 /** No stack pauses unless the user has named it. */

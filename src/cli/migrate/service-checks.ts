@@ -72,7 +72,7 @@ export function findUnhealthy(service: Service, tasks: readonly SwarmTask[]): st
   const shortfall = findShortfall(service, tasks)
   if (shortfall === undefined) return []
   return [
-    `in Docker, ${shortfall}. Mend it, scale it down or remove it. If it is only starting, wait and repeat the command`,
+    `in Docker, ${shortfall}. Fix it, scale it down or remove it. If it is only starting, wait and repeat the command`,
   ]
 }
 
@@ -98,9 +98,9 @@ export function checkOnHost(service: Service, host: Host, skep: SystemInfo, { fa
   for (const { Type: type, Source: source = '' } of mountsOf(service)) {
     if (type !== 'bind') continue
     if (`${source}/`.startsWith(`${host.dockerInfo.DockerRootDir}/`))
-      notes.push(`${name} binds ${source}, and so goes on seeing Docker's files instead of skep's`)
+      notes.push(`${name} binds ${source}, and so keeps seeing Docker's files instead of skep's`)
     if (isSameSocket(posix.join(source, posix.basename(host.socket)), host.socket))
-      notes.push(`${name} holds Docker's socket through ${source}, and goes on seeing Docker: bind the socket itself`)
+      notes.push(`${name} holds Docker's socket through ${source}, and keeps talking to Docker. Bind the socket itself`)
     if (!isSameSocket(source, host.socket)) continue
     const [, feature] = builtIn.find(([image]) => image.test(task?.ContainerSpec?.Image ?? '')) ?? []
     const later = feature === undefined ? '' : ` Later, skep's ${feature} can replace it`

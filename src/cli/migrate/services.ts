@@ -122,7 +122,7 @@ export function hasEnded(service: Service, places: readonly Place[]): boolean {
   return isJob(service) || (own.length > 0 && own.every(({ State }) => State === 'complete'))
 }
 
-/** Stacks and hand-made services that have to move together, with what they share. */
+/** Stacks and standalone services that have to move together, with what they share. */
 export interface Group {
   names: string[]
   shared: string[]

@@ -64,7 +64,9 @@ export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, servic
     )
   await stopInDocker(swarms, started)
   const ids = services.map(({ ID }) => ID)
-  await waitWithProgress(swarms, stopTimeoutMs(services), () => findRunning(swarms, 'docker', ids, entry.Services))
+  await waitWithProgress(swarms, stopTimeoutMs(services), () =>
+    findRunning(swarms, 'docker', ids, entry.Services, services),
+  )
   await preventRollback(swarms, services)
 }
 
@@ -91,7 +93,7 @@ async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan
   stdout.write(`Stopping ${entry.Names.join(', ')} in skep\n`)
   if (ids.length > 0) await swarms.skep.plans.apply({ RemovedServices: ids })
   await waitWithProgress(swarms, stopTimeoutMs(services), () =>
-    findRunning(swarms, 'skep', entry.Removed, entry.Services),
+    findRunning(swarms, 'skep', entry.Removed, entry.Services, services),
   )
   if (!entry.KeepsDockersData) {
     stdout.write('Copying the last changes\n')

@@ -119,7 +119,7 @@ export async function copyVolumes(
 ): Promise<Entry['TakenAtMs']> {
   const lost = Object.keys(entry.Volumes).find((id) => !swarms.hosts.some((host) => host.id === id))
   if (lost !== undefined)
-    throw new Error(`the node ${lost} has volumes of the stack, and is out of reach: bring it back`)
+    throw new Error(`the node ${lost} has volumes of the stack, and is unreachable. Bring it back`)
   const times = await onEach(swarms.hosts, async (host) => {
     const names = entry.Volumes[host.id] ?? []
     const { Kept, TimeMs } = await host.run({ Kind: 'copy-volumes', To: to, Volumes: names, IsLast: isLast })

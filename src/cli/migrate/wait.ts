@@ -1,3 +1,4 @@
+import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { serviceNameLabel, type Side } from '#model/hosts/migration.js'
 import { waitUntil } from '../wait-until.js'
 import { onEach, type Swarms } from './hosts.js'
@@ -18,14 +19,20 @@ export function waitWithProgress(
 }
 
 /** Asks the managers for tasks that may yet start, and then each host, which knows best what it runs. */
-export async function findRunning(swarms: Swarms, side: Side, ids: string[], names: string[]): Promise<string[]> {
+export async function findRunning(
+  swarms: Swarms,
+  side: Side,
+  ids: string[],
+  names: string[],
+  services: readonly Service[],
+): Promise<string[]> {
   const tasks = (await swarms[side].tasks.list()).filter((task) => ids.includes(task.ServiceID ?? '') && mayRun(task))
-  if (tasks.length > 0) return tasks.map(({ ID }) => describeRunning(side, ID))
+  if (tasks.length > 0) return describeRunning(side, tasks, services)
   const found = await onEach(side === 'docker' ? swarms.hosts : swarms.members, async (host) => {
     // skep gives a volume free when it removes the container.
     const containers = await host[side].containers.list({ all: side === 'skep' })
-    const services = containers.map(({ Labels }) => Labels?.[serviceNameLabel])
-    return names.filter((name) => services.includes(name)).map((name) => `${name} has not stopped on ${host.name}`)
+    const running = containers.map(({ Labels }) => Labels?.[serviceNameLabel])
+    return names.filter((name) => running.includes(name)).map((name) => `${name} has not stopped on ${host.name}`)
   })
   return found.flat()
 }
@@ -33,15 +40,23 @@ export async function findRunning(swarms: Swarms, side: Side, ids: string[], nam
 /** Leaves out nodes that are down, because they never report the end of a task. */
 export async function findStoppingInDocker({ docker }: Swarms, services: readonly Service[]): Promise<string[]> {
   const [tasks, nodes] = await Promise.all([docker.tasks.list(), docker.nodes.list()])
-  return tasks
+  const stopping = tasks
     .filter((task) => mayRun(task) && ['shutdown', 'remove'].includes(task.DesiredState ?? ''))
     .filter(({ ServiceID }) => services.some(({ ID }) => ID === ServiceID))
     .filter(({ NodeID }) => nodes.some(({ ID, Status }) => ID === NodeID && Status?.State !== 'down'))
-    .map(({ ID }) => describeRunning('docker', ID))
+  return describeRunning('docker', stopping, services)
 }
 
-const describeRunning = (side: Side, id?: string): string =>
-  `the task ${id} has not stopped: see "${side} inspect ${id}"`
+/** One sentence for each service of the tasks. A task whose service an interrupted run has removed is named by its id. */
+function describeRunning(side: Side, tasks: readonly SwarmTask[], services: readonly Service[]): string[] {
+  const sentences = tasks.map(({ ID: id, ServiceID: serviceId }) => {
+    const name = services.find(({ ID }) => ID === serviceId)?.Spec.Name
+    return name === undefined
+      ? `the task ${id} has not stopped: see "${side} inspect ${id}"`
+      : `${name} has not stopped: see "${side} service ps ${name}"`
+  })
+  return [...new Set(sentences)]
+}
 
 export function stopTimeoutMs(services: readonly Service[]): number {
   const periods = services.map(({ Spec }) => (Spec.TaskTemplate?.ContainerSpec?.StopGracePeriod ?? 0) / 1e6)

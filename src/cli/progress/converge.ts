@@ -58,7 +58,7 @@ export async function followConvergence(
     failure(
       `service ${what} paused: ${message}`,
       reportOfMessage(context, message),
-      `Use \`skep service update ${name}\` to continue${what === 'update' ? `, or \`skep service rollback ${name}\` to return to the version before` : ''}.`,
+      `Use \`skep service update ${name}\` to continue${what === 'update' ? `, or \`skep service rollback ${name}\` to return to the previous version` : ''}.`,
     )
   const wait = (): Promise<boolean | undefined> => unlessInterrupted(rounds.wait().then(() => true))
   const attempts = new FailedAttempts(rounds.beganMs)

@@ -27,8 +27,7 @@ export class DependencyWatch {
     for (const name of names) {
       const service = services.get(name)
       if (!service) {
-        if (nowMs - this.rounds.beganMs >= waitingMaxMs)
-          return { text: `it waits for ${name}: there is no such service` }
+        if (nowMs - this.rounds.beganMs >= waitingMaxMs) return { text: `it waits for ${name}, which does not exist` }
         continue
       }
       const { State: state = '', Message: message = '' } = service.UpdateStatus ?? {}
@@ -39,9 +38,9 @@ export class DependencyWatch {
         !service.Skep.Canary.Obstacle
       )
         continue
-      if (state === 'paused') return { text: `it waits for ${name}: ${message}` }
+      if (state === 'paused') return { text: `it waits for ${name} (${message})` }
       if (state.startsWith('rollback'))
-        return { text: `it waits for ${name}, which was rolled back: deploy or update ${name} again` }
+        return { text: `it waits for ${name}, which was rolled back. Deploy or update ${name} again` }
       const tasks = await this.rounds.currentTasks(service.ID ?? name)
       const other = { ...snapshot, service, tasks }
       for (const further of awaitedBy(other)) names.add(further)
@@ -49,7 +48,7 @@ export class DependencyWatch {
       const attempts = this.attempts.get(name) ?? new FailedAttempts(this.rounds.beganMs)
       this.attempts.set(name, attempts)
       const failure = attempts.check(other, nowMs)
-      if (failure) return { ...failure, text: `it waits for ${name}: ${failure.text}` }
+      if (failure) return { ...failure, text: `it waits for ${name}, which does not start either (${failure.text})` }
     }
     return undefined
   }

@@ -50,7 +50,7 @@ export class FailedAttempts {
       if (failure) return failure
     }
     if (slots.size === 0 && isGlobal(snapshot.service) && this.hasLasted('no task', missingMaxMs, nowMs))
-      return { text: 'no node that is ready and active meets its constraints, and it will start when one does' }
+      return { text: 'no ready and active node meets its constraints. It will start when one does' }
     const waiting = [...slots.values()].flat().find(isWaiting)
     if (!waiting || !this.hasLasted('waiting', waitingMaxMs, nowMs)) return undefined
     return { task: waiting, text: waitingText(waiting) }
@@ -130,9 +130,10 @@ export function isWaiting(task: SwarmTask): boolean {
 }
 
 function waitingText({ Status: status }: SwarmTask): string {
-  if (status?.Message === waitsForStartOrder) return 'a task waits for its turn, and will start when it comes'
-  if (status?.State === 'pending') return 'a task waits for a node, and will start when there is one'
-  return 'a task is held up, and will start when the cause is gone'
+  if (status?.Message === waitsForStartOrder)
+    return 'a task is still waiting for a dependency or pre_start, and will start afterwards'
+  if (status?.State === 'pending') return 'a task is not scheduled yet, and will start when a node can take it'
+  return 'a task is blocked, and will start when the cause is fixed'
 }
 
 /** The newest task of a slot that ended by itself. */

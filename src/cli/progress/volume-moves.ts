@@ -41,7 +41,7 @@ export async function followMoves(
   context: Context,
   isSelected: (move: VolumeMoveJson) => boolean,
   out: OutputStream | undefined,
-  afterInterrupt = 'The move goes on. "skep volume moves" shows it, and "skep volume move --cancel VOLUME" ends it.',
+  afterInterrupt = 'The move continues in the background. To cancel it, run "skep volume move --cancel VOLUME".',
 ): Promise<MoveOutcome[]> {
   const { api, clock } = context
   const lines = new ProgressLines(out)
@@ -93,7 +93,7 @@ export async function followMoves(
     } catch (thrown) {
       if (clock.monotonicMs() - answeredMs > unansweredMaxMs)
         throw unavailable(
-          `cannot follow the move any longer: ${errorText(thrown)}\nIt may go on: see "skep volume moves".`,
+          `cannot follow the move any longer: ${errorText(thrown)}\nIt may still be running. See "skep volume moves".`,
         )
     }
     await delay(clock, pollPeriodMs)
@@ -149,9 +149,9 @@ function describePause({ PausedAt, Services }: VolumeMoveJson, tasks: VolumeMove
 async function describeOldCopies({ api, clock }: Context, move: VolumeMoveJson): Promise<string> {
   const { SourceName: source } = move
   if (move.Takeover && move.CleanedUp)
-    return `"skep volume copies ${move.Volumes[0]}" lists what ${source} has kept aside.`
+    return `"skep volume copies ${move.Volumes[0]}" lists the old copies on ${source}.`
   if (move.Takeover)
-    return `When ${source} returns, it stops its tasks and keeps its data aside. "skep doctor" then names it.`
+    return `When ${source} returns, it stops its tasks and keeps its data as an old copy, which "skep doctor" then reports.`
   const filter = `label=${keptAsideLabel}`
   const listing = api.onNode(move.SourceID).volumes.list({ label: [keptAsideLabel] })
   const kept = await withTimeout(clock, cleanUpMaxMs, listing, () => unavailable('no answer')).catch(() => [])

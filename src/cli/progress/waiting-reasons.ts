@@ -19,6 +19,6 @@ export class WaitingReasons {
     const isShown = reason.length <= errorLengthMax && tasks.length <= barsMax
     if (reason === '' || isShown || this.printed.has(reason) || nowMs - this.waiting.sinceMs < waitedMinMs) return
     this.printed.add(reason)
-    this.lines.show({ text: `A task waits: ${reason}` })
+    this.lines.show({ text: `A task is waiting: ${reason}` })
   }
 }

@@ -142,7 +142,8 @@ function swapBytes({ memswap_limit: total }: Service, memory = 0): number | unde
   if (total === undefined || total === 0) return undefined
   if (total === -1) return -1
   if (memory === 0) throw invalid('memswap_limit needs a memory limit: set mem_limit too')
-  if (total < memory) throw invalid(`memswap_limit ${total} is less than mem_limit ${memory}: it is for both together`)
+  if (total < memory)
+    throw invalid(`memswap_limit ${total} is less than mem_limit ${memory}. It limits memory plus swap`)
   return total - memory
 }
 

@@ -47,7 +47,7 @@ export function dropIgnoredByDocker(
     if (dropped.length === 0) continue
     services[key] = service
     warnings.push(
-      `Ignoring ${dropped.join(', ')} of ${name}, as Docker did. To end that, run "skep service update --label-rm ${ignoreKeysLabel} ${name}" and deploy again\n`,
+      `Ignoring ${dropped.join(', ')} of ${name}, as Docker did. To apply them, run "skep service update --label-rm ${ignoreKeysLabel} ${name}" and deploy again\n`,
     )
   }
   return { file: { ...file, services }, warnings }

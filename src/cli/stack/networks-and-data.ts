@@ -137,7 +137,7 @@ function content(
     if (value === undefined) throw invalid(`${keyPath}: environment variable ${JSON.stringify(variable)} is not set`)
     return Buffer.from(value)
   }
-  if (file === undefined) throw invalid(`${keyPath}: give a file, or "external: true" for one that is there`)
+  if (file === undefined) throw invalid(`${keyPath}: give a file, or "external: true" for one that already exists`)
   try {
     return readFileSync(file)
   } catch (thrown) {

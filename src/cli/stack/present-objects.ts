@@ -35,7 +35,7 @@ export async function checkPresentObjects(
   return present.flatMap((network) => {
     const differences = settingsThatDiffer(network, wanted.get(network.Name ?? '') ?? {})
     if (differences.length === 0) return []
-    return `network ${network.Name ?? ''} stays as it is, and the file has other settings for it (${differences.join(', ')}): to change them, remove the stack first, or give the network a new key\n`
+    return `network ${network.Name ?? ''} is not updated, although its settings in the file differ (${differences.join(', ')}). To change them, rename the network in the file, or remove the stack first\n`
   })
 }
 

@@ -37,7 +37,7 @@ export function splitJobs(
 function labelsOf(keyPath: string, triggers: readonly Trigger[]): Record<string, string> {
   const agreed = (key: 'concurrency' | 'missed_fires'): string | undefined => {
     const values = new Set(triggers.flatMap((trigger) => trigger[key] ?? []))
-    if (values.size > 1) throw invalid(`${keyPath}: ${key} holds for the whole job: give all entries the same value`)
+    if (values.size > 1) throw invalid(`${keyPath}: ${key} applies to the whole job: give all entries the same value`)
     return [...values][0]
   }
   const times = triggers.map(({ cron = '', timezone }) => (timezone ? `CRON_TZ=${timezone} ${cron}` : cron))

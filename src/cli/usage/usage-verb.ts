@@ -78,9 +78,9 @@ async function resolveSelf({ api }: Context, ref: string): Promise<string> {
 function warningsOf({ MissingNodes: nodes }: UsageJson): string[] {
   const warnings = nodes
     .slice(0, warningsMax)
-    .map(({ Name, Reason }) => escapeControls(`WARNING: figures are missing: node ${Name} ${Reason}`))
+    .map(({ Name, Reason }) => escapeControls(`WARNING: metrics are missing, because node ${Name} ${Reason}`))
   if (nodes.length > warningsMax)
-    warnings.push(`WARNING: figures of ${nodes.length - warningsMax} more nodes are missing`)
+    warnings.push(`WARNING: metrics of ${nodes.length - warningsMax} more nodes are missing`)
   return warnings
 }
 

@@ -159,5 +159,5 @@ export function commandForCopy(copy: VolumeCopy): string {
 }
 
 export function describeUnasked({ Place, Reason }: UnaskedPlace): string {
-  return `${Place} could not be asked for its copies: ${Reason}`
+  return `${Place} could not be checked for copies: ${Reason}`
 }

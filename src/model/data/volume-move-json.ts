@@ -142,7 +142,7 @@ export function describePlannedMove({
 export function describePlannedTasks({ Service, Count, Outcome, Reason }: PlannedTasksJson): string {
   const tasks = Count === 1 ? '1 task' : `${Count} tasks`
   if (Outcome === 'move') return `${Service}: moves ${tasks} to ${Count === 1 ? 'another node' : 'other nodes'}`
-  return `${Service}: stops ${tasks}, ${Outcome === 'wait' ? 'which would wait for a place' : 'without a successor'}: ${Reason}`
+  return `${Service}: stops ${tasks}, ${Outcome === 'wait' ? 'which cannot be scheduled elsewhere' : 'without a replacement'}: ${Reason}`
 }
 
 export const moveHasEnded = ({ Phase: phase }: VolumeMoveJson): boolean => hasEnded({ phase })
@@ -169,7 +169,7 @@ export function moveName({ Volumes, SourceName, TargetName, Cause }: VolumeMoveJ
 export function describeMove(move: VolumeMoveJson): string {
   if (move.Phase === 'done' && move.Takeover) {
     const { AsOf, LostSeconds } = move.Takeover
-    const text = `${moveName(move)} has left up to ${LostSeconds} s of writes behind, those after ${AsOf}. ${move.SourceName} has yet to set its data aside`
+    const text = `${moveName(move)} has lost up to ${LostSeconds} s of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
     return move.Error === '' ? text : `${text}: ${move.Error}`
   }
   if (move.Phase === 'failed')

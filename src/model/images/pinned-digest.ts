@@ -5,5 +5,5 @@ export function isPinnedForm(pinned: string, image: string): boolean {
 
 /** The warning for a service that keeps its digest because the registry did not give the current one. */
 export function keptDigestWarning(service: string, image: string): string {
-  return `the registry did not give the digest of image ${image}, so ${service} keeps the one that it has: for another build, try again later or use another tag`
+  return `the registry did not return the digest of image ${image}, so ${service} keeps its current image. To get a newer build, try again later or use another tag`
 }

@@ -76,7 +76,7 @@ export function atLargestScale(spec: ServiceSpec): ServiceSpec {
 
 /** Why a number of replicas that a user gives has no effect, and what has. */
 export function explainOwnReplicas({ min, max }: Autoscale): string {
-  return `it scales automatically from ${min} to ${max}. Change min and max with "skep service update --autoscale", or end that with "--autoscale none"`
+  return `it scales automatically from ${min} to ${max}. Change min and max with "skep service update --autoscale", or turn autoscaling off with "--autoscale none"`
 }
 
 function readAutoscale(text: string): Autoscale {

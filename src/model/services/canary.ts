@@ -109,7 +109,7 @@ function readSettings(text: string): CanarySettings {
 function readLimits(given: ReadonlyMap<string, string>): CanaryLimits {
   const example = 'as in 1,time=5m,max-failures=2%'
   if (!given.has('time') || !given.has('max-failures'))
-    throw invalid(`a decision by figures needs both time and max-failures, ${example}`)
+    throw invalid(`automatic promotion needs both time and max-failures, ${example}`)
   const timeMs = Math.round(parseDurationMs(given.get('time') ?? '') ?? 0)
   if (timeMs < 1_000 || timeMs > timeMaxMs) throw invalid(`time needs a duration from 1s to 720h, ${example}`)
   const maxFailures = parsePercent(given.get('max-failures') ?? '')

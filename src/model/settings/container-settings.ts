@@ -21,7 +21,8 @@ export const containerSettings = {
     isRemovedBy: (text) => parseDuration(text) === 0,
     feature: { isUsed: (text) => (parseDuration(text) ?? 0) > 0 },
     isForAgents: true,
-    lost: (old, next) => (old && !next ? ['stop-on-disconnect, so a task on a node that is cut off runs on'] : []),
+    lost: (old, next) =>
+      old && !next ? ['stop-on-disconnect, so a task on a node that is cut off keeps running'] : [],
   }),
 
   vulnerabilityLimit: declareSetting({

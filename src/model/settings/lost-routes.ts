@@ -62,6 +62,6 @@ function lostEncryption(old: HttpRoute, next: HttpRoute, name: string): string[]
   return [
     ...(lacks(({ https }) => https === 'redirect') ? [`the redirect to HTTPS of ${name}`] : []),
     ...(lacks(({ hstsSeconds = 0 }) => hstsSeconds > 0) ? [`HSTS for ${name}`] : []),
-    ...(lacks(({ certificateSecret }) => certificateSecret !== undefined) ? [`the own certificate of ${name}`] : []),
+    ...(lacks(({ certificateSecret }) => certificateSecret !== undefined) ? [`the custom certificate of ${name}`] : []),
   ]
 }

@@ -144,9 +144,8 @@ export function refusedChanges(errors: readonly string[]): StatusError {
 
 /** The error for a request whose plan is no longer the one that the user has seen. */
 export function outdatedPlan(seenId: string, presentId?: string): StatusError {
-  const remedy =
-    presentId === undefined ? 'See the new plan with --plan' : `The plan is now ${presentId}: see it with --plan`
+  const remedy = presentId === undefined ? 'See the new plan with --plan' : `See the new plan ${presentId} with --plan`
   return conflict(
-    `this is no longer plan ${seenId}: the cluster, the file or an image has changed since. ${nothingChanged} ${remedy}`,
+    `this is no longer plan ${seenId}, because the cluster, the file or an image has changed. ${nothingChanged} ${remedy}`,
   )
 }

@@ -3,8 +3,8 @@ import type { ChangePlanJson } from './change-plan.js'
 type Change = ChangePlanJson['Changes'][number]
 
 /**
- * The plan for a person, one line for each object: `web: image web:1 → web:2: replaces 6 tasks, one at a time, the new one
- * first`. Names lose `prefix`.
+ * The plan for a person, one line for each object: `web: image web:1 → web:2 (restarts 6 tasks, one at a time,
+ * start-first)`. Names lose `prefix`.
  */
 export function planText(plan: ChangePlanJson, prefix = ''): string {
   const { Changes: changes, Errors: errors, Id: id, RollbackTo: revision } = plan
@@ -20,14 +20,14 @@ export function planText(plan: ChangePlanJson, prefix = ''): string {
     ...(lines.length === 0 ? ['Nothing to do.'] : []),
     ...(plan.Notes ?? []).map((note) => `note: ${note}`),
   ]
-  const effect = revision === undefined ? 'deploys it' : 'applies it'
+  const verb = revision === undefined ? 'deploy' : 'apply'
   return [
     ...(revision === undefined ? [] : [`Rollback to revision ${revision}:`]),
     ...lines,
     ...remarks,
     ...(lines.length === 0 || errors.length > 0
       ? []
-      : [`Plan ${id}: --if-plan ${id} ${effect} if nothing changes until then.`]),
+      : [`Plan ${id}: use --if-plan ${id} to ${verb} exactly this plan.`]),
     '',
   ].join('\n')
 }
@@ -46,12 +46,14 @@ export function changeLine(change: Change, short = (text: string): string => tex
     action === 'update' ? differencesText(change) : [action === 'create' ? 'new' : 'removed', ...differences].join(', ')
   const effects = effectsOf(change)
   const only = action === 'update' && effects.length === 0 && differences.length === 1 ? ' only' : ''
-  const effect = effects.length > 0 ? `: ${effects.join(', ')}` : `${only}, no task is replaced`
-  return `${short(`${name}: ${what}${effect}`)}${problem === '' ? '' : `; but tasks will wait: ${problem}`}`
+  // Anonymous volumes count as volumes too, and are removed with their task.
+  const kept = change.HasVolumes ? '; named volumes are kept' : ''
+  const effect = effects.length > 0 ? ` (${effects.join(', ')}${kept})` : `${only} (no restart)`
+  return `${short(`${name}: ${what}${effect}`)}${problem === '' ? '' : `. New tasks cannot start yet: ${problem}`}`
 }
 
 function differencesText({ Differences: differences }: Change): string {
-  return differences.length > 0 ? differences.join(', ') : 'the same'
+  return differences.length > 0 ? differences.join(', ') : 'same settings'
 }
 
 function effectsOf(change: Change): string[] {
@@ -64,16 +66,13 @@ function effectsOf(change: Change): string[] {
         : `${parallelism} at a time`
   return [
     ...(replaced > 0
-      ? [
-          `replaces ${tasks(replaced)}${replaced > 1 ? `, ${pace}` : ''}${change.StartFirst ? ', the new one first' : ''}`,
-        ]
+      ? [`restarts ${tasks(replaced)}${replaced > 1 ? `, ${pace}` : ''}${change.StartFirst ? ', start-first' : ''}`]
       : []),
     ...(change.AfterCanary === undefined
       ? []
-      : [`stops at its canary, with ${tasks(change.AfterCanary)} left until it is promoted`]),
+      : [`pauses at the canary with ${tasks(change.AfterCanary)} left to update`]),
     ...(started > 0 ? [`starts ${tasks(started)}`] : []),
     ...(stopped > 0 ? [`stops ${tasks(stopped)}`] : []),
-    ...(change.HasVolumes ? ['with volumes'] : []),
     // Older managers do not say it.
     ...(change.WaitsFor ? [change.WaitsFor] : []),
   ]

@@ -167,7 +167,7 @@ describe('the record of who did what, on two managers and a worker', function ()
       slowly,
     )
     assert.match((await first.trySkep('audit')).stderr, /node h3 could not write its audit log from about/)
-    assert.match((await worker.trySkep('audit')).stderr, /the other nodes cannot be asked/)
+    assert.match((await worker.trySkep('audit')).stderr, /cannot reach the other nodes/)
     await first.skep('node', 'rm', '--force', 'h3')
     assert.match((await first.trySkep('audit')).stderr, /node h3 was removed at/)
   })

@@ -32,7 +32,7 @@ describe('a backup of the swarm', function () {
     const contents = '2 services, 1 network, 1 secret, 0 configs, 1 node'
     assert.match(await original.skep('swarm', 'backup', '--passphrase-file', passphrase, file), new RegExp(contents))
     const printed = await other.skep('swarm', 'init', '--from', file, '--passphrase-file', passphrase)
-    assert.match(printed, new RegExp(`^Swarm restored.*is of 20.*${contents}`, 's'))
+    assert.match(printed, new RegExp(`^Swarm restored.*was made at 20.*${contents}`, 's'))
     assert.ok(printed.includes(`${await original.skep('swarm', 'join-token', '-q', 'worker')} ${other.ipv4}:2377`))
 
     await eventually('the tasks run here', async () => (await runningContainers(other)).length === 3, {

@@ -143,7 +143,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .getByText(`data: moves`)
       .filter({ hasText: `to ${other.name}` })
       .waitFor()
-    await dialog.getByText('pinned: stops 1 task, which would wait for a place').waitFor()
+    await dialog.getByText('pinned: stops 1 task, which cannot be scheduled elsewhere').waitFor()
     await dialog.getByText(`node update --availability drain ${home.name}`).waitFor()
     await checkLooks('drain')
     await page.keyboard.press('Escape')

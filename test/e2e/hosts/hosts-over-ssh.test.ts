@@ -118,7 +118,7 @@ describe('bare hosts, managed over ssh', function () {
         'host2: port 51820/udp of 10.77.0.2 is closed to host3, h1',
         'host3: its CPU is riscv64',
         'host4: it is a node of another swarm, or was removed from this one',
-        'host5: "host5" is no ssh address',
+        'host5: "host5" is not an ssh address',
         'stranger3: its host key is unknown',
       ],
     )
@@ -177,9 +177,12 @@ describe('bare hosts, managed over ssh', function () {
     const said = await laptop(1, 'swarm', 'upgrade', newer)
     const [upgraded = '', failed = '', ...others] = restarted
     assert.deepEqual(others, [])
-    assert.match(said, new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not upgraded yet: h\\d, h4.\nThe way on`))
+    assert.match(
+      said,
+      new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not upgraded yet: h\\d, h4.\nTo continue, find`),
+    )
 
-    const back = /The way back: run "(.*?)"/.exec(said)?.[1] ?? 'false'
+    const back = /To go back, run "(.*?)"/.exec(said)?.[1] ?? 'false'
     await lab.outside.runOk('ssh', [failed, back], { env: ssh.env })
     const key = await eventually('the swarm answers', () =>
       lab.host(Number(upgraded[1])).skep('swarm', 'unlock-key', '-q'),

@@ -207,7 +207,10 @@ describe('node reboot, on three managers', function () {
       (await get<Node>('/nodes/h3')).ManagerStatus?.Reachability === 'unreachable'
     await eventually('h3 is unreachable', isMissed, waiting)
     assert.equal(await start('--all').ended, 1)
-    assert.match(output, /h2: its reboot would end the quorum: first bring back or demote h3[^]*h3: cannot reach it/)
+    assert.match(
+      output,
+      /h2: rebooting it would lose the quorum\. First bring back or demote h3[^]*h3: cannot reach it/,
+    )
     assert.deepEqual(
       [await stateOf('h1'), await stateOf('h2')].filter((state) => !state.endsWith('done')),
       [],

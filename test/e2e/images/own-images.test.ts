@@ -194,7 +194,7 @@ volumes: {data: {}}
     for (const host of [builder, other])
       await host.docker('service', 'update', '-d', '--label-add', `by=${host.name}`, 'app')
     const plan = await builder.trySkep('service', 'update', '--plan', '--image', 'app:1', 'app')
-    assert.match(plan.stdout, /^app: new build of image app:1: replaces 3 tasks/)
+    assert.match(plan.stdout, /^app: new build of image app:1 \(restarts 3 tasks/)
     assert.deepEqual(await taskIds('app', 3), first)
 
     await other.docker('service', 'update', '-d', '--image', 'app:1', 'app')

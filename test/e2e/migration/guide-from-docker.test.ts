@@ -105,7 +105,7 @@ describe('moving from a Docker swarm of three hosts', function () {
     await lab.host(2).runOk('fallocate', ['-l', String(bavail * bsize - 20e6), filler])
     const printed = await migrate(1, ['stack', 'shop', 'cache', 'no "such"']).finally(() => rmSync(filler))
     for (const obstacle of [
-      /no stack or hand-made service "no \\"such\\""/,
+      /no stack or standalone service "no \\"such\\""/,
       /proxy, shop share the network front: run "skep migrate stack proxy shop"/,
       /cache has files at \/cache on h\d in an anonymous volume/,
       /h1: the container guest uses the volume shop_state too/,

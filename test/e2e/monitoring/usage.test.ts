@@ -91,7 +91,7 @@ describe('the usage of services and nodes', () => {
       })
       const { stdout, stderr } = await follower.trySkep('node', 'stats', '--no-stream', worker.name)
       assert.match(stdout, new RegExp(`\n${worker.name} .* -- / --`))
-      assert.match(stderr, new RegExp(`figures are missing: node ${worker.name} `))
+      assert.match(stderr, new RegExp(`metrics are missing, because node ${worker.name} `))
     } finally {
       worker.thaw()
     }

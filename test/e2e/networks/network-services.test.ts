@@ -168,7 +168,7 @@ describe('services on networks of every kind', function () {
       /^Virtual IP 10\.60\.0\.\d+: 80: yes/m,
       /^web\.\S+ +h2 .* serving +50% +vxlan \d+ to 10\.77\.0\.2:4789 +80: yes/m,
       /^8080\/tcp .*yes/m,
-      /^Everything that was asked answers\.$/m,
+      /^Everything that was checked answers\.$/m,
     ])
       assert.match(text, part)
     const trace = async (host: LabHost, ...args: string[]): Promise<ServiceTrace> =>

@@ -562,7 +562,7 @@ describe('a service on three hosts', function () {
       )
     write('1')
     const plan = await deploy('--plan')
-    assert.match(plan.stdout, /^web: new: starts 1 task, waits until db is healthy and queue has started$/m)
+    assert.match(plan.stdout, /^web: new \(starts 1 task, waits until db is healthy and queue has started\)$/m)
     assert.equal((await deploy()).code, 0)
     const first = await ids()
     const [web] = await converged(manager, 'shop_web', 1)
@@ -574,7 +574,7 @@ describe('a service on three hosts', function () {
         ),
       )
     write('2')
-    assert.match((await deploy('--plan')).stdout, /^web: env LEVEL: replaces 1 task\nPlan /)
+    assert.match((await deploy('--plan')).stdout, /^web: env LEVEL \(restarts 1 task\)\nPlan /)
     assert.equal((await deploy()).code, 0)
     const second = await eventually('the task is replaced', async () => {
       const now = await ids()

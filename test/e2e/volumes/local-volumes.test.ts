@@ -155,7 +155,7 @@ describe('services with local volumes in a swarm', function () {
 
   it("warns Docker's client of replicas that share a name", async () => {
     const { stderr } = await manager.tryDocker(...create('shared', '--replicas', '2'))
-    assert.match(stderr, /the 2 replicas of shared share the name of the local volume shared/)
+    assert.match(stderr, /the 2 replicas of shared use the local volume shared, which is not shared between nodes/)
   })
 
   it('moves a task whose volume was created on the nodes as a mount', async () => {

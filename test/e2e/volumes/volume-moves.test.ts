@@ -128,7 +128,7 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
     await eventually('a part is copied', () => /^pgdata: copying .*0%\)$/m.test(output), { timeoutMs: 60_000 })
     client.kill('SIGINT')
     assert.deepEqual(await once(client, 'close'), [130, null])
-    assert.match(output, /The move goes on/)
+    assert.match(output, /The move continues in the background/)
     assert.match((await manager.trySkep('volume', 'ls')).stderr, /the move of pgdata .* is under way: copying/)
     assert.match(await manager.skep('volume', 'move', '--cancel', 'pgdata'), /^Cancelled the move of pgdata/)
     await assertStayed()

@@ -53,7 +53,7 @@ describe('promotions of a standby copy, with PostgreSQL under pgbench, between e
     const copiedSinceMs = await waitForCopy(database, other)
     await powerCut(database.lab, home)
     await waitUntilDown(database, home)
-    const hint = `"skep volume promote pgdata", which goes on with the standby copy on ${other.name}, and loses`
+    const hint = `"skep volume promote pgdata" to fail over to the standby copy on ${other.name}, which loses`
     await eventually('doctor names the command', async () => (await manager.trySkep('doctor')).stdout.includes(hint))
     assert.ok((await manager.trySkep('node', 'update', '--availability', 'drain', home.name)).stderr.includes(hint))
     await manager.docker('node', 'update', '--availability', 'active', home.name)

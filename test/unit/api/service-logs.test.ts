@@ -124,7 +124,7 @@ describe('logs of services', () => {
     assert.deepEqual([once.code, once.stderr.trim()], [1, why.trim()])
     const followed = await logs('--details -f')
     assert.equal(followed.stdout[0], 's.2.tttttttttttt@n    | MODE=x a €')
-    const warning = `WARNING: node ${away.id} (host2) is down: its lines are missing until it is back`
+    const warning = `WARNING: node host2 is down. Its logs are missing until it is back`
     assert.equal(followed.stderr.split('\n')[0], warning)
   })
 

@@ -99,7 +99,7 @@ describe('automatic scaling on the command line', () => {
     await succeed(deploy, file('x:1'))
     await scale('shop_web', 6)
     assert.equal((await plan(file('x:1'))).code, 0)
-    assert.match((await plan(file('x:2'))).stdout, /^web: image x:1 → x:2: replaces 6 tasks/)
+    assert.match((await plan(file('x:2'))).stdout, /^web: image x:1 → x:2 \(restarts 6 tasks/)
     assert.doesNotMatch(await succeed(deploy, file('x:2')), /replicas, not 1/)
     assert.equal(await replicasOf('shop_web'), 6)
     assert.match((await plan(file('x:2', 4))).stdout, /replicas 6 → 4/)

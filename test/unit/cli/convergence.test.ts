@@ -164,7 +164,7 @@ describe('convergence of a service', () => {
       'web.1 on node1: task: non-zero exit (1)',
       'The last lines of its log:',
       '  "no database"',
-      'Use `skep service update web` to continue, or `skep service rollback web` to return to the version before.',
+      'Use `skep service update web` to continue, or `skep service rollback web` to return to the previous version.',
     ])
   })
 
@@ -210,7 +210,7 @@ describe('convergence of a service', () => {
     const waiting = { slot: 1, state: 'pending', node: '', err: 'no suitable node (1 node drained)' }
     const unassigned = await follow(replicated(1), [{ tasks: [waiting] }])
     assert.equal(unassigned.code, 1)
-    assert.match(unassigned.stderr, /waits for a node.*\nweb\.1: no suitable node \(1 node drained\)\n/)
+    assert.match(unassigned.stderr, /is not scheduled yet.*\nweb\.1: no suitable node \(1 node drained\)\n/)
   })
 
   it('waits for a service that fails at first', async () => {
@@ -306,7 +306,7 @@ describe('convergence of a service', () => {
     ]
     assert.equal((await follow({ Global: {} }, [{ tasks: [...left, { slot: 0, state: 'running' }] }])).code, 0)
     for (const mode of [{ Global: {} }, { GlobalJob: {} }])
-      assert.match((await follow(mode, [{ tasks: left }])).stderr, /no node that is ready and active meets its/)
+      assert.match((await follow(mode, [{ tasks: left }])).stderr, /no ready and active node meets its/)
   })
 
   it('ends when a task was lost with its node and is not replaced', async () => {
@@ -320,8 +320,8 @@ describe('convergence of a service', () => {
       const tasks = [{ slot: 1, state: 'pending', node: '', err, iteration: 2 }]
       const { code, lines, stderr } = await follow(mode, [{ tasks }])
       assert.equal(code, 1)
-      assert.equal(lines.filter((line) => line === `A task waits: ${err}`).length, 1)
-      assert.ok(stderr.includes(`will start when there is one\nweb.1: ${err}\n`), stderr)
+      assert.equal(lines.filter((line) => line === `A task is waiting: ${err}`).length, 1)
+      assert.ok(stderr.includes(`will start when a node can take it\nweb.1: ${err}\n`), stderr)
     }
   })
 
@@ -331,7 +331,7 @@ describe('convergence of a service', () => {
     const waiting = { tasks: [{ state: 'pending', node: '', err: 'h2 holds its volume' }], update }
     const { code, stderr } = await follow(replicated(1), [waiting], { line })
     assert.equal(code, 1)
-    assert.match(stderr, /^service web does not start: a task waits for a node.*\nweb.1: h2 holds its volume\n/)
+    assert.match(stderr, /^service web does not start: a task is not scheduled yet.*\nweb.1: h2 holds its volume\n/)
     const steps = [...Array.from({ length: 30 }, () => waiting), { tasks: ['running'], update }]
     const started = await follow(replicated(1), steps, { line })
     assert.deepEqual([started.code, started.lines.at(-1)], [0, 'verify: Service svc1 converged'])
@@ -360,16 +360,19 @@ describe('convergence of a service', () => {
     }
     assert.match(
       await waitingFor('migrate'),
-      /^service s_app does not start: it waits for s_migrate: a task failed 3 times/,
+      /^service s_app does not start: it waits for s_migrate, which does not start either \(a task failed 3 times/,
     )
-    assert.match(await waitingFor('missing'), /^service s_app does not start: it waits for s_missing: there is no such/)
+    assert.match(
+      await waitingFor('missing'),
+      /^service s_app does not start: it waits for s_missing, which does not exist/,
+    )
   })
 
   it('waits once, not for each service, when it follows several that find no node', async () => {
     await using daemon = await daemonOf(replicated(1), [{ tasks: [{ state: 'pending', node: '', err: 'no node' }] }])
     const clock = new JumpingClock()
     const { stderr } = await runLine('service scale svc1=1 svc1=1 svc1=1', { host: daemon.host, clock })
-    assert.equal(stderr.match(/waits for a node/g)?.length, 3)
+    assert.equal(stderr.match(/is not scheduled yet/g)?.length, 3)
     assert.ok(clock.monotonicMs() < 140_000, `${clock.monotonicMs()} ms`)
   })
 

@@ -54,7 +54,7 @@ describe('the checks of a host', () => {
 
   it('name ports that another program or Docker has', () => {
     const ports = { Cluster: 2377, DataPath: 4789 }
-    assert.match(listTakenPorts(parseFacts('bound 2377/tcp'), ports).join(), /another program has port 2377\/tcp/)
+    assert.match(listTakenPorts(parseFacts('bound 2377/tcp'), ports).join(), /another program is using port 2377\/tcp/)
     assert.match(listTakenPorts(parseFacts('swarm docker'), ports).join(), /Docker, which needs 4789\/udp/)
   })
 })

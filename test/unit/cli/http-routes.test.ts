@@ -182,13 +182,13 @@ secrets: {users: {content: "ann:$$6$$salt$$${'h'.repeat(86)}"}}`
     const file = (routes: string) => `services: {web: {image: x, x-http: [${routes}]}}`
     const plan = async (routes: string) =>
       /^web: .*/m.exec((await run(deploy.replace('-c', '--plan -c'), file(routes))).stdout)?.[0]
-    assert.equal(await plan('a.test=80'), 'web: new, adds route a.test: starts 1 task')
+    assert.equal(await plan('a.test=80'), 'web: new, adds route a.test (starts 1 task)')
     await succeed(deploy, file(''))
-    assert.equal(await plan('a.test=80, b.test=80'), 'web: adds routes a.test and b.test: replaces 1 task')
+    assert.equal(await plan('a.test=80, b.test=80'), 'web: adds routes a.test and b.test (restarts 1 task)')
     await succeed(deploy, file('a.test=80, b.test=80'))
     assert.equal(
       await plan('a.test=80 hsts, c.test/api=80'),
-      'web: adds route c.test/api, changes route a.test, removes route b.test, no task is replaced',
+      'web: adds route c.test/api, changes route a.test, removes route b.test (no restart)',
     )
   })
 })

@@ -79,7 +79,7 @@ describe('the commands that show HTTP routes', () => {
       return (await run('network trace web', { 'GET /skep/v1/trace': found })).stdout
     }
     assert.match(await traceOf('s1'), /"skep network trace URL" for https:\/\/a.com, https:\/\/b.com/)
-    assert.match(await traceOf('s2'), /Nothing was asked.\n$/)
+    assert.match(await traceOf('s2'), /Nothing was checked.\n$/)
   })
 
   it('trace a URL, and a name with a dot that no service has', async () => {
@@ -89,6 +89,6 @@ describe('the commands that show HTTP routes', () => {
       assert.equal(code, 1)
     }
     assert.equal((await run('network trace web')).stdout, '')
-    assert.match((await run('network trace --node h2 https://a.com')).stderr, /leave out --from, --network and --node/)
+    assert.match((await run('network trace --node h2 https://a.com')).stderr, /Leave out --from, --network and --node/)
   })
 })

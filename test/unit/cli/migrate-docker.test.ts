@@ -84,12 +84,21 @@ describe('undoing a move', () => {
       { Status: { State: 'shutdown' } },
     ]
     const docker = {
-      tasks: { list: () => [task, ...others.map((change) => ({ ...task, ID: 'other', ...change }))] },
+      tasks: {
+        list: () => [
+          task,
+          { ...task, ID: 'slow too' },
+          ...others.map((change) => ({ ...task, ServiceID: 'other', ...change })),
+        ],
+      },
       nodes: { list: () => ['ready', 'down'].map((State) => ({ ID: State, Status: { State } })) },
     }
     assert.deepEqual(
-      await findStoppingInDocker({ docker } as unknown as Swarms, [{ ID: 'db', Spec: { Name: 'db' } }]),
-      ['the task slow has not stopped: see "docker inspect slow"'],
+      await findStoppingInDocker(
+        { docker } as unknown as Swarms,
+        ['db', 'other'].map((ID) => ({ ID, Spec: { Name: ID } })),
+      ),
+      ['db has not stopped: see "docker service ps db"'],
     )
   })
 })

@@ -176,7 +176,7 @@ describe("reading Docker's swarm for a migration", () => {
     const remarks: Remarks = { faults: [], notes: [] }
     const spec: ServiceSpec = { TaskTemplate: { ContainerSpec: { Mounts: [{ Type: 'bind', Source: '/run/' }] } } }
     checkOnHost(service('cadvisor', spec), worker, {}, remarks)
-    assert.match(remarks.notes.join(), /goes on seeing Docker/)
+    assert.match(remarks.notes.join(), /keeps talking to Docker/)
   })
 
   it('keeps a subnet only if it is free', () => {

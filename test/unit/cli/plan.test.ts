@@ -52,7 +52,7 @@ describe('a plan', () => {
     const next = `ports: ["82:80/udp"], volumes: ["new:/d\\e"], environment: {A: hunter2, B: same, C: c, D: d, E: e},
       x-rebalance: "off", pre_start: [{command: migrate}]`
     const { lines } = await plan(stack('--plan'), withKeys(next))
-    assert.deepEqual(/^web: (.*): replaces/m.exec(lines.join('\n'))?.[1]?.split(', ').sort(), [
+    assert.deepEqual(/^web: (.*) \(restarts/m.exec(lines.join('\n'))?.[1]?.split(', ').sort(), [
       'adds port 82:80/udp',
       'adds volume new at /d?',
       'drops port 81:80',
@@ -67,8 +67,8 @@ describe('a plan', () => {
     assert.deepEqual((await plan(stack('--plan'), file('1'))).lines, [
       'config site: new',
       'network default: new',
-      'db: new: starts 1 task',
-      'web: new: starts 6 tasks',
+      'db: new (starts 1 task)',
+      'web: new (starts 6 tasks)',
     ])
     await deployed(file('1'))
     const same = await plan(stack('--plan'), file('1'))
@@ -81,29 +81,29 @@ describe('a plan', () => {
     assert.equal(code, 2)
     assert.deepEqual(lines, [
       'config site: new content',
-      'api: new: starts 1 task; but tasks will wait: no suitable node (insufficient memory on 3 nodes)',
-      'db: label tier only, no task is replaced',
-      'web: image x:1 → x:2, content of config site: replaces 6 tasks, one at a time, the new one first, with volumes',
+      'api: new (starts 1 task). New tasks cannot start yet: no suitable node (insufficient memory on 3 nodes)',
+      'db: label tier only (no restart)',
+      'web: image x:1 → x:2, content of config site (restarts 6 tasks, one at a time, start-first; named volumes are kept)',
     ])
     const pruned = await plan(stack('--plan --prune'), 'services: {db: {image: "x:1", deploy: {labels: {tier: back}}}}')
-    assert.deepEqual(pruned.lines, ['web: removed: stops 6 tasks, with volumes', 'config site: removed'])
+    assert.deepEqual(pruned.lines, ['web: removed (stops 6 tasks; named volumes are kept)', 'config site: removed'])
   })
 
   it('says that the old task stops first if the new one has no room beside it', async () => {
     const limited = (version: number, replicas: number): string =>
       `services: {web: {image: "x:${version}", deploy: {replicas: ${replicas}, placement: {max_replicas_per_node: 1}, update_config: {order: start-first}}}}`
     await deployed(limited(1, 2))
-    assert.match((await plan(stack('--plan'), limited(2, 2))).lines.join('\n'), /the new one first$/)
+    assert.match((await plan(stack('--plan'), limited(2, 2))).lines.join('\n'), /, start-first\)$/)
     await deployed(limited(1, 3))
     const { lines } = await plan(stack('--plan'), limited(2, 3))
-    assert.equal(lines[0], 'web: image x:1 → x:2: replaces 3 tasks, one at a time')
-    assert.match(lines[1] ?? '', /no node has room for a new task beside the old one .*, so the old one stops first$/)
+    assert.equal(lines[0], 'web: image x:1 → x:2 (restarts 3 tasks, one at a time)')
+    assert.match(lines[1] ?? '', /stop-first instead of start-first\. No node has room for a second task/)
   })
 
   it('is the same for one service', async () => {
     await deployed(file('1'))
     assert.deepEqual(await plan('service update --plan --replicas 8 shop_web').then(({ lines }) => lines), [
-      'shop_web: replicas 6 → 8: starts 2 tasks',
+      'shop_web: replicas 6 → 8 (starts 2 tasks)',
     ])
     assert.equal((await plan('service update --plan --replicas 6 shop_web')).code, 0)
   })
@@ -117,20 +117,20 @@ networks: {small: {ipam: {config: [{subnet: 10.9.0.0/29}]}}}
 `
     assert.deepEqual((await plan(stack('--plan'), text('1'))).lines, [
       'network small: new',
-      'db: new: starts 2 tasks',
-      'web: new: starts 1 task, waits until db is healthy and its pre_start has completed',
+      'db: new (starts 2 tasks)',
+      'web: new (starts 1 task, waits until db is healthy and its pre_start has completed)',
     ])
     await deployed(text('1').replace(/, pre_start.*]/, ''))
     await daemon.manager.pass(5_000, 500)
     // All five addresses of the subnet are in use: two for the services, three for tasks.
     assert.deepEqual((await plan('service update --plan --replicas 3 shop_db')).lines, [
-      'shop_db: replicas 2 → 3: starts 1 task; but tasks will wait: no address is free in subnet 10.9.0.0/29 (6 in use)',
+      'shop_db: replicas 2 → 3 (starts 1 task). New tasks cannot start yet: no address is free in subnet 10.9.0.0/29 (6 in use)',
     ])
     assert.deepEqual((await plan('service update --plan --image x:2 shop_db')).lines, [
-      'shop_db: image x:1 → x:2: replaces 2 tasks, one at a time',
+      'shop_db: image x:1 → x:2 (restarts 2 tasks, one at a time)',
     ])
     const next = await plan(stack('--plan'), text('2').replace(/, pre_start.*]/, ''))
-    assert.equal(next.lines[1], 'web: image x:1 → x:2: replaces 1 task, waits until db is healthy')
+    assert.equal(next.lines[1], 'web: image x:1 → x:2 (restarts 1 task, waits until db is healthy)')
   })
 
   it('knows that new credentials for the image replace no running task', async () => {
@@ -153,7 +153,7 @@ networks: {small: {ipam: {config: [{subnet: 10.9.0.0/29}]}}}
       assert.equal(await made('--plan'), 'Nothing to do.')
       const [before] = daemon.manager.store.view().list('task')
       login('two')
-      assert.equal(await made('--plan'), 'web: registry credentials only, no task is replaced')
+      assert.equal(await made('--plan'), 'web: registry credentials only (no restart)')
       await made('')
       const tasks = daemon.manager.store.view().list('task')
       assert.deepEqual([tasks.length, tasks[0]?.id], [1, before?.id])

@@ -31,6 +31,9 @@ describe('the jobs of a stack', () => {
     assert.throws(() => splitJobs({ web: job }, { web: {} }), /jobs.web: a service has that name too/)
     assert.throws(() => splitJobs({ a: job, b: { ...job, depends_on: { a: {} } } }, {}), /does not start the job a/)
     const schedule = (['queue', 'forbid'] as const).map((concurrency) => ({ cron: '@daily', concurrency }))
-    assert.throws(() => splitJobs({ a: { ...job, triggers: { schedule } } }, {}), /concurrency holds for the whole job/)
+    assert.throws(
+      () => splitJobs({ a: { ...job, triggers: { schedule } } }, {}),
+      /concurrency applies to the whole job/,
+    )
   })
 })

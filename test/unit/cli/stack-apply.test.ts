@@ -108,7 +108,7 @@ describe('a deployment that the managers apply', () => {
     const [routeA, routeB] = ['x-http: a.test=80', 'x-http: b.test=80']
     const published = (name: string): unknown => service(name).endpoint?.ports.map((port) => port.publishedPort)
     const succeed = async (text: string): Promise<void> => {
-      assert.doesNotMatch((await deploy(text, '--resolve-image never --plan')).stdout, /error|will wait/)
+      assert.doesNotMatch((await deploy(text, '--resolve-image never --plan')).stdout, /error|cannot start yet/)
       const { code, stderr } = await deploy(text)
       assert.equal(code, 0, stderr)
       await settle()
@@ -153,7 +153,7 @@ describe('a deployment that the managers apply', () => {
     assert.equal((await deploy(file(2))).stderr, '')
     assert.equal(
       (await deploy(file(2).replace('content: k', 'content: other'))).stderr,
-      'service theirs is not of the stack shop, and gets the new content of secret shop_key too\n',
+      'service theirs is outside the stack shop, but also gets the new content of secret shop_key\n',
     )
   })
 
@@ -219,7 +219,7 @@ describe('a deployment that the managers apply', () => {
       meanwhile('apply', () => run('service create -d --label com.docker.stack.namespace=shop --name shop_new x:1'))
       const refused = await run(line, 'y\n', { terminal: true })
       assert.deepEqual([refused.code, view().count('service')], [1, 5])
-      assert.match(refused.stderr, /^this is no longer plan \w+: .* Nothing was changed. The plan is now/)
+      assert.match(refused.stderr, /^this is no longer plan \w+, .* Nothing was changed. See the new plan \w+ with/)
       assert.deepEqual([(await run(line, 'y\n', { terminal: true })).code, view().count('service')], [0, 3])
     } finally {
       rmSync(folder, { recursive: true })

@@ -63,13 +63,13 @@ describe('a deployment', () => {
       for (const { stderr } of [await deploy(file, ''), await run('service update -d --image reg.test/app:1 shop_app')])
         assert.match(
           stderr,
-          /^the registry did not give the digest of image reg.test\/app:1, so shop_app keeps [^\n]*\n$/,
+          /^the registry did not return the digest of image reg.test\/app:1, so shop_app keeps [^\n]*\n$/,
         )
       assert.deepEqual(state(), before)
     })
 
     it('keeps the digest for a client that sends the bare tag, unless the registry is back', async () => {
-      assert.match(String(await sendBareTag()), /shop_app keeps the one that it has/)
+      assert.match(String(await sendBareTag()), /shop_app keeps its current image/)
       assert.deepEqual(state(), before)
       daemon.backends.images.add('reg.test/app:1')
       assert.deepEqual([await sendBareTag(), images('app')], [[], ['reg.test/app:1']])
@@ -102,7 +102,7 @@ describe('a deployment', () => {
   db: {image: "db:${version}"}`
       await deploy(file(1))
       const [old] = running(name)
-      assert.ok((await plan(file(2))).includes(`${name}: restarts after db: replaces 1 task`))
+      assert.ok((await plan(file(2))).includes(`${name}: follows the restart of db (restarts 1 task)`))
       await deploy(file(2))
       assert.notEqual(running(name)[0]?.id, old?.id)
       assert.equal(running(name).length, 1)
@@ -110,7 +110,7 @@ describe('a deployment', () => {
   }
 
   for (const [action, reason] of [
-    ['pause', /it waits for shop_db: update paused/],
+    ['pause', /it waits for shop_db \(update paused/],
     ['rollback', /it waits for shop_db, which was rolled back/],
     ['continue', undefined],
   ] as const)
@@ -154,16 +154,16 @@ describe('a deployment', () => {
     const file = (version: number): string =>
       `services: {seed: {image: "s:1", deploy: {mode: replicated-job}}, app: {image: "x:${version}", deploy: {replicas: 3}}}`
     await deploy(file(1))
-    assert.deepEqual(await plan(file(1)), ['seed: runs again: starts 1 task'])
+    assert.deepEqual(await plan(file(1)), ['seed: runs again (starts 1 task)'])
     broken = ['x:2']
     await deploy(file(2))
-    assert.match((await plan(file(2)))[0] ?? '', /^app: goes on with its update: replaces \d task/)
+    assert.match((await plan(file(2)))[0] ?? '', /^app: resumes its update \(restarts \d task/)
   })
 
   describe('with other options for a volume', () => {
     const file = (place: string): string => `services: {app: {image: "x:1", volumes: ["data:/data"]}}
 volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
-    const warning = /the volume shop_data keeps its driver and options on each node that has it already/
+    const warning = /the volume shop_data keeps its old driver and options on each node where it already exists/
 
     it('warns by the spec before if the nodes do not answer', async () => {
       assert.equal((await deploy(file('/old'))).stderr, '')
@@ -177,7 +177,7 @@ volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
         const has = (name: string): boolean => nodeId === 'n2' && name === 'shop_data'
         return findVolumeDriver({ has, inspect: async () => ({ Driver: 'local', Options }) }, volume)
       })
-      assert.match((await plan(file('/new'))).join('\n'), /has it already \(n2\), so/)
+      assert.match((await plan(file('/new'))).join('\n'), /already exists \(n2\), so/)
       assert.match((await deploy(file('/new'))).stderr, warning)
       assert.equal((await deploy(file('/old'))).stderr, '')
     })
@@ -193,7 +193,7 @@ volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
     assert.deepEqual(images('app'), ['x:2'])
     assert.match(
       (await update('--plan --rollback')).stdout,
-      /^shop_app: image x:2 → x:1: replaces 1 task, the new one first$/m,
+      /^shop_app: image x:2 → x:1 \(restarts 1 task, start-first\)$/m,
     )
   })
 
@@ -212,8 +212,8 @@ ${kind}s: {key: {external: true}}`)
         [
           2,
           `${kind} key: new content`,
-          `shop_app: content of ${kind} key: replaces 1 task`,
-          `shop_seed: content of ${kind} key only, no task is replaced`,
+          `shop_app: content of ${kind} key (restarts 1 task)`,
+          `shop_seed: content of ${kind} key only (no restart)`,
         ],
       )
       assert.equal((await run(`${kind} update -d --if-plan ${planId(shown)} key -`, 'six')).code, 1)

@@ -84,13 +84,13 @@ describe("the commands for a stack's history", () => {
   it('roll back by a plan, with the exit codes of a deployment', async () => {
     for (const version of [1, 2, 3]) await deploy(file(version))
     const plan = await run('stack rollback --plan shop')
-    assert.match(plan.stdout, /^Rollback to revision 2:\n[^]*^web: image x:3 → x:2.*: replaces 1 task/m)
+    assert.match(plan.stdout, /^Rollback to revision 2:\n[^]*^web: image x:3 → x:2.* \(restarts 1 task/m)
     const ifPlan = /--if-plan \w+/.exec(plan.stdout)?.[0]
     const outdated = await run(`stack rollback --to 1 ${ifPlan} shop`)
     assert.deepEqual([plan.code, outdated.code, image()], [2, 1, 'x:3'])
     const done = await runWaiting(`stack rollback --detach=false ${ifPlan} shop`)
     assert.deepEqual([done.code, image()], [0, 'x:2'])
-    assert.match(done.stderr, /revision 2 has no digest/)
+    assert.match(done.stderr, /revision 2 recorded no digest/)
     assert.match(done.stdout, /^Rolling back stack shop to revision 2\n[^]*^Updating service shop_web /m)
     assert.equal(daemon.manager.running(service('web')!.id)[0]?.spec.container?.image, 'x:2')
     assert.equal((await run('stack rollback --to 2 --plan shop')).code, 0)

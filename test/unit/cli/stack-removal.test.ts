@@ -137,7 +137,7 @@ describe('a stack', () => {
       assert.equal(code, 1)
       assert.match(
         stderr,
-        /^Done: .*service shop_db\nNot done: service shop_web\nDeploy the stack again to go on from there\.$/m,
+        /^Done: .*service shop_db\nNot done: service shop_web\nDeploy the stack again to continue\.$/m,
       )
       failed = false
       ended = true
@@ -173,6 +173,9 @@ describe('a stack', () => {
     assert.equal((await run(deploy, withNetwork(first))).stderr, '')
     const { code, stderr } = await run(deploy, withNetwork('ipam: {config: [{subnet: 10.6.0.0/24}]}'))
     assert.equal(code, 0)
-    assert.match(stderr, /^network shop_n stays as it is, and the file has other settings for it \(internal, ipam\): /)
+    assert.match(
+      stderr,
+      /^network shop_n is not updated, although its settings in the file differ \(internal, ipam\)\. /,
+    )
   })
 })

@@ -54,15 +54,15 @@ describe('skep swarm backup and init --from', () => {
     await writeFile(join(folder, 'passphrase'), '\uFEFFword\r\n')
     const { code, stderr } = await run(`swarm backup --passphrase-file ${folder}/passphrase ${path}`, '')
     assert.equal(code, 0)
-    assert.match(stderr, /^WARNING.*no majority/)
+    assert.match(stderr, /^WARNING.*no quorum/)
   })
 
   for (const [what, change, stdin, message] of [
     ['the new one does not read back', { fault: 'damages' }, 'word', /cut off or damaged/],
     ['the new one breaks off', { fault: 'breaks off' }, 'word', /connection|socket/],
-    ['it is of another swarm', { clusterId: 'second' }, 'word', /another swarm \(first\), and stays/],
-    ['the manager has no majority', { isConfirmed: false }, 'word', /may be newer .*, and stays/],
-    ['it has another passphrase', {}, 'other', /has another passphrase, and stays/],
+    ['it is of another swarm', { clusterId: 'second' }, 'word', /another swarm \(first\), so it was not overwritten/],
+    ['the manager has no majority', { isConfirmed: false }, 'word', /may be newer .*, so it was not overwritten/],
+    ['it has another passphrase', {}, 'other', /has another passphrase, so it was not overwritten/],
     ['no passphrase is given', {}, '', /a passphrase is needed/],
     ['the passphrase has several lines', {}, 'one\ntwo\n', /one line/],
   ] as const)
@@ -78,7 +78,10 @@ describe('skep swarm backup and init --from', () => {
 
   it('replaces no other file, such as that of its passphrase', async () => {
     await writeFile(path, 'word')
-    assert.match((await run(`swarm backup --passphrase-file ${path} ${path}`)).stderr, /is no backup.*and stays/)
+    assert.match(
+      (await run(`swarm backup --passphrase-file ${path} ${path}`)).stderr,
+      /is not a swarm backup.*so it was not overwritten/,
+    )
     assert.equal(await readFile(path, 'utf8'), 'word')
   })
 

@@ -43,7 +43,7 @@ describe('service stats and node stats', () => {
         'away|0 of 2|--|50% / none|-- / 1GiB|1MiB|-- / --',
       ],
     )
-    assert.deepEqual([code, stderr], [0, 'WARNING: figures are missing: node w2 is down\n'])
+    assert.deepEqual([code, stderr], [0, 'WARNING: metrics are missing, because node w2 is down\n'])
   })
 
   it('add the requests where a service has routes', async () => {

@@ -34,7 +34,7 @@ describe('a command that would take older data than is in reach', () => {
       const { code, stderr, changes } = await run('volume restore data --node h2', lost, options)
       assert.match(
         stderr,
-        /h3 could not be asked.*\n.*newer data in the standby copy on h2.*"skep volume promote data"/,
+        /h3 could not be checked.*\n.*newer data in the standby copy on h2.*"skep volume promote data"/,
       )
       assert.deepEqual([code, changes.length], [1 - count, count])
     }

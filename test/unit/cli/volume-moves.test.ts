@@ -117,7 +117,7 @@ describe('volume move', () => {
     const noLeader = new Error('no leader')
     assert.equal((await run('volume move pgdata h3', [[moveOf()], noLeader, noLeader, [done()]])).code, 0)
     const { code, stderr } = await run('volume move pgdata h3', [[moveOf()], noLeader])
-    assert.match(stderr, /cannot follow the move any longer: .*no leader\nIt may go on/)
+    assert.match(stderr, /cannot follow the move any longer: .*no leader\nIt may still be running/)
     assert.equal(code, 1)
   })
 
@@ -182,7 +182,7 @@ describe('a drain that moves volumes', () => {
     const { stdout, posts } = await run(`${drain} --plan`, [], { 'GET /skep/v1/nodes/n2/drain-plan': { Moves, Tasks } })
     assert.equal(
       stdout,
-      'pgdata, wal: moves 20GB to h3; db pauses for about 1m42s, plus its time to stop and start\npinned: cannot move: no suitable node\nbig: stops 2 tasks, which would wait for a place: no room\n',
+      'pgdata, wal: moves 20GB to h3; db pauses for about 1m42s, plus its time to stop and start\npinned: cannot move: no suitable node\nbig: stops 2 tasks, which cannot be scheduled elsewhere: no room\n',
     )
     assert.deepEqual(posts, [])
     assert.equal((await run('node update --plan --role worker h2', [])).code, 125)

@@ -46,7 +46,7 @@ async function run(line: string, stdin = '') {
 describe('volume promote', () => {
   it('states the loss, asks, and promotes the copy of the node that it has named', async () => {
     const { code, stdout, promotions } = await run('volume promote pgdata', 'y\n')
-    assert.ok(stdout.startsWith(`${statement}Go on with the copy on h3? [y/N] `))
+    assert.ok(stdout.startsWith(`${statement}Fail over to the copy on h3? [y/N] `))
     assert.ok(stdout.includes(`Promoted pgdata on h3, as of ${asOf}, with up to 98 s of writes lost.\nWhen h2 returns`))
     assert.deepEqual([code, promotions], [0, [{ from: 'n2' }]])
   })

@@ -244,7 +244,7 @@ describe('the losses of a change', () => {
       ],
       ['', 'https=optional', 'the redirect to HTTPS of the HTTP route a.test'],
       ['hsts', 'hsts=0', 'HSTS for the HTTP route a.test'],
-      ['cert=own', '', 'the own certificate of the HTTP route a.test'],
+      ['cert=own', '', 'the custom certificate of the HTTP route a.test'],
       ['redirect-www', '', 'the HTTP route www.a.test'],
       ['hsts cert=own', 'https=off', 'HTTPS for the HTTP route a.test'],
       ['basic-auth=staff', 'basic-auth=staff, a.test/api=81', 'the basic-auth of the HTTP route a.test for /api'],

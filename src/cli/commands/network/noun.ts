@@ -140,7 +140,7 @@ const disconnect = verb({
 })
 
 const ingressWarning =
-  'WARNING! This removes the routing mesh: ports that services publish answer nowhere until there is another ingress network.'
+  'WARNING! This removes the routing mesh: published ports of services stop working until you create another ingress network.'
 
 const rm = verb({
   name: 'rm',

@@ -31,8 +31,7 @@ export const trace = verb({
     }
     const hasOrigin = Object.keys(origin).length > 0
     if (/[/:]/.test(service)) {
-      if (hasOrigin)
-        throw invalid('a URL is traced from the manager that is asked: leave out --from, --network and --node')
+      if (hasOrigin) throw invalid('a URL is always traced from the manager. Leave out --from, --network and --node')
       return traceUrl(context, service, flags.format)
     }
     try {
@@ -61,7 +60,7 @@ async function routesText({ api }: Context, serviceId: string): Promise<string> 
   const urls = routes.filter(({ ServiceID }) => ServiceID === serviceId).map(({ URL }) => URL)
   return urls.length === 0
     ? ''
-    : `Its HTTP routes were not asked: run "skep network trace URL" for ${listSome(urls)}.\n`
+    : `Its HTTP routes were not checked. Run "skep network trace URL" for ${listSome(urls)}.\n`
 }
 
 const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 4)}\n`
@@ -91,7 +90,7 @@ function traceText({
     lines.push(renderTable([['PUBLISHED PORT', 'TARGET', 'MODE', 'ANSWERS'], ...rows]).trimEnd(), '')
   }
   if (problems.length > 0) lines.push('Problems:', ...problems.map((problem) => `  - ${problem}`))
-  else lines.push(nothingAsked(networks, ports) ?? 'Everything that was asked answers.')
+  else lines.push(nothingAsked(networks, ports) ?? 'Everything that was checked answers.')
   return `${lines.join('\n')}\n`
 }
 
@@ -106,7 +105,7 @@ function nothingAsked(networks: readonly TracedNetwork[], ports: ServiceTrace['P
   ]
   if (checks.some(({ Result: result }) => result !== 'skipped')) return undefined
   const node = networks.flatMap(({ Backends: tasks }) => tasks).find(({ Serving: serving }) => serving)?.Hostname
-  return `Nothing was asked${node === undefined ? '' : `: look from a node with a container on the network, as with --node ${node}`}.`
+  return `Nothing was checked${node === undefined ? '' : `. Trace from a node with a container on the network, as with --node ${node}`}.`
 }
 
 function networkLines(network: TracedNetwork): string[] {
@@ -140,14 +139,14 @@ function networkLines(network: TracedNetwork): string[] {
     renderTable([['NAME', 'TYPE', 'RESOLVES TO'], ...resolved]).trimEnd(),
     '',
     ...(vips.length === 0
-      ? ['No virtual IP: names lead to the tasks themselves.']
+      ? ['No virtual IP: its name resolves to the addresses of its tasks.']
       : vips.map(
           (vip) =>
             `Virtual IP ${vip}: ${
               checks
                 .filter(({ Address }) => Address === vip)
                 .map(resultOf)
-                .join(', ') || 'not asked'
+                .join(', ') || 'not checked'
             }`,
         )),
     '',
@@ -171,5 +170,5 @@ function resultOf({
   const where = port === 0 ? '' : `${port}${protocol === 'tcp' ? '' : `/${protocol}`}: `
   if (result === 'answers') return `${where}yes (${ms ?? 0} ms)`
   if (result === 'silent') return `${where}open or silent`
-  return `${where}${result === 'fails' ? 'NO' : 'not asked'}${reason === undefined ? '' : ` (${reason})`}`
+  return `${where}${result === 'fails' ? 'NO' : 'not checked'}${reason === undefined ? '' : ` (${reason})`}`
 }

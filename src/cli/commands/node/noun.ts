@@ -63,7 +63,7 @@ const update = verb({
     const availability = flags.availability === undefined ? undefined : availabilityOf(flags.availability)
     if (flags.plan) {
       if ((availability ?? 'drain') !== 'drain' || ['label-add', 'label-rm', 'role'].some((name) => given.has(name)))
-        throw new UsageError('--plan shows what a drain would do, and goes only with --availability drain')
+        throw new UsageError('--plan shows what a drain would do, and needs --availability drain')
       return printDrainPlan(context, ref)
     }
     const endedMoves = availability === 'drain' ? await listEndedMoves(context) : undefined

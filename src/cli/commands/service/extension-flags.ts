@@ -204,6 +204,6 @@ function applySwap(task: TaskSpec, flags: FlagValues<typeof extensionFlags>): vo
     throw invalid(`invalid argument "${text}" for "--memory-swap" flag: a size such as 512m or -1 expected`)
   const memory = task.Resources?.Limits?.MemoryBytes ?? 0
   if (total > 0 && total < memory)
-    throw invalid('Minimum memoryswap limit should be larger than memory limit: it is for both together')
+    throw invalid('Minimum memoryswap limit should be larger than memory limit. It limits memory plus swap')
   task.Resources = { ...task.Resources, SwapBytes: total < 0 ? -1 : total - memory }
 }

@@ -75,9 +75,9 @@ async function warnOfMissingNodes(context: Context, source: LogSource, flags: Lo
   const used = new Set(tasks.filter(({ DesiredState }) => DesiredState === 'running').map(({ NodeID }) => NodeID))
   for (const { ID, Description, Status } of nodes)
     if (follows && used.has(ID) && Status?.State === 'down')
-      stderr.write(`WARNING: node ${ID} (${Description?.Hostname}) is down: its lines are missing until it is back\n`)
+      stderr.write(`WARNING: node ${Description?.Hostname ?? ID} is down. Its logs are missing until it is back\n`)
     else if (readsRemoved && Status?.State !== 'ready')
       stderr.write(
-        `WARNING: node ${ID} (${Description?.Hostname}) is not available: lines of removed tasks may be missing\n`,
+        `WARNING: node ${Description?.Hostname ?? ID} is not available. Logs of removed tasks may be missing\n`,
       )
 }

@@ -125,7 +125,7 @@ class OneOff {
           `cannot run the command: ${escapeControls(reason)}`,
         )
       if (reason !== '' && reason !== this.shownReason)
-        this.context.stderr.write(`The task waits: ${escapeControls(reason)}\n`)
+        this.context.stderr.write(`The task is waiting: ${escapeControls(reason)}\n`)
       this.shownReason = reason
       await delay(this.context.clock, pollPeriodMs, this.signal)
     }

@@ -31,7 +31,10 @@ export const portForward = verb({
       await once(server.listen(local, '127.0.0.1'), 'listening')
     } catch (thrown) {
       const reason = errnoOf(thrown) === 'EADDRINUSE' ? 'it is in use' : messageOf(thrown)
-      throw unavailable(`cannot listen on port ${local}: ${reason}. Choose another, or any with 0:${remote}`, thrown)
+      throw unavailable(
+        `cannot listen on port ${local}: ${reason}. Choose another local port, or use 0:${remote} for any free port`,
+        thrown,
+      )
     }
     context.stdout.write(`Forwarding 127.0.0.1:${(server.address() as AddressInfo).port} to port ${remote} of ${ref}\n`)
     using _stop = onAbort(context.signal, () => server.close())

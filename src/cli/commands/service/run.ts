@@ -34,7 +34,7 @@ export const run = verb({
     if (command.length > 0) {
       if (flags.detach)
         throw invalid(
-          'a command ends with its client, and cannot be detached: create a service with --mode replicated-job',
+          'a one-off command cannot be detached. To run it in the background, create a service with --mode replicated-job',
         )
       return runOneOff(context, ref, { Cmd: command, ...options })
     }
@@ -61,7 +61,8 @@ async function followRun(context: Context, ref: string, started: ServiceRun): Pr
       const tasks = await api.tasks.list({ service: [id] })
       const waiting = tasks.find((task) => task.JobIteration?.Index === started.Number && isWaiting(task))
       const reason = waiting?.Status?.Err ?? ''
-      if (reason !== '' && reason !== shownReason) context.stderr.write(`A task waits: ${escapeControls(reason)}\n`)
+      if (reason !== '' && reason !== shownReason)
+        context.stderr.write(`A task is waiting: ${escapeControls(reason)}\n`)
       shownReason = reason
       for (const task of startedTasks(tasks, started)) {
         const output = outputs.get(task.ID ?? '') ?? new TaskOutput(context, task)

@@ -54,7 +54,7 @@ export const revoke = verb({
     if (removed.length === 0)
       throw flags.all
         ? notFound(`${stack} has no grants of its own: see "skep stack grants"`)
-        : invalid('name what to take back, as in --port 8080, or use --all')
+        : invalid('name what to revoke, as in --port 8080, or use --all')
     await stacks.changeGrants({ Stack: stack, Remove: removed })
     context.stdout.write(`${stack}\n`)
   },

@@ -52,7 +52,7 @@ export async function writeBackup(context: Context, path: string, passphrase: st
   if (!summary.Confirmed) stderr.write(`WARNING: ${unconfirmed}\n`)
 }
 
-const unconfirmed = 'the manager that wrote the backup reached no majority, so it may lack the last changes.'
+const unconfirmed = 'the manager that wrote the backup had no quorum, so the backup may lack the latest changes.'
 
 /** A file in place of the link would stay on this host's disk, and the link's target would grow old unnoticed. */
 function followLink(path: string): string {
@@ -69,14 +69,15 @@ async function checkReplaceable(
   made: SwarmBackupSummary,
 ): Promise<void> {
   if (!statSync(path, { throwIfNoEntry: false })?.size) return
-  const refuse = (reason: string): Error => conflict(`${path} ${reason}, and stays: name another file, or remove it`)
+  const refuse = (reason: string): Error =>
+    conflict(`${path} ${reason}, so it was not overwritten. Choose another file, or remove it`)
   const old = await readFileWith(path, (file) => api.swarmBackups.verify(file, passphrase)).catch((thrown: unknown) => {
     if (kindOf(thrown) === 'forbidden') throw refuse('has another passphrase')
     if (kindOf(thrown) === 'unsupported') throw refuse('is a backup of a newer release')
-    throw kindOf(thrown) === 'invalid' ? refuse('is no backup of a swarm, or a damaged one') : thrown
+    throw kindOf(thrown) === 'invalid' ? refuse('is not a swarm backup, or is damaged') : thrown
   })
   if (old.ClusterID !== made.ClusterID) throw refuse(`is a backup of another swarm (${old.ClusterID})`)
-  if (old.Confirmed && !made.Confirmed) throw refuse('may be newer than the state of this manager without a majority')
+  if (old.Confirmed && !made.Confirmed) throw refuse('may be newer than the state of this manager, which has no quorum')
 }
 
 /** `swarm init --from`: restores the swarm, and says what came back. */
@@ -95,7 +96,7 @@ export async function restoreSwarm(
   )
   const paragraphs = [
     `Swarm restored: current node (${NodeID}) is now a manager.`,
-    `The backup of swarm ${Backup.ClusterID} is of ${Backup.Time}, and has ${listContents(Backup)}.`,
+    `The backup of swarm ${Backup.ClusterID} was made at ${Backup.Time}, and has ${listContents(Backup)}.`,
     ...(Backup.Confirmed ? [] : [`WARNING: ${unconfirmed}`]),
     ...Notes,
   ]

@@ -95,7 +95,7 @@ async function createSwarm(
   const { stdout, globals, environment } = context
   // The context is saved first: it tells a repeated command that this swarm is the user's own.
   const contextName = findContext(store, host) ?? saveContext(store, host, (await host.api.system.info()).Name)
-  if (isInSwarm(facts)) report(context, name, 'has its swarm already, whose settings stay as they are')
+  if (isInSwarm(facts)) report(context, name, 'already has a swarm, whose settings are not changed')
   else {
     report(context, name, 'creating the swarm')
     await host.api.swarm.init(request)
@@ -113,7 +113,7 @@ async function createSwarm(
     warn(
       context,
       contextName,
-      'commands go elsewhere until you unset DOCKER_HOST, SKEP_HOST, SKEP_CONTEXT and SKEP_KEY',
+      'the new context is overridden until you unset DOCKER_HOST, SKEP_HOST, SKEP_CONTEXT and SKEP_KEY',
     )
 }
 
@@ -127,7 +127,7 @@ async function admitUser(context: Context, { name, host, facts }: NewHost): Prom
     warn(
       context,
       name,
-      `${errorText(thrown)}\nA shared login lacks the new group: end it with "ssh -O exit ${host.url}".`,
+      `${errorText(thrown)}\nA shared ssh connection does not have the new group yet. Close it with "ssh -O exit ${host.url}".`,
     )
   }
 }

@@ -6,6 +6,6 @@ export const resume = verb({
   flags: {},
   async run({ context: { api, stdout } }) {
     await api.swarm.resume()
-    stdout.write('The swarm runs its schedules.\n')
+    stdout.write('Schedules resumed.\n')
   },
 })

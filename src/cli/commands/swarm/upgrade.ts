@@ -148,7 +148,7 @@ async function upgradeHost(
     })
   }
   await withTimeout(context.clock, timeoutMs, installPackage(context, target, packages.for(target)), () =>
-    unavailable('the installation has not ended in time, and goes on there'),
+    unavailable('the installation timed out, and is still running on the host'),
   )
   await waitForHost(context, name, timeoutMs, async () => {
     await ensureUnlocked(target, unlockKey)
@@ -165,8 +165,8 @@ function advise(context: Context, failed: Target, remaining: readonly Target[], 
   const restore = `restore a backup of ${release} from ${backupFolder(context)}`
   return [
     ...(remaining.length > 0 ? [`Not upgraded yet: ${remaining.map((one) => one.name).join(', ')}.`] : []),
-    `The way on: find the cause with "skep doctor", or with "journalctl -u skepd" on ${host.url}. Once skepd and the services run again, repeat this command.`,
-    `The way back: ${isKept ? '' : `copy the old package to ${name}, and `}run "dpkg -i ${file}" as root on ${name}, then on the hosts before it.`,
+    `To continue, find the cause with "skep doctor", or with "journalctl -u skepd" on ${host.url}. Once skepd and the services run again, repeat this command.`,
+    `To go back, ${isKept ? '' : `copy the old package to ${name}, and `}run "dpkg -i ${file}" as root on ${name}, then on the hosts before it.`,
     ...(locksManagers ? ['A manager that has restarted needs "skep swarm unlock".'] : []),
     ...(remaining.some(isManager)
       ? []

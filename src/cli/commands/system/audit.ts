@@ -52,7 +52,7 @@ export const audit = verb({
         await noteRemovedNodes(context, sinceMs ?? 0, now, report)
         await noteFailedNodes(context, sinceMs ?? 0, now, report)
       } catch (thrown) {
-        report.missing.push(`the other nodes cannot be asked: ${errorText(thrown)}`)
+        report.missing.push(`cannot reach the other nodes: ${errorText(thrown)}`)
       }
     }
     context.signal.throwIfAborted()

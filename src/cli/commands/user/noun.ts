@@ -41,7 +41,7 @@ function parseExpiries(flags: ExpiryFlags): InvitationSpecJson {
 function printInvitation({ stdout, stderr }: Context, invitation: string, flags: ExpiryFlags): void {
   stdout.write(`${invitation}\n`)
   stderr.write(
-    `This invitation works once, within ${flags['invitation-expires']}: skep context join CONTEXT INVITATION\n`,
+    `This invitation works once, and expires in ${flags['invitation-expires']}: skep context join CONTEXT INVITATION\n`,
   )
 }
 

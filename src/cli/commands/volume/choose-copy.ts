@@ -34,7 +34,7 @@ export async function listCopies(context: Context, volume: string, ownPlace?: st
 /** Names the newest of each kind among copies that are sorted. */
 export function warnOfNewer(context: Context, newer: readonly VolumeCopy[]): void {
   for (const copy of newer.filter((one) => one === newer.find(({ Kind }) => Kind === one.Kind)))
-    warn(context, `there is newer data in ${describeCopy(copy)}. ${commandForCopy(copy)} goes on with that`)
+    warn(context, `there is newer data in ${describeCopy(copy)}. To use it, run ${commandForCopy(copy)}`)
 }
 
 /**
@@ -64,7 +64,7 @@ export async function chooseBackup(context: Context, volume: string, options: Ba
   warnOfNewer(context, newer)
   if (newer.length === 0 || !context.stdin.isTTY || !context.stdout.isTTY) return options
   if (await askYesNo(context, escapeInLines(`Restore the older backup of ${backup.Time}?`))) return options
-  throw new ExitError(1, escapeInLines(`${volume} was not restored. Answer "y", or give --id ${backup.ID.slice(0, 8)}`))
+  throw new ExitError(1, escapeInLines(`${volume} was not restored. Answer "y", or use --id ${backup.ID.slice(0, 8)}`))
 }
 
 /** Whoever restores a volume that was emptied rarely wants the backup that was made afterwards. */
@@ -77,7 +77,7 @@ function warnOfShrunkBackup(context: Context, copies: readonly VolumeCopy[], rep
   const whole = earlier.find(({ HomeID, Bytes = 0 }) => HomeID === last?.HomeID && hasShrunk(Bytes, bytes, true))
   if (!whole) return
   const sizes = `the last backup has only ${humanSize(bytes, 3)}, but there are ${humanSize(whole.Bytes ?? 0, 3)}`
-  warn(context, `${sizes} in ${describeCopy(whole)}. ${commandForCopy(whole)} goes on with that`)
+  warn(context, `${sizes} in ${describeCopy(whole)}. To use it, run ${commandForCopy(whole)}`)
 }
 
 /** The backup may be in another repository than the usual one. */

@@ -31,7 +31,7 @@ export const confirm = verb({
     const say = (line: string): void => void context.stdout.write(escapeInLines(`${line}\n`))
     const affected = (await findVolumes(context, volume)).filter(({ loss }) => loss.Vanished || loss.Losses.length > 0)
     const [found, second] = affected
-    if (!found) return say(`No loss of ${volume} has been noticed, so there is nothing to confirm.`)
+    if (!found) return say(`No loss of ${volume} has been detected, so there is nothing to confirm.`)
     if (second)
       throw invalid(
         `${affected.map(({ node }) => node).join(', ')} have each lost data of a volume ${volume}: choose one with "skep --node"`,
@@ -39,14 +39,14 @@ export const confirm = verb({
     const { api, node, loss } = found
     for (const text of loss.Losses) say(`${volume} on ${node} has lost most of its content: ${text}.`)
     if (loss.Vanished) say(`${volume} has vanished from ${node}.`)
-    const question = loss.Vanished ? 'Go on with an empty volume?' : 'Let the backups from before expire?'
+    const question = loss.Vanished ? 'Continue with an empty volume?' : 'Let the backups from before the loss expire?'
     if (!flags.force && !(await askYesNo(context, question)))
-      throw new ExitError(1, `the loss of ${volume} was not confirmed. Answer "y", or give --force`)
+      throw new ExitError(1, `the loss of ${volume} was not confirmed. Answer "y", or use --force`)
     const { Vanished: isNew } = await api.volumes.confirmLoss(volume)
     say(
       isNew
         ? `${volume} is now a new volume, without the data that has vanished.`
-        : `${volume} goes on with its present content.`,
+        : `${volume} keeps its current content.`,
     )
   },
 })
@@ -68,6 +68,6 @@ async function findVolumes(context: Context, volume: string): Promise<Found[]> {
   )
   for (const error of errors) context.stderr.write(escapeInLines(`WARNING: ${error}\n`))
   const found = answers.flatMap(({ value }) => value ?? [])
-  if (found.length === 0) throw notFound(`no node in reach has a volume ${volume}: see "skep volume ls --all-nodes"`)
+  if (found.length === 0) throw notFound(`no reachable node has a volume ${volume}: see "skep volume ls --all-nodes"`)
   return found
 }

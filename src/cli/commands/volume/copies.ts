@@ -20,7 +20,7 @@ const copyListing: Listing<VolumeCopy> = {
     Place: {
       header: 'PLACE',
       value: placeOf,
-      cell: (copy) => `${placeOf(copy)}${copy.InReach ? '' : ' (out of reach)'}`,
+      cell: (copy) => `${placeOf(copy)}${copy.InReach ? '' : ' (unreachable)'}`,
     },
     Node: { header: 'NODE', value: ({ NodeName }) => NodeName },
     Path: { header: 'PATH', value: ({ Path = '' }) => Path },

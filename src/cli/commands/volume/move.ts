@@ -33,7 +33,7 @@ export const move = verb({
       if (node !== undefined) throw new UsageError('--cancel takes only the volume')
       return cancelMove(context, volume, flags.from)
     }
-    if (node === undefined) throw new UsageError(`name the node that is to get ${volume}`)
+    if (node === undefined) throw new UsageError(`name the node to move ${volume} to`)
     const { ID: id, Warnings: warnings = [] } = await context.api.volumes.moves.start(volume, node, flags.from)
     for (const warning of warnings) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
     if (flags.detach) return void context.stdout.write(`${id}\n`)

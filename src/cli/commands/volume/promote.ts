@@ -33,12 +33,17 @@ export const promote = verb({
     const others = copies.filter(({ Kind }) => Kind !== 'standby')
     warnOfNewer(context, findNewerCopies(others, plan.SourceID, Date.parse(plan.AsOf)))
     if (flags.plan) return
-    if (!flags.force && !(await askYesNo(context, `Go on with the copy on ${escapeInLines(plan.TargetName)}?`)))
-      throw new ExitError(1, `${volume} was not promoted. Answer "y", or give --force`)
+    if (!flags.force && !(await askYesNo(context, `Fail over to the copy on ${escapeInLines(plan.TargetName)}?`)))
+      throw new ExitError(1, `${volume} was not promoted. Answer "y", or use --force`)
     // The answer is about this node. The volume may have got another one while the user was thinking.
     const { ID: id } = await api.volumes.moves.promote(volume, plan.SourceID)
     if (flags.detach) return
-    const [outcome] = await followMoves(context, ({ ID }) => ID === id, stdout, 'The promotion goes on.')
+    const [outcome] = await followMoves(
+      context,
+      ({ ID }) => ID === id,
+      stdout,
+      'The promotion continues in the background.',
+    )
     if (!outcome)
       throw notFound(
         `the managers no longer know the promotion of ${volume}: "skep service ps" shows where its tasks are`,

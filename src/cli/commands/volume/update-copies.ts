@@ -21,7 +21,7 @@ async function checkNotSetByService({ api }: Context, name: string): Promise<voi
     for (const { Source: source, VolumeOptions: options } of spec?.TaskTemplate?.ContainerSpec?.Mounts ?? [])
       if (source === name && copyEveryMsOf(options?.Labels) !== undefined)
         throw invalid(
-          `service ${spec?.Name} asks for the copies of volume ${name}: change its mount with "skep service update --mount-add", or its stack file`,
+          `service ${spec?.Name} sets the copies of volume ${name}. Change its mount with "skep service update --mount-add", or its stack file`,
         )
 }
 

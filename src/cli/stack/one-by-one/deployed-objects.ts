@@ -55,7 +55,7 @@ export class DeployedObjects {
   report(wanted: readonly string[]): string {
     const left = wanted.filter((one) => !this.done.has(one))
     if (this.done.size === 0 || left.length === 0) return ''
-    return `Done: ${[...this.done].join(', ')}\nNot done: ${left.join(', ')}\nDeploy the stack again to go on from there.\n`
+    return `Done: ${[...this.done].join(', ')}\nNot done: ${left.join(', ')}\nDeploy the stack again to continue.\n`
   }
 
   /** Whether the first object exists. `unlessUnknown`: yes if the daemon does not answer. */

@@ -62,7 +62,7 @@ export const steps = {
     assert.ok(
       (await shop.manager.trySkep('doctor')).stdout.includes(`Volume ${shop.volume} has lost most of its content`),
     )
-    assert.match(await shop.run(`volume confirm -f ${shop.volume}`), /goes on with its present content/)
+    assert.match(await shop.run(`volume confirm -f ${shop.volume}`), /keeps its current content/)
   },
 
   async prune(shop) {

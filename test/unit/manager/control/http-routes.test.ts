@@ -49,8 +49,8 @@ async function swarm() {
 describe('the control API with HTTP routes', () => {
   it('gives a name and path to one service, at create, update and rollback', async () => {
     const { control, update } = await swarm()
-    const { id } = await control.createService(routed('web', 'a.test=80 redirect-www'))
-    const taken = `a.test is already in use by service 'web' (${id})`
+    await control.createService(routed('web', 'a.test=80 redirect-www'))
+    const taken = "a.test is already in use by service 'web'. Choose"
     await refused('invalid', taken, control.createService(routed('api', 'A.test.=80')))
     await refused('invalid', taken, control.createService(routed('api', 'www.a.test=80')))
     await refused('invalid', 'invalid HTTP route "a.test"', control.createService(routed('api', 'a.test')))
@@ -86,7 +86,7 @@ describe('the control API with HTTP routes', () => {
       const on = (port: number) => publishing(port, { publishMode })
       await control.createService(serviceSpec('traefik', on(443)))
       const web = routed('web', 'a.test=80')
-      await refused('invalid', /port '443', .* by service 'traefik' .*--https-port PORT/, control.createService(web))
+      await refused('invalid', /port '443', .* by service 'traefik'\. .*--https-port PORT/, control.createService(web))
       await configure({ httpsPort: 8443 })
       await control.createService(web)
       await update(serviceSpec('traefik', on(444)))

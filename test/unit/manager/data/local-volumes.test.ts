@@ -269,7 +269,10 @@ describe('a service with a local volume', () => {
     await deploy('db')
     const home = nodeOf('db')
     await deploy('db', replicas(3))
-    assert.match(await warningsOf('db'), /the 3 replicas of db share the name of the local volume data/)
+    assert.match(
+      await warningsOf('db'),
+      /the 3 replicas of db use the local volume data, which is not shared between nodes/,
+    )
     await setAvailability(home, 'drain')
     await deploy('db')
     assert.deepEqual(nodesOf('db'), [])
@@ -316,7 +319,7 @@ describe('a service with a local volume', () => {
     const services = [withVolume('db', { on: 'n2' })]
     const { changes } = await control.plan({ secrets: [], configs: [], networks: [], services, removedServices: [] })
     assert.deepEqual(changes[0]?.warnings, [
-      'db starts without the data of the volume data, which is on n1: its constraints exclude that node',
+      'db starts without the data of the volume data, which is on n1. Its constraints exclude that node',
     ])
   })
 
@@ -407,7 +410,7 @@ describe('a service with a local volume', () => {
     await deploy('init', job)
     await deploy('db', { on: 'n2' })
     for (const one of loop) await one[Symbol.asyncDispose]()
-    assert.match(await warningsOf('db'), /^the job init may fill the volume data on another node than that of db/)
+    assert.match(await warningsOf('db'), /^the job init may fill the volume data on a different node than db/)
   })
 
   describe('that is older than the service', () => {

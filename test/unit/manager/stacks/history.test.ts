@@ -237,7 +237,8 @@ describe('stacks whose names make the same volume', () => {
     const { control } = controlFixture()
     await control.apply(request({ stack: 'app', services: [user('app', 'app_eu_data')] }))
     const second = user('app_eu', 'app_eu_data')
-    const told = /the stacks app_eu and app both make the volume app_eu_data, so app_eu_db shares its data with app_db/
+    const told =
+      /the stacks app_eu and app both create the volume app_eu_data, so app_eu_db shares its data with app_db/
     const changes = request({ stack: 'app_eu', services: [second] })
     assert.match((await control.plan(changes)).changes[0]?.warnings.join() ?? '', told)
     assert.match((await control.createService(second)).warnings?.join() ?? '', told)

@@ -117,7 +117,7 @@ describe('the rollback of a stack', () => {
     const decision = { timeMs: 0, kind: 'scale-up', reason: 'load' } as const
     await shop.store.update((tx) => scaleService(tx, shop.service('web').id, 3, decision))
     await shop.manager.pass(30_000, 1_000)
-    assert.match((await shop.rollBack()).notes?.join() ?? '', /shop_web keeps the replicas that it has/)
+    assert.match((await shop.rollBack()).notes?.join() ?? '', /shop_web keeps its current replicas/)
     await shop.settle()
     assert.deepEqual(shop.running('web'), ['web:1', 'web:1', 'web:1'])
   })
@@ -160,7 +160,10 @@ describe('the rollback of a stack', () => {
     await shop.control.updateSecret(id, version, file('shared', 'new'), { exceptServices: [] })
     await shop.settle()
     await shop.deploy({ services: [web('web:2')] })
-    assert.match((await shop.rollBack(1)).notes?.join() ?? '', /secret shared keeps its present content: it is not/)
+    assert.match(
+      (await shop.rollBack(1)).notes?.join() ?? '',
+      /secret shared keeps its current content, because it does not belong/,
+    )
     assert.deepEqual([shop.running('web'), shop.contents()], [['web:1'], ['new']])
   })
 
@@ -206,7 +209,7 @@ describe('the rollback of a stack', () => {
       (await shop.rollBack()).notes?.filter((note) => !note.includes('digest')),
       [
         'shop_api starts without its pre_start',
-        'job shop_migrate stays as it is: it does not run again, and what it has done is not undone',
+        'job shop_migrate is not rolled back. It does not run again, and its effects are not undone',
         'job shop_seed is not created again, because it would run',
       ],
     )
@@ -232,7 +235,7 @@ describe('the rollback of a stack', () => {
     for (const id of ['sha256:aa', 'sha256:bb', 'sha256:cc']) await shop.deploy({ services: [build(id)] })
     const view = shop.store.view()
     assert.ok(serviceNeeds(view, view.get('node', 'n1') ?? assert.fail(), []).images.includes('sha256:aa'))
-    assert.match(await refusalOf(shop, 1), /revision 1 needs build aa of image web, which no node has: bring back/)
+    assert.match(await refusalOf(shop, 1), /revision 1 needs build aa of image web, which no node has\. Load it/)
     shop.manager.imageHolders.set('sha256:aa', ['n1'])
     await shop.rollBack(1)
     assert.deepEqual(await shop.changesOf(4), ['update service shop_web, other build of image web'])
@@ -254,7 +257,7 @@ describe('the rollback of a stack', () => {
     await shop.deploy({ services: [member('web', 'web:3')] })
     assert.match(
       await refusalOf(shop, 1),
-      /needs network shop_back, which was removed: make it again.*\n.*needs secret shop_key/,
+      /needs network shop_back, which was removed\. Create it again.*\n.*needs secret shop_key/,
     )
     await control.createSecret(file('shop_key', 'again'))
     await control.createNetwork(networkSpec('shop_back'))
@@ -270,7 +273,7 @@ describe('the rollback of a stack', () => {
     await shop.settle()
     assert.match(await refusalOf(shop, 1), /port '80' is already in use by service 'other'/)
     await control.removeService('other')
-    assert.match((await shop.rollBack(1)).notes?.join() ?? '', /secret shop_key keeps its present content/)
+    assert.match((await shop.rollBack(1)).notes?.join() ?? '', /secret shop_key keeps its current content/)
     assert.deepEqual(shop.running('web'), ['web:1'])
   })
 

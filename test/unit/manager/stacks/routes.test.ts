@@ -28,7 +28,10 @@ describe('the routes for stacks', () => {
     for (const image of [`reg.test/web:1@${digest}`, 'web:2'])
       await daemon.control.apply(request({ services: [member('web', image)] }))
     const errors = async () => (await call<ChangePlanJson>(daemon, 'plan', { Stack: 'shop', RollbackTo: 1 }))[1].Errors
-    assert.match((await errors()).join(), /needs image reg.test\/web:1@sha256:1+, which no node has and the registry/)
+    assert.match(
+      (await errors()).join(),
+      /needs image reg.test\/web:1@sha256:1+, which no node has and which cannot be pulled/,
+    )
     assert.equal((await call(daemon, 'apply', { Stack: 'shop', RollbackTo: 1 }))[0], 400)
     daemon.manager.imageHolders.set(digest, ['n1'])
     assert.deepEqual(await errors(), [])

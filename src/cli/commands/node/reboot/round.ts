@@ -35,7 +35,7 @@ export function listQuorumObstacles(nodes: readonly Node[], id: string): string[
   const managers = nodes.filter((node) => node.ManagerStatus)
   if (managers.length <= 2 || keepsQuorumWithout(nodes, id)) return []
   const missing = managers.filter((node) => node.ManagerStatus?.Reachability !== 'reachable').map(nameOf)
-  return [`its reboot would end the quorum: first bring back or demote ${missing.join(', ')}`]
+  return [`rebooting it would lose the quorum. First bring back or demote ${missing.join(', ')}`]
 }
 
 /** The steps for each host. All of them may be repeated. */

@@ -52,7 +52,7 @@ describe('the promotion of a standby copy', () => {
     await lose('n1')
     assert.match(
       swarm.waitOf('db'),
-      /"skep volume promote \w+", which .* on \S+, and loses the writes after .* \(\d+ s,/,
+      /"skep volume promote \w+" to fail over .* on \S+, which loses the writes after .* \(\d+ s,/,
     )
     await promote()
     assert.deepEqual([swarm.nodesOf('db').includes('n2'), swarm.moves[0]?.volumes], [true, ['data', 'logs']])

@@ -181,7 +181,7 @@ describe('the volumes of a swarm that was restored', () => {
       held = { n1: { ...holding('kept', 150), movedTo: 'n3' }, n2: null, n3: holding('volume', 150, 'new') }
       await setState('n3', 'down')
       await restoreSwarm()
-      assert.match(stateOf('db'), /n2 could not be asked for its copies/)
+      assert.match(stateOf('db'), /n2 could not be checked for copies/)
       delete held['n2']
       await setState('n1', 'ready')
       await settle()
