@@ -65,6 +65,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   networkPlugins?: NetworkPluginCalls | undefined
   acmeNetwork?: AcmeNetwork | undefined
   alertSender?: AlertSender | undefined
+  alertHoldMs?: number | undefined
   httpSigner?: HttpSigner | undefined
 }
 
@@ -83,6 +84,7 @@ export function leaderLoops({
   networkPlugins,
   acmeNetwork,
   alertSender,
+  alertHoldMs,
   httpSigner,
   ...deps
 }: LeaderLoopDeps): LeaderLoop[] {
@@ -145,7 +147,7 @@ export function leaderLoops({
     canaryLoop({ ...orchestration, requests: usage.requests }),
     stackOutcomeLoop(orchestration),
     problems,
-    ...(alertSender ? [alertLoop({ ...alerts, alertSender })] : []),
+    ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),
   ]
   return loops
 }

@@ -45,6 +45,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   acmeNetwork?: AcmeNetwork | undefined
   /** A manager without it sends no alerts. */
   alertSender?: AlertSender | undefined
+  /** Replaces the minute for which alerts wait. */
+  alertHoldMs?: number | undefined
   /** How a leader asks a node whose daemon is away whether its tasks run. */
   probeNode?: ProbeNode
   /** How a leader asks the host of a quiet node whether it is still there. */
@@ -113,8 +115,8 @@ export class Manager implements AsyncDisposable {
     const raft = new RaftGroup(clock)
     const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit: recordEvents })
     const released = scope.use(new ReleasedAddresses(store, clock))
-    const { alertSender } = options
-    const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender }
+    const { alertSender, alertHoldMs } = options
+    const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender, alertHoldMs }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
     const services = createServices({

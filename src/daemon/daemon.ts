@@ -178,6 +178,7 @@ export async function startDaemon(
       hostPorts: hostPorts(),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
+      alertHoldMs: config['alert-delay'] === undefined ? undefined : config['alert-delay'] / 1e6,
       networkPlugins: new ClusterNetworkCalls(parts.plugins, log.child({ part: 'network' })),
       clock,
       rng,

@@ -3,6 +3,9 @@ import { flag, type FlagValues } from '#base/flags.js'
 /** skepd's flags, which are dockerd's as far as they apply here. Lists may be given several times. */
 export const daemonFlags = {
   'add-runtime': flag.list('Register an additional OCI compatible runtime', { valueName: 'name=path' }),
+  'alert-delay': flag.duration('For tests: how long a problem lasts before its alert, instead of a minute', {
+    hidden: true,
+  }),
   'allow-direct-routing': flag.bool('Allow remote access to published ports on container IP addresses'),
   'authorization-plugin': flag.list('Authorization plugins to load'),
   bridge: flag.string('Attach containers to a network bridge (none for no default network)', {

@@ -38,6 +38,7 @@ export interface ManagerRoleDeps {
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
   alertSender?: AlertSender | undefined
+  alertHoldMs?: number | undefined
   /** Asks the host of a node whose daemon is away whether it is still there. */
   probeNode?: ManagerOptions['probeNode']
   probeHost?: ManagerOptions['probeHost']
@@ -204,6 +205,7 @@ export async function managerOptions(
     networkPlugins,
     acmeNetwork,
     alertSender,
+    alertHoldMs,
     probeNode,
     probeHost,
     onPeer,
@@ -233,6 +235,7 @@ export async function managerOptions(
     ...(networkPlugins && { networkPlugins }),
     acmeNetwork,
     alertSender,
+    alertHoldMs,
     ...(probeNode && { probeNode }),
     probeHost,
     ...(onPeer && { onPeer }),

@@ -57,6 +57,7 @@ interface SwarmMembershipDeps {
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
   alertSender?: AlertSender | undefined
+  alertHoldMs?: number | undefined
   /** Set if this node's addresses belong to a host on which the daemon runs without root. */
   outside?: OutsideNetwork
   clock: Clock
@@ -178,6 +179,7 @@ export class SwarmMembership {
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
       acmeNetwork: deps.acmeNetwork,
       alertSender: deps.alertSender,
+      alertHoldMs: deps.alertHoldMs,
       clock,
       rng,
       ids,

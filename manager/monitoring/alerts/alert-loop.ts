@@ -9,7 +9,7 @@ import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
 import { FlapTracker } from './flapping.js'
-import { afterEnd, holdMs, isPending, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
+import { afterEnd, holdMsOf, isPending, whileOpen, withDelivery, type AlertState, type Condition, type HoldDeps } from './lifecycle.js'
 import { recordOutcome } from './notification.js'
 
 /** The problems that a new leader finds in the store may have ended long ago. It gets this long to check them. */
@@ -17,7 +17,7 @@ const newLeaderGraceMs = 20_000
 /** How many resolved alerts wait for a channel that fails. Those that fire are limited by the set of problems. */
 export const resolvedAlertsMax = 500
 
-export interface AlertLoopDeps extends DeliveryDeps {
+export interface AlertLoopDeps extends DeliveryDeps, HoldDeps {
   /** Resolves once a majority has confirmed that this manager leads. */
   confirmLead(): Promise<void>
   /** Whether the set of problems is being kept up to date. */
@@ -32,7 +32,8 @@ class AlertLoop implements LoopHandler {
   readonly name = 'alerts'
   readonly ignoresTasks = true
   private readonly deliveries: Deliveries
-  private readonly flaps = new FlapTracker()
+  private readonly holdMs: number
+  private readonly flaps: FlapTracker
   private readonly graceEndMs: number
   /** When old warnings became problems, by id. They wait from then on, or the first short spike would fire. */
   private readonly raisedAtMs = new Map<string, number>()
@@ -41,6 +42,8 @@ class AlertLoop implements LoopHandler {
     private readonly deps: AlertLoopDeps,
     private readonly loop: Loop,
   ) {
+    this.holdMs = holdMsOf(deps)
+    this.flaps = new FlapTracker(this.holdMs)
     this.graceEndMs = deps.clock.monotonicMs() + newLeaderGraceMs
     this.deliveries = new Deliveries(deps, loop, {
       // The heartbeat stops if no problem would be noticed, so that its receiver raises the alarm.
@@ -57,7 +60,7 @@ class AlertLoop implements LoopHandler {
   observe({ table, action, object, old }: StoreChange): void {
     if (table !== 'problem') return
     if (action === 'remove') this.raisedAtMs.delete(object.id)
-    else if (old?.level === 'warning' && object.meta.updatedAtMs - object.sinceMs >= holdMs)
+    else if (old?.level === 'warning' && object.meta.updatedAtMs - object.sinceMs >= this.holdMs)
       this.raisedAtMs.set(object.id, object.meta.updatedAtMs)
   }
 
@@ -81,7 +84,7 @@ class AlertLoop implements LoopHandler {
       condition.sinceMs = this.flaps.observe(`${id} ${view.get('problem', id)?.nodeId}`, sinceMs, nowMs)
     }
     const ids = new Set([...conditions.keys(), ...view.list('alert').map(({ id }) => id)])
-    await batch(store, [...ids], (tx, id) => updateAlert(tx, id, conditions.get(id), nowMs))
+    await batch(store, [...ids], (tx, id) => updateAlert(tx, id, conditions.get(id), nowMs, this.holdMs))
   }
 
   private async dropOverflow(): Promise<void> {
@@ -112,10 +115,10 @@ class AlertLoop implements LoopHandler {
   }
 }
 
-function updateAlert(tx: WriteTx, id: string, condition: Condition | undefined, nowMs: number): void {
+function updateAlert(tx: WriteTx, id: string, condition: Condition | undefined, nowMs: number, holdMs: number): void {
   const old = tx.get('alert', id)
   const endedMs = tx.get('problem', id)?.endedMs ?? old?.endedMs ?? nowMs
-  const next = condition ? whileOpen(old, condition, nowMs) : old && afterEnd(old, endedMs, nowMs)
+  const next = condition ? whileOpen(old, condition, nowMs, holdMs) : old && afterEnd(old, endedMs, nowMs, holdMs)
   if (!next) return
   const isNeeded = tx.list('alertChannel').some((channel) => next.status === 'firing' || isPending(next, channel))
   if (!old) {

@@ -1,5 +1,3 @@
-import { holdMs } from './lifecycle.js'
-
 interface Series {
   firstSinceMs: number
   /** The start of the latest occurrence, and when it was last seen. */
@@ -16,8 +14,10 @@ interface Series {
 export class FlapTracker {
   private readonly series = new Map<string, Series>()
 
+  constructor(private readonly holdMs: number) {}
+
   forgetEnded(nowMs: number): void {
-    for (const [key, { seenAtMs }] of this.series) if (nowMs - seenAtMs >= holdMs) this.series.delete(key)
+    for (const [key, { seenAtMs }] of this.series) if (nowMs - seenAtMs >= this.holdMs) this.series.delete(key)
   }
 
   /** Notes that the problem is open, and returns its start: that of the first occurrence, once they add up to a minute. */
@@ -25,6 +25,6 @@ export class FlapTracker {
     const series = this.series.get(key) ?? { firstSinceMs: sinceMs, sinceMs, seenAtMs: nowMs, earlierMs: 0 }
     if (sinceMs > series.sinceMs) series.earlierMs += Math.min(series.seenAtMs, sinceMs) - series.sinceMs
     this.series.set(key, { ...series, sinceMs, seenAtMs: nowMs })
-    return series.earlierMs + nowMs - sinceMs >= holdMs ? series.firstSinceMs : sinceMs
+    return series.earlierMs + nowMs - sinceMs >= this.holdMs ? series.firstSinceMs : sinceMs
   }
 }

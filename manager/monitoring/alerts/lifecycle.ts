@@ -1,15 +1,21 @@
 import type { Alert, AlertChannel } from '#model/monitoring/alert.js'
 
-/** A problem must last this long to fire, and stay away this long to be resolved. */
-export const holdMs = 60_000
 const reminderMs = 24 * 3_600_000
+
+export interface HoldDeps {
+  /** Tests of real daemons shorten the minute. */
+  alertHoldMs?: number | undefined
+}
+
+/** A problem must last this long to fire, and stay away this long to be resolved. */
+export const holdMsOf = ({ alertHoldMs = 60_000 }: HoldDeps): number => alertHoldMs
 
 export type AlertState = Omit<Alert, 'meta'>
 /** What is known about a problem while it lasts. */
 export type Condition = Omit<AlertState, 'status' | 'endedMs' | 'announcedAtMs' | 'delivered'>
 
 /** The alert of a problem that lasts. It is `old` while the problem is too young to fire. */
-export function whileOpen(old: AlertState | undefined, condition: Condition, nowMs: number): AlertState | undefined {
+export function whileOpen(old: AlertState | undefined, condition: Condition, nowMs: number, holdMs: number): AlertState | undefined {
   if (old?.status === 'firing') {
     // Alertmanager tells alerts apart by their labels, so the subject keeps its first name.
     const { status, subject, sinceMs, delivered } = old
@@ -23,7 +29,7 @@ export function whileOpen(old: AlertState | undefined, condition: Condition, now
 }
 
 /** The alert of a problem that has ended. */
-export function afterEnd(old: AlertState, endedMs: number, nowMs: number): AlertState {
+export function afterEnd(old: AlertState, endedMs: number, nowMs: number, holdMs: number): AlertState {
   if (old.status === 'resolved') return old
   if (nowMs - endedMs < holdMs) return { ...old, endedMs }
   return { ...old, endedMs, status: 'resolved', announcedAtMs: nowMs }

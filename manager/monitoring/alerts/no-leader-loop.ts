@@ -6,7 +6,7 @@ import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler } from '../../store/store-loop.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
-import { afterEnd, holdMs, whileOpen, withDelivery, type AlertState, type Condition } from './lifecycle.js'
+import { afterEnd, holdMsOf, whileOpen, withDelivery, type AlertState, type Condition, type HoldDeps } from './lifecycle.js'
 import type { OpenReports } from './open-reports.js'
 import { isSilenced } from './silences.js'
 
@@ -17,7 +17,7 @@ export interface Outage {
   lostAtMs?: number | undefined
 }
 
-export interface NoLeaderDeps extends DeliveryDeps {
+export interface NoLeaderDeps extends DeliveryDeps, HoldDeps {
   /** This manager's node. */
   nodeId: string
   hasLeader(): boolean
@@ -63,15 +63,16 @@ class NoLeaderLoop implements LoopHandler {
     const all = store.view().list('alertChannel')
     const channels = all.filter(({ isHeartbeat }) => !isHeartbeat)
     if (channels.length > 0) this.loop.wakeAfter('round', roundMs)
-    const nowMs = clock.nowMs()
+    const [nowMs, holdMs] = [clock.nowMs(), holdMsOf(this.deps)]
     if (this.deps.hasLeader()) this.markLeader(channels, nowMs)
     if (channels.length === 0 || this.deps.hasLeader()) {
       outage.lostAtMs = undefined
       outage.alert ??= this.restoreAlert(channels)
-      outage.alert &&= afterEnd(outage.alert, outage.alert.endedMs ?? nowMs, nowMs)
+      outage.alert &&= afterEnd(outage.alert, outage.alert.endedMs ?? nowMs, nowMs, holdMs)
     } else {
       outage.lostAtMs ??= clock.monotonicMs()
-      outage.alert = whileOpen(outage.alert, this.describe(nowMs - (clock.monotonicMs() - outage.lostAtMs)), nowMs)
+      const condition = this.describe(nowMs - (clock.monotonicMs() - outage.lostAtMs))
+      outage.alert = whileOpen(outage.alert, condition, nowMs, holdMs)
     }
     this.deliveries.startDue(channels, outage.alert ? [outage.alert] : [])
   }
@@ -84,7 +85,7 @@ class NoLeaderLoop implements LoopHandler {
     const { store, openReports } = this.deps
     if (channels.length === 0 || store.view().managers().length > 1) return void openReports.unmarkLeader()
     const sinceMs = openReports.markLeader(nowMs)
-    if (sinceMs === undefined || nowMs - sinceMs < holdMs || this.describe(sinceMs).isSilenced) return
+    if (sinceMs === undefined || nowMs - sinceMs < holdMsOf(this.deps) || this.describe(sinceMs).isSilenced) return
     for (const { id } of channels) openReports.open(id, sinceMs)
   }
 

@@ -26,6 +26,7 @@ export interface SwarmNodeDeps {
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
   alertSender?: AlertSender | undefined
+  alertHoldMs?: number | undefined
   /** Without it, the node assumes that Docker is not on this host. */
   hostPorts?: HostPorts
   /** Set for a daemon without root. */

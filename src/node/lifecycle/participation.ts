@@ -74,6 +74,7 @@ export class Participation {
       ...(networkPlugins && { networkPlugins }),
       acmeNetwork: this.deps.acmeNetwork,
       alertSender: this.deps.alertSender,
+      alertHoldMs: this.deps.alertHoldMs,
       ...(outside?.network.mtuAt(state.dataPathAddress) !== undefined && { outside: outside.network }),
       clock,
       rng,

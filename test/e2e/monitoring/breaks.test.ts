@@ -13,23 +13,29 @@ describe('a swarm that is broken from outside', function () {
   this.timeout(900_000)
   const scope = new Scope()
   const trials = new Map<Break, Promise<string>>()
-  const lanes = new Map<Lane, Promise<void>>()
+  /** Each swarm is removed after its last row, because its daemons take CPU time also at rest. */
+  const removals: Promise<unknown>[] = []
 
   before(async function () {
     if (!existsSync(networkdProgram)) skipWithout(this, 'systemd-networkd')
     // The larger swarms have the longer lanes, so they start first.
     for (const shape of new Set(rows.map(({ lane }) => lane.swarm).sort((a, b) => b.hosts - a.hosts))) {
-      const swarm = await startWatchedSwarm(this, scope, shape)
+      const swarmScope = scope.use(new Scope())
+      const swarm = await startWatchedSwarm(this, swarmScope, shape)
+      const lanes = new Map<Lane, Promise<void>>()
       for (const row of rows.filter(({ lane }) => lane.swarm === shape)) {
         const trial = Promise.resolve(lanes.get(row.lane)).then(() => tryBreak(row, swarm, 8000 + breaks.indexOf(row)))
         const print = (outcome: unknown): void => console.log(`      ${row.what}: ${String(outcome)}`)
         trials.set(row, trial)
         lanes.set(row.lane, trial.then(print, print))
       }
+      // `scope` throws the error of a removal again.
+      const remove = (): Promise<void> => swarmScope[Symbol.asyncDispose]().catch(() => undefined)
+      removals.push(Promise.all(lanes.values()).then(remove))
     }
   })
   after(async () => {
-    await Promise.all(lanes.values())
+    await Promise.all(removals)
     await scope[Symbol.asyncDispose]()
   })
 

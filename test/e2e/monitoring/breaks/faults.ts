@@ -11,7 +11,7 @@ import { eventually } from '../../../support/eventually.js'
 import { proxyPids } from '../../../support/http/http-lab.js'
 import { issueCertificate } from '../../../support/http/issue-certificate.js'
 import type { Site, SiteOptions } from './site.js'
-import { nginxConfig, siteConfig } from './swarm.js'
+import { alertDelayMs, nginxConfig, siteConfig, startDaemon } from './swarm.js'
 
 type Fault = (site: Site) => Promise<void>
 
@@ -107,7 +107,7 @@ export async function disableProxyServers({ host }: Site): Promise<void> {
 export async function reboot(lab: Lab, host: LabHost, beforeDaemon?: () => Promise<unknown>): Promise<void> {
   await powerCut(lab, host)
   await beforeDaemon?.()
-  await host.startDaemon()
+  await startDaemon(host)
 }
 
 export function pullCable(site: Site, host = site.host): void {
@@ -117,7 +117,7 @@ export function pullCable(site: Site, host = site.host): void {
 
 /** The kernel of a lab's host outlives its processes, so the cable is pulled too. */
 export async function cutPower(site: Site, host = site.host): Promise<void> {
-  site.remedies.defer(() => host.startDaemon())
+  site.remedies.defer(() => startDaemon(host))
   pullCable(site, host)
   await powerCut(site.lab, host)
 }
@@ -127,7 +127,7 @@ export async function killLeaderBeforeAlert(site: Site): Promise<void> {
   const isNearlyDue = async (): Promise<boolean> => {
     const { body } = await site.manager.api('GET', '/skep/v1/problems')
     const { Problems } = JSON.parse(body) as { Problems: { Subject: { Name: string }; Since: string }[] }
-    return Problems.some(({ Subject, Since }) => Subject.Name === site.name && Date.now() - Date.parse(Since) > 50_000)
+    return Problems.some(({ Subject, Since }) => Subject.Name === site.name && Date.now() - Date.parse(Since) > alertDelayMs - 10_000)
   }
   await eventually('the alert is nearly due', isNearlyDue, { timeoutMs: 90_000, everyMs: 1_000 })
   await cutPower(site, await leaderOf(site.lab, site.manager))

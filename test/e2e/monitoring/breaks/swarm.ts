@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { Scope } from '#base/scope.js'
 import { joinSwarm } from '../../../lab/swarm.js'
 import { Lab, type LabOptions } from '../../../lab/lab.js'
+import type { LabHost } from '../../../lab/lab-host.js'
 import { startAlertReceivers, type AlertReceiver } from '../../../support/alerts/alert-receivers.js'
 import { busyboxArchive } from '../../../support/images/busybox-image.js'
 import { createRoutedService, waitForRoute } from '../../../support/http/http-lab.js'
@@ -16,6 +17,11 @@ export interface WatchedSwarm {
   lab: Lab
   receivers: AlertReceiver[]
 }
+
+/** Half of the real minute. It outlasts the 20 s in which a node's report may be outdated, so no false alert fires. */
+export const alertDelayMs = 30_000
+
+export const startDaemon = (host: LabHost): Promise<void> => host.startDaemon([`--alert-delay=${alertDelayMs}ms`])
 
 /** It fills several packets, so that a wrong MTU shows. */
 export const page = 'nginx '.repeat(3_000)
@@ -35,7 +41,7 @@ http {
 
 export const siteConfig = nginxConfig('/tmp', 'listen 80; root /www; dav_methods PUT;')
 
-/** Starts a swarm with default settings, which alerts receivers on the lab's outside machine. `scope` removes both. */
+/** Starts a swarm with default settings but for the alerts' delay, which alerts receivers on the lab's outside machine. `scope` removes both. */
 export async function startWatchedSwarm(
   context: Mocha.Context,
   scope: Scope,
@@ -52,7 +58,7 @@ export async function startWatchedSwarm(
   writeFileSync(archive, await busyboxArchive([{ name: 'site', command: ['nginx', '-e', 'stderr'], files }]))
   const first = lab.host(1)
   for (const host of lab.hosts) {
-    await host.startDaemon()
+    await startDaemon(host)
     await host.skep('load', '-q', '-i', archive)
     if (host === first) await host.skep('swarm', 'init')
     else await joinSwarm(host, first, host.n <= shape.managers ? 'manager' : 'worker')

@@ -25,7 +25,7 @@ import {
   storeCertificate,
   waitForOutput,
 } from './faults.js'
-import type { SwarmShape } from './swarm.js'
+import { startDaemon, type SwarmShape } from './swarm.js'
 import type { Break, Lane } from './trial.js'
 
 const smallDisk: LabDisk = { fileSystem: 'ext4', bytes: 512 * 2 ** 20 }
@@ -222,7 +222,7 @@ export const breaks: Break[] = [
     lane: daemons,
     cause: inTurn(
       ({ host }) => host.stop(),
-      ({ host, remedies }) => remedies.defer(() => host.startDaemon()),
+      ({ host, remedies }) => remedies.defer(() => startDaemon(host)),
       killTask,
     ),
     alerts: ['node-(down|away). node HOST'],

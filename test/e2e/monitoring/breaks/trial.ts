@@ -10,7 +10,7 @@ import type { SwarmShape, WatchedSwarm } from './swarm.js'
 
 const repairMs = 30_000
 const alertMs = 120_000
-/** A slow crash loop is over only after some of its periods, and an end is sent a minute later. */
+/** A slow crash loop is over only after some of its periods, and an end is sent after the alerts' delay. */
 const endMs = 240_000
 
 /** The rows of a lane run one after another, and all lanes run at the same time. */

@@ -37,6 +37,16 @@ describe('alerts', () => {
     assert.equal(swarm.store.view().count('alert'), 0)
   })
 
+  it('waits for another time than a minute if it is given one', async () => {
+    await swarm.restartLoops({}, 30_000)
+    await swarm.open('service/web')
+    await hears(25)
+    await hears(10, 'ops: firing service/web')
+    await swarm.end('service/web')
+    await hears(25)
+    await hears(20, 'ops: resolved service/web')
+  })
+
   it('neither sends nor writes for a warning or a short problem', async () => {
     await swarm.open('node/h2', { level: 'warning' })
     await swarm.open('service/web')

@@ -89,9 +89,9 @@ export class AlertSwarm implements AlertSender, AsyncDisposable {
     return this.change(id, { endedMs: this.clock.nowMs() })
   }
 
-  async restartLoops(outage: Outage = {}): Promise<void> {
+  async restartLoops(outage: Outage = {}, alertHoldMs?: number): Promise<void> {
     await this[Symbol.asyncDispose]()
-    const deps = { ...this.base, rng: seededRng(1), log: nullLogger, alertSender: this }
+    const deps = { ...this.base, rng: seededRng(1), log: nullLogger, alertSender: this, alertHoldMs }
     const confirmLead = (): Promise<void> => new Promise((resolve) => this.hasQuorum && resolve())
     const openReports = new OpenReports(this.disk, 'no-leader', nullLogger)
     this.loops = [
