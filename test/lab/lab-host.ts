@@ -2,10 +2,8 @@ import { spawn } from 'node:child_process'
 import type { ChildProcess, SpawnOptions } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { request } from 'node:http'
-import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
-import { openSocket } from '#engine/kernel/socket.js'
 import { exec } from '#sys/exec.js'
 import { pathWithDocker } from '../support/hosts/docker-client.js'
 import { stretchByLoad } from '../support/eventually.js'
@@ -14,7 +12,7 @@ import { LabDaemon } from './lab-daemon.js'
 import { runProgram, type Outcome, type RunOptions } from './run-program.js'
 import { canRunInProcess, runSkepInProcess, skepProgram } from './skep-in-process.js'
 import type { Underlay } from './underlay.js'
-import { ipv4Of, ipv6Of } from './underlay.js'
+import { connectFrom, ipv4Of, ipv6Of } from './underlay.js'
 
 export type { Outcome }
 
@@ -132,22 +130,30 @@ export class LabHost {
     return this.outputOf(program, args, await this.run(program, args, options))
   }
 
+  /**
+   * Runs the skep command line on this host, mostly without a process of its own. A test of that process, such as its
+   * signals, terminal or working directory, starts it with `run` or `spawn`.
+   */
+  runSkep(args: readonly string[], options: ProgramOptions = {}): Promise<Outcome> {
+    if (isPlain || !canRunInProcess(args)) return this.run(process.execPath, [skepProgram, ...args], options)
+    return runSkepInProcess(args, this.withDefaults(options))
+  }
+  /** The same with the result of `runOk`. */
+  async runSkepOk(args: readonly string[], options: ProgramOptions = {}): Promise<string> {
+    return this.outputOf('skep', args, await this.runSkep(args, options))
+  }
+
   /** Runs the docker client with this host's daemon. Throws if it fails. */
   docker(...args: string[]): Promise<string> {
     return this.runOk('docker', ['-H', `unix://${this.socketPath}`, ...args])
   }
-  /**
-   * Runs the skep command line with this host's daemon, mostly without a process of its own. Throws if it fails. A test
-   * of that process, such as its signals, terminal or environment, starts it with `run` or `spawn`.
-   */
-  async skep(...args: string[]): Promise<string> {
-    return this.outputOf('skep', args, await this.trySkep(...args))
+  /** Runs the skep command line with this host's daemon. Throws if it fails. */
+  skep(...args: string[]): Promise<string> {
+    return this.runSkepOk(['-H', `unix://${this.socketPath}`, ...args])
   }
   /** The same for commands that may fail. */
   trySkep(...args: string[]): Promise<Outcome> {
-    const words = ['-H', `unix://${this.socketPath}`, ...args]
-    if (isPlain || !canRunInProcess(args)) return this.run(process.execPath, [skepProgram, ...words])
-    return runSkepInProcess(words, this.withDefaults({}))
+    return this.runSkep(['-H', `unix://${this.socketPath}`, ...args])
   }
   tryDocker(...args: string[]): Promise<Outcome> {
     return this.run('docker', ['-H', `unix://${this.socketPath}`, ...args])
@@ -166,10 +172,7 @@ export class LabHost {
         path: `${pathname}${search}`,
         headers: { host, connection: 'close' },
         timeout: timeoutMs,
-        createConnection: () => {
-          const fd = inNetns(this.netns, () => openSocket({ protocol: 'tcp', family: address.includes(':') ? 6 : 4 }))
-          return new Socket({ fd }).connect(Number(port || 80), address)
-        },
+        createConnection: () => connectFrom(this.netns, address, Number(port || 80)),
       },
       `${this.name}: ${method} ${url}`,
     )

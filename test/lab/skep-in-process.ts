@@ -7,19 +7,22 @@ import childProcess from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
 import http from 'node:http'
+import https from 'node:https'
 import { createRequire } from 'node:module'
 import net from 'node:net'
 import { join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
+import tls from 'node:tls'
 import { compileFunction } from 'node:vm'
 import { inNetns } from '#engine/kernel/netns.js'
 import { programsFolder } from './lab-paths.js'
+import { connectFrom } from './underlay.js'
 import type { Outcome, RunOptions } from './run-program.js'
 
 export const skepProgram = join(programsFolder, 'skep')
 
-/** These commands use TCP, which has to start on the lab's host, or keep an SSH login until their process ends. */
+/** These commands listen, use TCP for more than the API, or keep an SSH login until their process ends. */
 const needsProcess =
   /(^| )(context|dashboard|dial-stdio|import|migrate|port-forward|publish|node (add|reboot)|swarm upgrade)( |$)|(ssh|tcp|oci):\/\//
 
@@ -28,7 +31,7 @@ export const canRunInProcess = (args: readonly string[]): boolean => !needsProce
 /** The time that Node.js takes to start. With it, commands follow each other no faster than in a user's script. */
 const startMs = 60
 
-/** Runs a command until it exits, or ends it after `timeoutMs` like SIGKILL. Its daemon must be at a Unix socket. */
+/** Runs a command until it exits, or ends it after `timeoutMs` like SIGKILL. It reaches its daemon by a Unix socket or TLS. */
 export async function runSkepInProcess(args: readonly string[], options: RunOptions): Promise<Outcome> {
   const program = (compiled ??= compileProgram())
   await pause(startMs)
@@ -63,9 +66,9 @@ class Command {
   ) {}
 
   start(program: Program): void {
-    const ownProcess = this.createProcess()
-    const modules: Record<string, object> = { process: ownProcess, ...this.createModules() }
+    const modules = this.createModules()
     const require = (name: string): unknown => modules[name] ?? requireOfProgram(name)
+    const ownProcess = (modules['process'] = this.createProcess(require))
     const setTimer = (callback: () => void, delayMs: number): NodeJS.Timeout => {
       const timer = setTimeout(callback, delayMs)
       this.endAtExit(() => clearTimeout(timer))
@@ -76,7 +79,7 @@ class Command {
   }
 
   /** No signal reaches it. */
-  private createProcess(): object {
+  private createProcess(getBuiltinModule: (name: string) => unknown): object {
     const { platform, arch, pid, version, versions, execPath, getuid } = process
     const collect = (chunks: Buffer[]): Writable =>
       new Writable({
@@ -99,7 +102,7 @@ class Command {
       stdout: collect(this.output.stdout),
       stderr: collect(this.output.stderr),
       cwd: () => process.cwd(),
-      getBuiltinModule: (name: string) => process.getBuiltinModule(name),
+      getBuiltinModule,
       exit: (code: number) => this.exit(code, null),
     })
   }
@@ -107,22 +110,32 @@ class Command {
   /** The modules of Node.js with which the program makes connections and starts children. */
   private createModules(): Record<string, object> {
     const request = (options: http.RequestOptions): http.ClientRequest => {
-      if (!options.socketPath) throw new Error(`"skep ${this.args.join(' ')}" uses TCP: add it to needsProcess`)
+      if (options.createConnection) return http.request(options)
+      if (!options.socketPath) throw new Error(`"skep ${this.args.join(' ')}" uses plain TCP: add it to needsProcess`)
       return http.request(options).once('socket', (socket) => this.closeAtExit(socket))
     }
     const connect = (options: net.NetConnectOpts): net.Socket => this.closeAtExit(net.connect(options))
+    const connectTls = ({ host, port, ...options }: tls.ConnectionOptions): net.Socket => {
+      const socket = connectFrom(this.options.netns, String(host), Number(port))
+      return this.closeAtExit(tls.connect({ ...options, host, socket }))
+    }
+    const requestTls = ({ agent: _none, ...options }: https.RequestOptions): http.ClientRequest => {
+      const { host, port, ca, cert, key, rejectUnauthorized } = options
+      const target = { host: String(host), port: Number(port), ca, cert, key, rejectUnauthorized }
+      return https.request({ ...options, createConnection: () => connectTls(target) })
+    }
     const spawn = (name: string, args: string[], options: childProcess.SpawnOptions): childProcess.ChildProcess => {
       const env = options.env ?? this.options.env
       const child = inNetns(this.options.netns, () => childProcess.spawn(name, args, { ...options, env }))
       this.endAtExit(() => child.kill('SIGKILL'))
       return child
     }
-    const withFunction = (module: object, name: string, value: unknown): object =>
-      Object.create(module, { [name]: { value } }) as object
     return {
-      'node:http': withFunction(http, 'request', request),
-      'node:net': withFunction(net, 'connect', connect),
-      'node:child_process': withFunction(childProcess, 'spawn', spawn),
+      'node:http': { ...http, request },
+      'node:https': { ...https, request: requestTls },
+      'node:net': { ...net, connect, createConnection: connect },
+      'node:tls': { ...tls, connect: connectTls },
+      'node:child_process': { ...childProcess, spawn },
     }
   }
 

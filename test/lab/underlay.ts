@@ -1,13 +1,21 @@
 import { execFileSync } from 'node:child_process'
+import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { LinkBatch, Links } from '#engine/kernel/link.js'
 import { createNetns, inNetns, Netns } from '#engine/kernel/netns.js'
+import { openSocket } from '#engine/kernel/socket.js'
 import { writeSysctlIfPresent } from '#engine/kernel/sysctl.js'
 
 /** The addresses of a host on the underlay. */
 export const ipv4Of = (n: number): string => `10.77.0.${n}`
 export const ipv6Of = (n: number): string => `fd77::${n.toString(16)}`
 const gateway = 254
+
+/** Opens a TCP connection from a network namespace to an IP address. */
+export function connectFrom(netns: string, address: string, port: number): Socket {
+  const fd = inNetns(netns, () => openSocket({ protocol: 'tcp', family: address.includes(':') ? 6 : 4 }))
+  return new Socket({ fd }).connect(port, address)
+}
 
 /**
  * The switch between the hosts: a bridge in its own namespace. The peer of each host's `eth0` is a port of it. The

@@ -5,7 +5,6 @@ import { timelineEntryOf } from '#dashboard/server/timeline-entry.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { LabHost, Outcome } from '../../lab/lab-host.js'
-import { programsFolder } from '../../lab/lab-paths.js'
 import type { Lab } from '../../lab/lab.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
@@ -32,8 +31,7 @@ describe('the record of who did what, on two managers and a worker', function ()
 
   /** From another machine, through the manager that does not lead at first. */
   async function runAs(user: LabUser, command: string, code = 0, input = ''): Promise<Outcome> {
-    const args = [join(programsFolder, 'skep'), ...command.split(' ')]
-    const outcome = await lab.outside.run(process.execPath, args, { env: user.env(second), input })
+    const outcome = await lab.outside.runSkep(command.split(' '), { env: user.env(second), input })
     assert.equal(outcome.code, code, `${command}: ${outcome.stderr}`)
     return outcome
   }

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path'
 import { tarOf } from '#base/tar/writer.js'
 import { splitWords } from '#base/words.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { programsFolder } from '../../lab/lab-paths.js'
 import type { Lab } from '../../lab/lab.js'
 import { BuildKitClient } from '../../support/builds/buildkit-client.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
@@ -39,7 +38,7 @@ describe('the images and builds of deployers', function () {
     const [program = '', ...args] = splitWords(command)
     const env = { ...user.env(host), DOCKER_CONFIG: configOf(user), SKEP_CONFIG: configOf(user) }
     return program === 'skep'
-      ? host.runOk(process.execPath, [join(programsFolder, 'skep'), ...args], { env })
+      ? host.runSkepOk(args, { env })
       : host.runOk(program, args, { env })
   }
   /** Returns the whole answer of `POST /build`, which gets no login. */

@@ -58,7 +58,7 @@ describe('a deployer', function () {
     const [args, env] = [splitWords(command), user.env(lab.host(2))]
     const { code, stdout, stderr } = await (client === 'docker'
       ? admin.run('docker', args, { env })
-      : admin.run(process.execPath, [join(programsFolder, 'skep'), ...args], { env }))
+      : admin.runSkep(args, { env }))
     return { code, text: stdout + stderr }
   }
   const allowed = async (client: Client, command: string): Promise<string> => {

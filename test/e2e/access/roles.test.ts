@@ -7,7 +7,6 @@ import { routeAccess } from '#api/access/route-access.js'
 import type { HttpLogPage } from '#model/http/http-log.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { programsFolder } from '../../lab/lab-paths.js'
 import { BuildKitClient } from '../../support/builds/buildkit-client.js'
 import { eventually } from '../../support/eventually.js'
 import { askProxy, waitForRoute } from '../../support/http/http-lab.js'
@@ -43,7 +42,7 @@ describe('the roles of users', function () {
     const env = user.env(host)
     return program === 'docker'
       ? host.runOk(program, args, { env })
-      : host.runOk(process.execPath, [join(programsFolder, 'skep'), ...args], { env })
+      : host.runSkepOk(args, { env })
   }
 
   async function deployMarked(stack: string): Promise<Refs> {

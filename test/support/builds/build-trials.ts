@@ -9,7 +9,6 @@ import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { TarReader } from '#base/tar/reader.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { programsFolder } from '../../lab/lab-paths.js'
 import type { ContextEntry, Variant } from './build-variants.js'
 
 /** The variants of a build's parts by their names, in the order of the Dockerfile. */
@@ -69,10 +68,9 @@ export class BuildTrials {
   async build(project: Project, builder: BuilderKind, flags: readonly string[] = []): Promise<BuildResult> {
     const context = join(this.directory, 'context')
     this.writeContext(context, project)
-    const { code, stdout, stderr } = await this.host.run(
-      process.execPath,
+    const { code, stdout, stderr } = await this.host.runSkep(
       [
-        ...[join(programsFolder, 'skep'), '-H', `unix://${this.host.socketPath}`, 'build', '--network', 'none'],
+        ...['-H', `unix://${this.host.socketPath}`, 'build', '--network', 'none'],
         ...['-t', tag, ...flags, ...textsOf(project, 'flags'), context],
       ],
       { env: { DOCKER_BUILDKIT: builder === 'classic' ? '0' : '1' }, timeoutMs: 180_000 },
