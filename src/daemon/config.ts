@@ -352,7 +352,8 @@ function validate(config: DaemonConfig): void {
   if (config['metrics-addr'] !== undefined) parseMetricsAddress(config['metrics-addr'])
   if (config['encryption-key-rotation'] < 10e9)
     throw invalid('invalid value for --encryption-key-rotation: it must be at least 10s')
-  if ((config['alert-delay'] ?? Infinity) < 1e9) throw invalid('invalid value for --alert-delay: it must be at least 1s')
+  if ((config['alert-delay'] ?? Infinity) < 1e9)
+    throw invalid('invalid value for --alert-delay: it must be at least 1s')
   if (config['cleanup-interval'] < 1e9)
     throw invalid(
       'invalid value for --cleanup-interval: it must be at least 1s. "skep swarm update --cleanup off" ends the cleanup',

@@ -9,7 +9,16 @@ import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
 import { FlapTracker } from './flapping.js'
-import { afterEnd, holdMsOf, isPending, whileOpen, withDelivery, type AlertState, type Condition, type HoldDeps } from './lifecycle.js'
+import {
+  afterEnd,
+  holdMsOf,
+  isPending,
+  whileOpen,
+  withDelivery,
+  type AlertState,
+  type Condition,
+  type HoldDeps,
+} from './lifecycle.js'
 import { recordOutcome } from './notification.js'
 
 /** The problems that a new leader finds in the store may have ended long ago. It gets this long to check them. */

@@ -15,7 +15,12 @@ export type AlertState = Omit<Alert, 'meta'>
 export type Condition = Omit<AlertState, 'status' | 'endedMs' | 'announcedAtMs' | 'delivered'>
 
 /** The alert of a problem that lasts. It is `old` while the problem is too young to fire. */
-export function whileOpen(old: AlertState | undefined, condition: Condition, nowMs: number, holdMs: number): AlertState | undefined {
+export function whileOpen(
+  old: AlertState | undefined,
+  condition: Condition,
+  nowMs: number,
+  holdMs: number,
+): AlertState | undefined {
   if (old?.status === 'firing') {
     // Alertmanager tells alerts apart by their labels, so the subject keeps its first name.
     const { status, subject, sinceMs, delivered } = old

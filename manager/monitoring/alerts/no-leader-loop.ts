@@ -6,7 +6,15 @@ import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler } from '../../store/store-loop.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
-import { afterEnd, holdMsOf, whileOpen, withDelivery, type AlertState, type Condition, type HoldDeps } from './lifecycle.js'
+import {
+  afterEnd,
+  holdMsOf,
+  whileOpen,
+  withDelivery,
+  type AlertState,
+  type Condition,
+  type HoldDeps,
+} from './lifecycle.js'
 import type { OpenReports } from './open-reports.js'
 import { isSilenced } from './silences.js'
 

@@ -37,9 +37,7 @@ describe('the images and builds of deployers', function () {
   const run = (user: LabUser, command: string): Promise<string> => {
     const [program = '', ...args] = splitWords(command)
     const env = { ...user.env(host), DOCKER_CONFIG: configOf(user), SKEP_CONFIG: configOf(user) }
-    return program === 'skep'
-      ? host.runSkepOk(args, { env })
-      : host.runOk(program, args, { env })
+    return program === 'skep' ? host.runSkepOk(args, { env }) : host.runOk(program, args, { env })
   }
   /** Returns the whole answer of `POST /build`, which gets no login. */
   const build = async (user: LabUser, dockerfile: string, query = ''): Promise<string> => {

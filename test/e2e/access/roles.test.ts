@@ -40,9 +40,7 @@ describe('the roles of users', function () {
   const run = (user: LabUser, line: string, host = follower): Promise<string> => {
     const [program = '', ...args] = line.split(' ')
     const env = user.env(host)
-    return program === 'docker'
-      ? host.runOk(program, args, { env })
-      : host.runSkepOk(args, { env })
+    return program === 'docker' ? host.runOk(program, args, { env }) : host.runSkepOk(args, { env })
   }
 
   async function deployMarked(stack: string): Promise<Refs> {

@@ -34,7 +34,9 @@ describe("the command line in the tests' own process", function () {
     const countDescriptors = (): number => readdirSync('/proc/self/fd').length
     const before = countDescriptors()
     const follow = withDaemon('events', '--since', '1h')
-    const outcomes = await Promise.all(Array.from({ length: 20 }, () => lab.host(1).runSkep(follow, { timeoutMs: 500 })))
+    const outcomes = await Promise.all(
+      Array.from({ length: 20 }, () => lab.host(1).runSkep(follow, { timeoutMs: 500 })),
+    )
     for (const { code, signal } of outcomes) assert.deepEqual({ code, signal }, { code: null, signal: 'SIGKILL' })
     await eventually('the connections are closed', () => countDescriptors() <= before)
   })

@@ -127,7 +127,9 @@ export async function killLeaderBeforeAlert(site: Site): Promise<void> {
   const isNearlyDue = async (): Promise<boolean> => {
     const { body } = await site.manager.api('GET', '/skep/v1/problems')
     const { Problems } = JSON.parse(body) as { Problems: { Subject: { Name: string }; Since: string }[] }
-    return Problems.some(({ Subject, Since }) => Subject.Name === site.name && Date.now() - Date.parse(Since) > alertDelayMs - 10_000)
+    return Problems.some(
+      ({ Subject, Since }) => Subject.Name === site.name && Date.now() - Date.parse(Since) > alertDelayMs - 10_000,
+    )
   }
   await eventually('the alert is nearly due', isNearlyDue, { timeoutMs: 90_000, everyMs: 1_000 })
   await cutPower(site, await leaderOf(site.lab, site.manager))
