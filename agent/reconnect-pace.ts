@@ -45,7 +45,7 @@ export class ReconnectPace {
     return this.backoff.nextMs() + this.randomMs(isShort ? this.firstSpreadMs : this.spreadMs)
   }
 
-  /** Shortens the pause of a node that is still connected, unless a manager of 0.1.0 may lead: that one cannot queue sessions. */
+  /** Shortens the pause of a node that is still connected, if the managers queue sessions. */
   withoutHandshake(pauseMs: number): number {
     return this.firstSpreadMs > 0 ? pauseMs / handshakeFactor : pauseMs
   }

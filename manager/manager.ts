@@ -27,6 +27,7 @@ import type { AlertSender } from './monitoring/alerts/notification.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import type { RaftNode } from './raft/node.js'
 import { createServices } from './services.js'
+import { recordOldestRelease } from './store/releases.js'
 import { MemoryStore } from './store/memory-store.js'
 import type { Store } from './store/store.js'
 import { wireChangeCodec } from './store/wire-codec.js'
@@ -157,7 +158,12 @@ export class Manager implements AsyncDisposable {
       followTerms({
         node,
         prepare: () =>
-          founded ? createFirstObjects(store, founded, ids) : store.update((tx) => ensurePredefinedNetworks(tx, ids)),
+          founded
+            ? createFirstObjects(store, founded, ids)
+            : store.update((tx) => {
+                recordOldestRelease(tx)
+                ensurePredefinedNetworks(tx, ids)
+              }),
         lead: () => leader.lead(),
         resign: () => leader.resign(),
         ready: () => leadership.setReady(),

@@ -1,4 +1,4 @@
-import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { vanishedRemedy } from '#engine/volume/volume-contents.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
@@ -58,9 +58,7 @@ export class VolumeGuard implements Disposable {
         const { data } = await reportMissing({ volume: name })
         if (data) await contents.expect(name, data)
       } catch (thrown) {
-        // Older managers record no data.
-        if (kindOf(thrown) !== 'unsupported')
-          return `waiting for the managers to say whether volume ${name} is new: ${messageOf(thrown)}`
+        return `waiting for the managers to say whether volume ${name} is new: ${messageOf(thrown)}`
       }
     }
     const hasVanished = await contents.hasVanished(name)

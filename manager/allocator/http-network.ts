@@ -1,10 +1,9 @@
 import { kindOf } from '#base/errors.js'
 import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
-import { httpRoutesOf, httpRoutesSince } from '#model/http/http-route.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
 import type { NetworkId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isWithdrawn } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -92,7 +91,7 @@ export class HttpNetworkKeeper {
     for (const id of this.waiting) {
       if (left-- === 0) return void (this.isDue = true)
       const node = tx.get('node', id)
-      if (node && runsAtLeast(node, httpRoutesSince) && !this.claim(node)) {
+      if (node?.description && !this.claim(node)) {
         const httpAddress = this.allocate(network, node)
         if (httpAddress === undefined) return
         tx.update('node', { ...node, httpAddress })

@@ -10,15 +10,12 @@ import { TaskState } from '#model/task-state.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
 import { boundVolumes } from '../data/rules/volume-homes.js'
 import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
-import { useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
-const firstTasksSince = '0.3.0'
 const completedElsewhere = 'completed in another swarm'
 
 /** Gives a new service the tasks that it had in another swarm. Its orchestrator goes on from them. */
 export function createFirstTasks(tx: WriteTx, factory: TaskFactory, service: Service, tasks: FirstTask[]): void {
-  useRelease(tx, firstTasksSince, 'choosing the first tasks of a service')
   const slots = slotCountOf(service.spec)
   const places = new Set(tasks.map(({ slot, nodeId }) => (slots === undefined ? nodeId : slot)))
   if (places.size < tasks.length || tasks.some(({ slot }) => (slot === 0) !== (slots === undefined)))

@@ -1,18 +1,11 @@
 import { conflict, internal, messageOf, notFound, StatusError } from '#base/errors.js'
-import {
-  alertsFeature,
-  alertsSince,
-  type AlertChannel,
-  type AlertChannelSpec,
-  type AlertOverview,
-} from '#model/monitoring/alert.js'
+import type { AlertChannel, AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
 import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
 import { isPending } from '../monitoring/alerts/lifecycle.js'
 import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'
 import { setSilence } from '../monitoring/alerts/silences.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 
@@ -46,7 +39,6 @@ export class AlertControl {
         throw conflict(`alert channel ${name} already exists: choose another name, or run "skep alert rm ${name}"`)
       if (tx.count('alertChannel') >= channelsMax)
         throw conflict(`a swarm may have ${channelsMax} alert channels: remove one first`)
-      useRelease(tx, alertsSince, alertsFeature)
       tx.create('alertChannel', { ...spec, id: this.deps.ids.objectId() })
     })
   }

@@ -1,10 +1,9 @@
 import { invalid } from '#base/errors.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
-import { apiPortFeature, isRedeemable, usersSince } from '#model/access/user.js'
+import { isRedeemable } from '#model/access/user.js'
 import { createApiCa } from '#pki/user-certificate.js'
 import { publisherOf } from '../specs/route-conflicts.js'
-import { useRelease } from '../store/releases.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
+import type { ReadTx } from '../store/store.js'
 
 /** Opening the port makes a new CA, unless a key or an invitation depends on the present one. */
 export async function nextApiCa(
@@ -20,11 +19,9 @@ export async function nextApiCa(
   return isNeeded ? before.apiCa : createApiCa(nowMs)
 }
 
-/** Throws if an older manager would ignore the API port, or if a service has it. */
-export function useApiPort(tx: WriteTx, before: ClusterSpec, { api }: ClusterSpec): void {
-  if (!api) return
-  useRelease(tx, usersSince, apiPortFeature)
-  if (api.port === 0 || api.port === before.api?.port) return
+/** Throws `invalid` if a service has the API port. */
+export function checkApiPort(tx: ReadTx, before: ClusterSpec, { api }: ClusterSpec): void {
+  if (!api || api.port === 0 || api.port === before.api?.port) return
   const found = publisherOf(tx, { httpPort: api.port, httpsPort: api.port })
   if (found)
     throw invalid(

@@ -1,6 +1,5 @@
 import { invalid } from '#base/errors.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
-import { backupSchedulesSince } from '#model/data/backup-labels.js'
 import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -8,7 +7,6 @@ import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
 import { withBackup } from '../data/rules/recorded-backups.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
@@ -41,16 +39,14 @@ export function findStopCommand(tx: ReadTx, volume: string): string | undefined 
   return services.map(({ spec }) => stopCommandOf(spec)).join('; ') || undefined
 }
 
-/** Notes the backup for each service that uses the volume on that node. Does nothing while a manager is too old. */
+/** Notes the backup for each service that uses the volume on that node. */
 export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup): void {
-  if (managersBefore(tx, backupSchedulesSince).length > 0) return
-  useRelease(tx, backupSchedulesSince, 'recording backups')
   const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
   const locations = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
   const ids = locations.filter((location) => location.nodeId === nodeId).map(({ id }) => id)
   for (const id of locations.length > 0 ? ids : [volumeLocationId(volume)]) {
     const old = tx.get('volumeBackup', id)
-    const backups = withBackup(tx, old, last)
+    const backups = withBackup(old, last)
     if (old) {
       const { others: _, ...rest } = old
       tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })

@@ -2,21 +2,14 @@ import { must } from '#base/assert.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { checkApiConfig } from '#model/access/api-port.js'
 import type { Actor } from '#model/access/actor.js'
-import { cleanupSetting, cleanupSince } from '#model/images/cleanup.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
-import { httpRoutesSince } from '#model/http/http-route.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
-import { useRelease } from '../store/releases.js'
-import { rebalanceSince } from '#model/services/rebalance.js'
-import { stacksFeature, stacksSince } from '#model/stacks/stack-record.js'
-import { nextApiCa, useApiPort } from './api-port.js'
+import { nextApiCa, checkApiPort } from './api-port.js'
 import type { ControlDeps } from './deps.js'
-import { httpSettingsFeature } from './features.js'
-import { checkProxyPorts, useNewerHttpSettings } from './http-routes.js'
+import { checkProxyPorts } from './http-routes.js'
 import { nextRootCa, withoutSigningKey } from './root-rotation.js'
-import { rebalanceSetting } from '../activities/balance/requests.js'
 import { checkCronjobSetting } from '../activities/schedules/cronjob-setting.js'
 import { validateWhole } from '../specs/annotations-validate.js'
 import { madeFrom } from '../store/resolve.js'
@@ -38,7 +31,7 @@ export class ClusterControl {
 
   async update(version: number, given: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster> {
     const before = this.get()
-    // A manager of an older release passes a spec on without the fields that it does not know.
+    // An older client sends a spec back without the fields that it does not know.
     const { cleanup = before.spec.cleanup } = given
     const spec = { ...given, ...(cleanup && { cleanup }) }
     validateCluster(before.spec, spec)
@@ -66,12 +59,7 @@ export class ClusterControl {
       }
       tx.actor = actor
       tx.update('cluster', madeFrom(changed, version))
-      if (spec.http) useRelease(tx, httpRoutesSince, httpSettingsFeature)
-      useNewerHttpSettings(tx, cluster.spec.http, spec.http)
-      if (spec.rebalance === 'auto') useRelease(tx, rebalanceSince, rebalanceSetting)
-      if (spec.stackHistoryLimit !== undefined) useRelease(tx, stacksSince, stacksFeature)
-      if (spec.cleanup !== cluster.spec.cleanup) useRelease(tx, cleanupSince, cleanupSetting)
-      useApiPort(tx, cluster.spec, spec)
+      checkApiPort(tx, cluster.spec, spec)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')
     })

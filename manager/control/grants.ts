@@ -1,16 +1,8 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import {
-  grantFlags,
-  grantsFeature,
-  grantsSince,
-  parseGrant,
-  type GrantChange,
-  type StackGrants,
-} from '#model/access/grant.js'
+import { grantFlags, parseGrant, type GrantChange, type StackGrants } from '#model/access/grant.js'
 import { isStackName } from '#model/stacks/stack.js'
 import { isRecordFor } from '../specs/access/owners.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -42,7 +34,6 @@ export function changeGrants(tx: WriteTx, { stack, added, removed }: GrantChange
   if (others.length + grants.length > grantsMax)
     throw invalid(`a swarm can have ${grantsMax} grants: revoke some, or use patterns`)
   if (grants.length === 0) return old && tx.remove('stackGrants', stack)
-  useRelease(tx, grantsSince, grantsFeature)
   if (old) tx.update('stackGrants', { ...old, grants })
   else tx.create('stackGrants', { id: stack, grants })
 }

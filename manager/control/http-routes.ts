@@ -1,12 +1,10 @@
 import { invalid } from '#base/errors.js'
-import { httpOptionsSince, httpRoutesOf } from '#model/http/http-route.js'
-import { httpSettingsOf, newerSettingOf, type HttpConfig } from '#model/http/http-settings.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
+import { httpSettingsOf, type HttpConfig } from '#model/http/http-settings.js'
 import type { SecretSpec } from '#model/secret.js'
-import { checkProxiesHave } from '../http/rules/older-proxies.js'
 import { checkSecrets, checkValidNow } from '../specs/http-routes.js'
 import { publisherOf } from '../specs/route-conflicts.js'
-import { useRelease } from '../store/releases.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
+import type { ReadTx } from '../store/store.js'
 
 /** Throws `invalid` if a route uses the secret. */
 export function checkUnusedByRoutes(tx: ReadTx, name: string): void {
@@ -25,14 +23,6 @@ export function checkNewRouteSecret(tx: ReadTx, secret: SecretSpec, except: read
     checkSecrets(routes, (name) => (name.toLowerCase() === key ? secret : undefined), !except.includes(spec.name))
     if (routes.some(({ certificateSecret }) => certificateSecret?.toLowerCase() === key)) checkValidNow(secret, nowMs)
   }
-}
-
-/** Records the use of a newer setting. Throws `conflict` if it is new here and a node would ignore it. */
-export function useNewerHttpSettings(tx: WriteTx, before: HttpConfig | undefined, next: HttpConfig | undefined): void {
-  const setting = newerSettingOf(next)
-  if (setting === undefined || setting === newerSettingOf(before)) return
-  checkProxiesHave(tx, setting)
-  useRelease(tx, httpOptionsSince, setting)
 }
 
 /** Throws `invalid` if the proxy would move to a port that a service publishes. Without routes there is no proxy. */

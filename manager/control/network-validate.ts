@@ -1,4 +1,4 @@
-import { conflict, invalid, StatusError, unavailable } from '#base/errors.js'
+import { conflict, invalid, StatusError } from '#base/errors.js'
 import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import {
   ipamDriverType,
@@ -76,18 +76,13 @@ export function checkDriver({ driver: { name } }: NetworkSpec, tx: ReadTx): void
 }
 
 /**
- * Throws `unavailable` for an IPAM plugin while a manager has an older release, and `invalid` if no manager has the
- * plugin. For a network that each node has for itself, one of the nodes has to have it.
+ * Throws `invalid` if no manager has the network's IPAM plugin. For a network that each node has for itself, one of the
+ * nodes has to have it.
  */
 export function checkIpamDriver(spec: NetworkSpec, tx: ReadTx): void {
   const name = ipamPluginOf(spec)
   if (name === undefined) return
   const managers = tx.managers()
-  const old = managers.find(({ description }) => description?.plugins.every(({ type }) => type !== ipamDriverType))
-  if (old)
-    throw unavailable(
-      `manager ${nodeName(old)} has an older skepd, which cannot ask IPAM plugins for addresses: upgrade it first`,
-    )
   const isOverlay = spec.driver.name === '' || drivers.includes(spec.driver.name)
   if (!(isOverlay ? managers : tx.list('node')).some((node) => hasPlugin(node, ipamDriverType, name)))
     throw invalid(

@@ -1,11 +1,6 @@
 import { withScaledReplicas } from '#model/services/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
-import {
-  volumeLocationId,
-  volumeLocationsSince,
-  type VolumeLocation,
-  type VolumeKind,
-} from '#model/data/volume-location.js'
+import { volumeLocationId, type VolumeLocation, type VolumeKind } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
@@ -14,7 +9,6 @@ import type { Service } from '#model/service.js'
 import type { ControlDeps } from './deps.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx, Store } from '../store/store.js'
 
 /*
@@ -96,7 +90,7 @@ function searchFor(view: ReadTx, { id, spec: given }: NewService) {
   if (localVolumeMounts(given.task).length === 0 || !isWellFormed(given)) return undefined
   const service = { id, spec: withScaledReplicas(given) }
   const volumes = unknownVolumes(view, service)
-  if (volumes.length === 0 || managersBefore(view, volumeLocationsSince).length > 0) return undefined
+  if (volumes.length === 0) return undefined
   const homes = new VolumeHomes(view)
   const task = volumeUserOf(service, 1)
   const nodes = view.list('node').filter((node) => canAnswer(node, quickVolumeKinds) && homes.allows(task, node.id))
@@ -119,7 +113,6 @@ export function recordPresentVolumes(tx: WriteTx, locations: readonly PresentVol
   for (const location of locations) {
     // The volume may have moved since the nodes answered.
     if (tx.byIdPrefix('volumeLocation', volumeLocationId(location.volume), 1).length > 0) continue
-    useRelease(tx, volumeLocationsSince, 'recording where volumes are')
     tx.create('volumeLocation', location)
   }
 }

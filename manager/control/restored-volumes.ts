@@ -1,7 +1,7 @@
 import { conflict } from '#base/errors.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { generalStopCommand, type RestoredVolumes } from '#model/data/volume-backup.js'
-import { volumeLocationId, volumeLocationsSince } from '#model/data/volume-location.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
@@ -13,7 +13,6 @@ import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
-import { checkManagersHave, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
@@ -41,7 +40,6 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
       throw conflict(`services on ${homes.length} nodes each have a volume ${volume}: restore it on one of those nodes`)
     bySource.set(sourceId, [...(bySource.get(sourceId) ?? []), volume])
   }
-  if (bySource.size > 0) checkManagersHave(tx, volumeLocationsSince, 'restoring a volume on another node')
   for (const [sourceId, names] of bySource) {
     checkStopped(tx, sourceId, names)
     checkServices(tx, sourceId, names, target)
@@ -63,7 +61,6 @@ export function recordRestoredVolumes(
 ): void {
   const target = resolve(tx, 'node', restored.nodeId)
   for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
-    useRelease(tx, volumeLocationsSince, 'recording where volumes are')
     const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
     const move = {
       id: ids.objectId(),

@@ -1,13 +1,12 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { byCreation, hasEnded, volumeMovesSince, type MoveRequest, type VolumeMove } from '#model/data/volume-move.js'
+import { byCreation, hasEnded, type MoveRequest, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import type { ControlDeps } from './deps.js'
 import { findNodesWithVolume } from './present-volumes.js'
 import { MovePlanner } from '../data/moves/plan.js'
 import { createMove, endMove } from '../data/moves/transitions.js'
-import { checkManagersHave } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -23,7 +22,6 @@ export class VolumeMoveControl {
     const { store } = this.deps
     const { volume } = request
     if (volume === '' || volume.includes('/')) throw invalid(`invalid volume name ${JSON.stringify(volume)}`)
-    checkManagersHave(store.view(), volumeMovesSince, 'moving volumes')
     const targetId = resolve(store.view(), 'node', request.target).id
     const sourceRef = request.source || (await this.findSource(volume, targetId))
     const id = await store.update((tx) => {

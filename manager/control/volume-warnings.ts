@@ -1,7 +1,6 @@
 import { atLargestScale } from '#model/services/autoscale.js'
 import { localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
-import { volumeLocationsSince } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { Availability, NodeState } from '#model/node.js'
@@ -19,7 +18,6 @@ import {
   waitText,
   type VolumeHome,
 } from '../data/rules/volume-homes.js'
-import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Warnings look at the first slots of a service only. */
@@ -33,7 +31,6 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
     ...warnOfPlacement(tx, service),
     ...warnOfDirectories(tx, service),
     ...warnOfStrayJobs(tx, service),
-    ...warnOfOldManagers(tx, service),
   ]
 }
 
@@ -102,16 +99,6 @@ function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {
     if (!job) return []
     return `the job ${job.spec.name} may fill the volume ${name} on a different node than ${spec.name}. Give the job the same constraints`
   })
-}
-
-function warnOfOldManagers(tx: ReadTx, service: Service): string[] {
-  const { spec } = service
-  if (boundVolumes(tx, service, volumeUserOf(service, 1)).length === 0) return []
-  const older = managersBefore(tx, volumeLocationsSince)
-  if (older.length === 0) return []
-  return [
-    `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade ${listWithReleases(older)}`,
-  ]
 }
 
 /** A job with this volume that lacks a constraint of the service, and has no node yet. It may be placed first. */

@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { conflict, invalid, unavailable } from '#base/errors.js'
+import { conflict, invalid } from '#base/errors.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { VolumeId } from '#model/ids.js'
 import { nodeName } from '#model/node.js'
@@ -31,7 +31,6 @@ export class VolumeControl {
     const id = this.deps.ids.objectId() as VolumeId
     return this.deps.store.update((tx) => {
       validate(spec)
-      checkManagers(tx)
       const missing = spec.secrets.filter(({ secret }) => !secretOf(tx, secret))
       if (missing.length > 0) {
         const names = missing.map(({ secret }) => secret).join(', ')
@@ -101,15 +100,6 @@ function validate(spec: VolumeSpec): void {
   validateWhole('size limit', spec.limitBytes, 0)
   if (spec.limitBytes > 0 && spec.limitBytes < spec.requiredBytes)
     throw invalid(`the volume cannot have ${spec.requiredBytes} bytes or more, and at most ${spec.limitBytes}`)
-}
-
-/** A manager of an older release would lose a volume's state when it becomes the leader. */
-function checkManagers(tx: ReadTx): void {
-  const old = tx.list('node').find(({ managerStatus, description }) => managerStatus && description && !description.csi)
-  if (old)
-    throw unavailable(
-      `manager ${nodeName(old)} has an older skepd, which does not know cluster volumes: upgrade it first`,
-    )
 }
 
 /** Throws `invalid` with Docker's text and who uses the volume. */

@@ -1,6 +1,5 @@
 import type { Node } from '#model/node.js'
 import { reconnectingAtOnce, reconnectSpreadMsOf } from '#model/hosts/reconnect-spread.js'
-import { runsAtLeast } from '#model/release.js'
 import type { HeartbeatResponse, WeightedPeer } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -36,14 +35,12 @@ export function heartbeatSpacingMsOf(tx: ReadTx): number {
   return (tx.count('node') * 1_000) / heartbeatsPerSecondMax
 }
 
-/** Managers that let new sessions wait for their turn can be offered this many times as many. */
+/** Managers let new sessions wait for their turn, so they can be offered this many times as many. */
 const firstAttemptFactor = 4
 
-/** The spread of the nodes' first attempt at a new session. 0 while a manager of 0.1.0 may become the next leader. */
+/** The spread of the nodes' first attempt at a new session. */
 function firstSpreadMsOf(tx: ReadTx): number {
-  const spreadMs = reconnectSpreadMsOf(tx)
-  if (spreadMs === 0 || !tx.managers().every((node) => runsAtLeast(node, '0.2.0'))) return 0
-  return Math.ceil(spreadMs / firstAttemptFactor)
+  return Math.ceil(reconnectSpreadMsOf(tx) / firstAttemptFactor)
 }
 
 /** How long nodes hold back the steps of a starting task. Each report is a write on all managers. */

@@ -1,8 +1,7 @@
 import { deepEqual } from '#model/schema/equality.js'
-import { httpLabel, httpRoutesOf, httpRoutesSince } from '#model/http/http-route.js'
+import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { NetworkId, TaskId } from '#model/ids.js'
 import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
-import { runsAtLeast } from '#model/release.js'
 import { EndpointMode } from '#model/service.js'
 import { sleepStateOf } from '#model/services/sleep.js'
 import { httpRowSources } from './http-rows.js'
@@ -81,8 +80,7 @@ export class HttpTable {
   private setNode(table: NetworkTable, tx: ReadTx, id: string): TableChange[] {
     const node = tx.get('node', id)
     const peer = this.peers.get(id)
-    if (!peer || node?.httpAddress === undefined || !runsAtLeast(node, httpRoutesSince))
-      return setEndpoint(table, id, undefined)
+    if (!peer || node?.httpAddress === undefined) return setEndpoint(table, id, undefined)
     return setEndpoint(table, id, {
       networkId: table.network.id,
       taskId: id as TaskId,

@@ -4,7 +4,6 @@ import { invalid, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { nodeName, NodeRole, NodeState, type Node } from '#model/node.js'
 import { pinnedIdsOf, isSameImageName } from '#model/images/pinned-image.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { CallContext, Handlers } from '#wire/service-table.js'
@@ -38,7 +37,6 @@ interface TrackedBlob {
   eagerWaiters: number
 }
 
-const sharesImagesSince = '0.2.0'
 const blobsMax = 20_000
 /** A node that has tried this many others uses the registry, or gives up. */
 const failedSourcesMax = 8
@@ -49,8 +47,6 @@ const eagerWaitMs = 1_000
 const waitMs = 10_000
 /** After an election, a node waits this long for the reports of others before it asks a registry. */
 const reportsWaitMs = 5_000
-const oldNodesNamedMax = 5
-const oldNodesCacheMs = 5_000
 const digestPattern = /^sha256:[0-9a-f]{64}$/
 
 /**
@@ -66,7 +62,6 @@ export class ImageTracker {
   /** The number of `allow`s by node and image. */
   private readonly allowed = new Map<string, number>()
   private startedMs = -Infinity
-  private oldNodes = { names: [] as string[], readMs: -Infinity }
 
   constructor(private readonly deps: ImageTrackerDeps) {}
 
@@ -92,7 +87,7 @@ export class ImageTracker {
   start(tx: ReadTx): void {
     this.startedMs = this.deps.clock.monotonicMs()
     for (const node of tx.list('node'))
-      if (node.status.state !== NodeState.down && runsAtLeast(node, sharesImagesSince)) this.awaited.add(node.id)
+      if (node.status.state !== NodeState.down && node.description) this.awaited.add(node.id)
   }
 
   stop(): void {
@@ -158,7 +153,7 @@ export class ImageTracker {
     const manifests = [...this.holders.manifestsOf(id)]
       .filter(([, nodeId]) => nodeId !== callerId)
       .map(([digest, nodeId]) => ({ digest, nodeName: this.nameOf(nodeId) }))
-    return { manifests, isComplete: this.isComplete, oldNodes: manifests.length > 0 ? [] : this.listOldNodes() }
+    return { manifests, isComplete: this.isComplete }
   }
 
   private async findSource(request: FindSourceRequest, call: CallContext): Promise<BlobSource> {
@@ -265,16 +260,6 @@ export class ImageTracker {
   private nameOf(nodeId: string): string {
     const node = this.deps.store.view().get('node', nodeId)
     return node ? nodeName(node) : nodeId.slice(0, 64)
-  }
-
-  private listOldNodes(): string[] {
-    const nowMs = this.deps.clock.monotonicMs()
-    if (nowMs - this.oldNodes.readMs >= oldNodesCacheMs) {
-      const nodes = this.deps.store.view().list('node')
-      const old = nodes.filter((node) => node.description && !runsAtLeast(node, sharesImagesSince))
-      this.oldNodes = { names: old.slice(0, oldNodesNamedMax).map(nodeName), readMs: nowMs }
-    }
-    return this.oldNodes.names
   }
 }
 

@@ -171,7 +171,6 @@ export class NetworkFeed {
       type,
       type === 'complete' ? ordered.filter(({ action }) => action === 'update') : ordered,
     )
-    // A node of 0.1.0 acknowledges these too, and may do so in place of an earlier one.
     this.sent.push({ sequence: this.sequence.last, queued: this.queued })
     if (this.sent.length > sentMax) this.sent.shift()
     if (isUnawaited) return messages.map((message) => ({ ...message, isUnawaited }))

@@ -47,7 +47,7 @@ export class StatusBatcher {
           owner: task.nodeId,
         })
       }
-      // A node of an earlier release repeats all of its reports in a new session.
+      // A node may repeat a report in a new session.
       return task?.nodeId === nodeId && isNews(status, task.status)
     })
     await Promise.all(news.map(({ taskId, status }) => this.writer.add(taskId, status)))

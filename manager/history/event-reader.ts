@@ -2,11 +2,8 @@ import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import type { ClusterEvent } from '#model/control.js'
 import { historyAgeMaxMs, type StoredEvent } from '#model/monitoring/history.js'
-import { eventsOf, hasEvents } from './events.js'
-import type { Store, StoreEvent } from '../store/store.js'
+import type { Store } from '../store/store.js'
 
-/** As many as the engine keeps of its own events. */
-const unstoredMax = 1024
 /** Events have the leader's time, which may be this far behind. */
 const clockSkewMaxMs = 300_000
 
@@ -25,11 +22,10 @@ interface Listener {
 
 /**
  * Reads the swarm's events from the store of this node's manager, so it needs no leader. Subscriptions outlast a change
- * of the node's role. While a manager is too old to store events, they are derived from the changes and kept in memory.
+ * of the node's role.
  */
 export class EventReader {
   private store: Store | undefined
-  private readonly unstored: ClusterEvent[] = []
   private readonly listeners = new Set<Listener>()
 
   constructor(private readonly clock: Clock) {}
@@ -42,18 +38,14 @@ export class EventReader {
     let hasHadLeader = false
     const isNew = ({ timeMs }: ClusterEvent): boolean => hasHadLeader && timeMs >= startMs - clockSkewMaxMs
     let rows: StoredEvent[] = []
-    let changes: StoreEvent[] = []
     // The filter sees each change as it is applied, so `since` and the listeners always agree.
     const watch = store.watch((change) => {
       if (change.table === 'event' && change.action === 'create') rows.push(change.object)
-      else if (hasEvents(change)) changes.push(change)
       else if (change.table === 'commit' || change.table === 'restore') {
         hasHadLeader ||= manager.hasLeader
         if (change.table === 'restore') rows = store.view().list('event')
         if (rows.length > 0) this.publishStored(rows, isNew)
-        else if (changes.length > 0 && hasHadLeader) this.publishUnstored(changes)
         rows = []
-        changes = []
       }
       return false
     })
@@ -69,7 +61,7 @@ export class EventReader {
   since(sinceMs: number): ClusterEvent[] {
     const fromMs = Math.max(sinceMs, this.clock.nowMs() - historyAgeMaxMs)
     const rows = this.store?.view().list('event') ?? []
-    return [...this.unstored, ...rows.map(({ event }) => event)].filter(({ timeMs }) => timeMs >= fromMs)
+    return rows.map(({ event }) => event).filter(({ timeMs }) => timeMs >= fromMs)
   }
 
   /**
@@ -89,13 +81,5 @@ export class EventReader {
       const events = unseen.map(({ event }) => event).filter((event) => listener.wantsPast || isNew(event))
       if (events.length > 0) listener.receive(events)
     }
-  }
-
-  private publishUnstored(changes: readonly StoreEvent[]): void {
-    const events = changes.flatMap((change) => eventsOf(change, this.clock.nowMs()))
-    if (events.length === 0) return
-    this.unstored.push(...events.slice(-unstoredMax))
-    this.unstored.splice(0, this.unstored.length - unstoredMax)
-    for (const { receive } of this.listeners) receive(events)
   }
 }

@@ -1,10 +1,7 @@
 import type { ClusterEvent } from '#model/control.js'
-import { historySince } from '#model/monitoring/history.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
-import { runsAtLeast } from '#model/release.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { eventsOf, hasEvents, tablesWithEvents } from './events.js'
-import { managersBefore, useRelease, usesRelease } from '../store/releases.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import type { Transaction } from '../store/transaction.js'
@@ -18,8 +15,7 @@ const textLengthMax = 2_000
  */
 export function* recordEvents(tx: Transaction): Steps {
   const changes = tx.changesIn(tablesWithEvents).filter(hasEvents)
-  if (changes.length === 0 || !canStoreEvents(tx)) return
-  useRelease(tx, historySince, 'the history of events')
+  if (changes.length === 0) return
   // With the time in it, the number also grows after all earlier events have expired.
   let number = Math.max(tx.nowMs * 1000, Number(tx.last('event')?.id ?? 0) + 1)
   for (const change of changes) {
@@ -39,12 +35,6 @@ function stackOf(tx: ReadTx, change: StoreEvent): string | undefined {
   const { spec } = change.object
   const service = table === 'service' ? tx.get('service', oneOffServiceId(spec) ?? '') : undefined
   return (service?.spec ?? spec).labels[stackLabel]
-}
-
-function canStoreEvents(tx: ReadTx): boolean {
-  if (usesRelease(tx, historySince)) return true
-  // The first test saves a look at all nodes.
-  return tx.managers().every((node) => runsAtLeast(node, historySince)) && managersBefore(tx, historySince).length === 0
 }
 
 function withShortTexts(event: ClusterEvent): ClusterEvent {

@@ -1,12 +1,7 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/schema/equality.js'
-import {
-  httpAuthorityId,
-  httpCertificatesSince,
-  type HttpCertificate,
-  type IssuedCertificate,
-} from '#model/http/http-certificate.js'
+import { httpAuthorityId, type HttpCertificate, type IssuedCertificate } from '#model/http/http-certificate.js'
 import { httpLabel, httpRoutesOf, type HttpRoute } from '#model/http/http-route.js'
 import type { Service } from '#model/service.js'
 import { httpSigner, type HttpSigner } from '#pki/http-authority.js'
@@ -16,7 +11,6 @@ import { certificateIn } from './rules/route-secrets.js'
 import { extraDomainsOf, namesToSign, wantedCertificates, type WantedCertificate } from './wanted-certificates.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
@@ -45,7 +39,6 @@ class CertificateKeeper implements LoopHandler {
   /** The names whose records may be outdated. */
   private readonly dueNames = new Set<string>()
   private isDue = false
-  private waitsForUpgrade = false
 
   constructor(
     private readonly deps: LoopDeps & { signer: HttpSigner },
@@ -73,7 +66,6 @@ class CertificateKeeper implements LoopHandler {
       for (const [name, { source }] of this.wanted) if (source === 'secret') this.dueNames.add(name)
       this.isDue ||= this.dueNames.size > 0
     } else if (change.table === 'cluster' && this.routed.size > 0) this.isDue = this.isWantedStale = true
-    else if (change.table === 'node') this.isDue ||= this.waitsForUpgrade
   }
 
   async run(): Promise<void> {
@@ -86,8 +78,6 @@ class CertificateKeeper implements LoopHandler {
       this.dueNames.clear()
       return this.loop.cancelTimer('check all')
     }
-    this.waitsForUpgrade = managersBefore(view, httpCertificatesSince).length > 0
-    if (this.waitsForUpgrade) return
     const nowMs = clock.nowMs()
     const { wanted } = this
     const names = this.takeDueNames(view)
@@ -163,7 +153,6 @@ class CertificateKeeper implements LoopHandler {
     if (old && deepEqual(this.deps.signer.extraDomainsIn(old.certPem), extraDomains)) return old
     const root = await this.deps.signer.createHttpRoot({ extraDomains, keyPem: old?.keyPem, nowMs })
     await this.deps.store.update((tx) => {
-      useRelease(tx, httpCertificatesSince, 'a certificate for HTTPS')
       if (old) tx.update('httpAuthority', { ...old, ...root })
       else tx.create('httpAuthority', { id: httpAuthorityId, ...root })
     })
@@ -174,7 +163,6 @@ class CertificateKeeper implements LoopHandler {
     const old = tx.get('httpCertificate', name)
     if (isSameRecord(old, next)) return
     if (!next) return tx.remove('httpCertificate', name)
-    useRelease(tx, httpCertificatesSince, 'a certificate for HTTPS')
     if (old) tx.update('httpCertificate', { ...next, meta: old.meta })
     else tx.create('httpCertificate', next)
     const { issued, error } = next

@@ -2,7 +2,6 @@ import { messageOf } from '#base/errors.js'
 import { keptUntilMs, wildcardOf, type AcmeAccount, type HttpCertificate } from '#model/http/http-certificate.js'
 import {
   httpRoutesOf,
-  httpRoutesSince,
   isChallengeRoute,
   isWildcardName,
   namesOf,
@@ -18,11 +17,9 @@ import {
   type HttpRouteStatus,
 } from '#model/http/http-status.js'
 import { nodeName, NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { httpSettingsIn } from './rules/http-settings.js'
-import { olderProxyProblem } from './rules/older-proxies.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -108,9 +105,7 @@ export function proxyProblems(tx: ReadTx): HttpProxyProblem[] {
   return tx.list('node').flatMap((node) => {
     const { description, status } = node
     if (!description || status.state === NodeState.down) return []
-    const error = runsAtLeast(node, httpRoutesSince)
-      ? description.proxyProblem || olderProxyProblem(tx, node)
-      : `it runs skep ${description.engineVersion}, which has no proxy: upgrade it to ${httpRoutesSince}`
+    const error = description.proxyProblem
     return error ? [{ NodeID: node.id, NodeName: nodeName(node), Error: error }] : []
   })
 }

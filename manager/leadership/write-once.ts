@@ -5,11 +5,8 @@ import { isLost, unknownOutcomeAdvice, type WriteRecord } from '#wire/forwarding
 import { FinalAnswerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import type { Attempt, CallContext, Handlers, ServiceTable, WriteId } from '#wire/service-table.js'
 import { methodsOf, type AnyHandler } from '#wire/transport.js'
-import { managersBefore } from '../store/releases.js'
 import type { Store, StoreEvent } from '../store/store.js'
 import { withUpdate } from '../store/with-update.js'
-
-const writeIdsSince = '0.3.0'
 
 /** Attempts follow each other within ten seconds, in which a swarm makes far fewer writes. */
 const writesMaxDefault = 20_000
@@ -52,10 +49,6 @@ export class WriteOnce implements WriteRecord, Disposable {
 
   appliedIndex(): number {
     return this.deps.store.view().index
-  }
-
-  isKeptByAll(): boolean {
-    return managersBefore(this.deps.store.view(), writeIdsSince).length === 0
   }
 
   /** The handlers of a table. Each write gets new ones, which may change nothing but the store that they are given. */

@@ -2,14 +2,10 @@ import { onAbort } from '#base/abort.js'
 import { StatusError } from '#base/errors.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { CertificateState, NodeRole, Reachability, type ManagerStatus, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
-import { smallSwarmMax } from '../dispatcher/network-feed.js'
 import { batch } from '../store/batch.js'
-import { managersBefore, useRelease, usesRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
-import { taskProgressSince } from '../store/task-progress.js'
 
 /** After this time, a change of role that was not possible is retried, and a member's status is read again. */
 const retryPeriodMs = 1_000
@@ -122,8 +118,6 @@ class RoleManager implements LoopHandler {
       await this.reconcile(id)
     }
     await this.syncStatuses()
-    if (needsShorterLog(this.deps.store.view()))
-      await this.deps.store.update((tx) => needsShorterLog(tx) && useRelease(tx, taskProgressSince, 'a large swarm'))
   }
 
   private async reconcile(id: string): Promise<void> {
@@ -193,14 +187,6 @@ class RoleManager implements LoopHandler {
     this.nodes.add(id)
     this.loop.wakeWithin('retry', retryPeriodMs)
   }
-}
-
-/** Whether the swarm is large, and can begin to log only what changes in a task, because no manager is too old for it. */
-function needsShorterLog(tx: ReadTx): boolean {
-  if (tx.count('node') <= smallSwarmMax || usesRelease(tx, taskProgressSince)) return false
-  // The first test saves a look at all nodes.
-  const areUpgraded = tx.managers().every((node) => runsAtLeast(node, taskProgressSince))
-  return areUpgraded && managersBefore(tx, taskProgressSince).length === 0
 }
 
 /** The loop that changes roles. Start it while leading. */

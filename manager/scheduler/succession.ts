@@ -1,5 +1,4 @@
-import { runsAtLeast } from '#model/release.js'
-import { preparesAheadSince, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { Filter } from './filters/filter.js'
 import { maxReplicasFilterWith } from './filters/max-replicas.js'
@@ -40,8 +39,8 @@ export class Succession {
   }
 
   /**
-   * Whether the task can get a node only after its predecessor has stopped. That is so if a cluster volume has to move or
-   * cannot be mounted ahead, or if the task would start beside its predecessor as soon as it has a node.
+   * Whether the task can get a node only after its predecessor has stopped. That is so if a cluster volume has to move,
+   * or if the task would start beside its predecessor as soon as it has a node.
    */
   fitsOnlyAfterPredecessor(task: Task): boolean {
     const old = predecessorOf(this.tx, task)
@@ -50,7 +49,7 @@ export class Succession {
     if (task.desiredState > TaskState.ready) return fits()
     const attached = (old.volumes?.attachments ?? []).flatMap(({ id }) => this.tx.get('volume', id) ?? [])
     if (attached.length === 0) return false
-    if (fits()) return !this.canPrepareInRoomOf(old)
+    if (fits()) return false
     for (const volume of attached)
       this.volumes.setVolume({ ...volume, published: volume.published.filter(({ nodeId }) => nodeId !== old.nodeId) })
     const fitsDetached = fits()
@@ -86,15 +85,9 @@ export class Succession {
   /** Both tasks count until the old one has stopped, so no third one gets the room. */
   private placeInRoomOf(old: Task, task: Task): Decision | undefined {
     const node = this.nodes.get(old.nodeId)
-    if (!node || !this.canPrepareInRoomOf(old)) return undefined
+    if (!node) return undefined
     const decision = this.withoutRoomOf(old, () => confirm(task, node, this.filters, this.volumes))
     return decision.nodeId === undefined ? undefined : { ...decision, inPlace: true }
-  }
-
-  /** A node of 0.1.0 does not mount an unshared cluster volume until the old task has ended: each would await the other. */
-  private canPrepareInRoomOf({ nodeId, volumes }: Task): boolean {
-    const node = this.tx.get('node', nodeId)
-    return !volumes?.attachments.length || (node !== undefined && runsAtLeast(node, preparesAheadSince))
   }
 
   private withoutRoomOf<T>(old: Task, act: () => T): T {

@@ -1,37 +1,12 @@
-import { httpOptionsSince, newerOptionOf } from '#model/http/http-route.js'
-import { pinnedIdsOf, pinnedImagesSince } from '#model/images/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'
-import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
+import { featuresIn, labelSetsOf, type Feature } from '#model/settings/settings.js'
 import { forEach, type Check } from './check.js'
 import { checkManagersHave, managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
-/** Something that a user can ask for in a service, and that older managers would lose or misread. */
-interface ServiceFeature {
-  /** As users know it. */
-  name: string
-  /** The first release that has it. */
-  since: string
-  isUsedBy(spec: ServiceSpec): boolean
-}
-
-/** The features that a field of the spec turns on. Features in labels are declared in `src/model/settings`. */
-const fieldFeatures: readonly ServiceFeature[] = [
-  { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
-  {
-    name: 'an image that no registry has',
-    since: pinnedImagesSince,
-    isUsedBy: ({ task }) => pinnedIdsOf(task).length > 0,
-  },
-]
-
-export function featuresOf(spec: ServiceSpec): Omit<ServiceFeature, 'isUsedBy'>[] {
-  const option = newerOptionOf(spec.labels)
-  return [
-    ...(option === undefined ? [] : [{ name: option, since: httpOptionsSince }]),
-    ...featuresIn(labelSetsOf(spec)),
-    ...fieldFeatures.filter((feature) => feature.isUsedBy(spec)),
-  ]
+/** What the spec asks for, and older managers would lose or misread. It is declared in `src/model/settings`. */
+export function featuresOf(spec: ServiceSpec): Feature[] {
+  return featuresIn(labelSetsOf(spec))
 }
 
 /** All managers know the spec's features. A rollback brings nothing that they have not stored before. */

@@ -1,12 +1,11 @@
-import { addressesOf, httpRoutesOf, newerOptionOf, secretsOf, type HttpRoute } from '#model/http/http-route.js'
+import { addressesOf, httpRoutesOf, secretsOf, type HttpRoute } from '#model/http/http-route.js'
 import type { HttpSettings } from '#model/http/http-settings.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
-import { finalSpecOf, listing, once, type Check, type CheckContext } from './check.js'
+import { finalSpecOf, listing, type Check, type CheckContext } from './check.js'
 import { checkRedirectLoops } from './redirect-loops.js'
 import { portsOf } from './service-conflicts.js'
 import { httpSettingsIn } from '../http/rules/http-settings.js'
-import { checkProxiesHave } from '../http/rules/older-proxies.js'
 import type { ReadTx } from '../store/store.js'
 
 type ProxyPorts = Pick<HttpSettings, 'httpPort' | 'httpsPort'>
@@ -86,11 +85,6 @@ const takenProxyPort = listing(function* (spec, context) {
   yield `HTTP routes need port '${port}', which is already in use by service '${service.spec.name}'. Remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
 })
 
-const unknownOption = once<CheckContext>(({ labels }, { tx, isRollback }) => {
-  const option = newerOptionOf(labels)
-  if (option !== undefined && !isRollback) checkProxiesHave(tx, option)
-})
-
 /** Whether the spec fits the swarm's HTTP routes. */
 export const routeConflictChecks: readonly Check[] = [
   publishedProxyPort,
@@ -99,7 +93,6 @@ export const routeConflictChecks: readonly Check[] = [
   checkRedirectLoops,
   missingSecret,
   takenProxyPort,
-  unknownOption,
 ]
 
 /** Another service that has such a route, and keeps it to the end of the transaction. */

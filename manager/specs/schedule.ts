@@ -1,9 +1,8 @@
 import { invalid, kindOf } from '#base/errors.js'
-import { scheduleLabel, schedulesSince } from '#model/jobs/job-runs.js'
+import { scheduleLabel } from '#model/jobs/job-runs.js'
 import { parseTimes, readJobSchedule, type JobSchedule } from '#model/jobs/job-schedule.js'
 import { startCursor } from '#model/jobs/schedule-cursor.js'
 import { isJobMode, type Service } from '#model/service.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { once, type Check } from './check.js'
 
@@ -29,7 +28,7 @@ export function scheduleOf(tx: ReadTx, service: Pick<Service, 'spec' | 'runs'>):
 
 /**
  * The service with `runs` as its labels ask. Neither a new schedule nor a new spec starts a run. `old` is the service as
- * it is stored. Throws `invalid` for malformed labels, and `conflict` if a manager is too old.
+ * it is stored. Throws `invalid` for malformed labels.
  */
 export function withSchedule<T extends Omit<Service, 'meta'>>(
   tx: WriteTx,
@@ -49,7 +48,6 @@ export function withSchedule<T extends Omit<Service, 'meta'>>(
     const cursor = startCursor(parseTimes(schedule.times), nowMs)
     next.runs = { schedule: schedule.times, cursor, recent: service.runs?.recent ?? [] }
   }
-  useRelease(tx, schedulesSince, 'a schedule')
   next.jobStatus = old?.jobStatus ?? { jobIteration: 0, lastExecutionMs: nowMs }
   // There is nothing to roll out: the next run has the spec. Only this status keeps docker from waiting for that run.
   const status = service.updateStatus

@@ -4,14 +4,13 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
-import { stacksFeature, stacksSince, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
+import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import { writeEntries, type ServiceChange } from './entries.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
 import { isOpen, judge, withVerdict } from './outcome.js'
 import { dropOldRevisions, removeStack } from './retention.js'
 import { entriesOf } from './rules/stack-entries.js'
 import type { Origin } from '../specs/write-spec.js'
-import { listWithReleases, managersBefore, useRelease } from '../store/releases.js'
 import { finishSteps, type Steps } from '../store/steps.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
 
@@ -79,9 +78,6 @@ export function* recordChanges(tx: WriteTx, origin: Origin, deployment?: StackDe
 
 /** Why the history of a stack cannot begin. Undefined if it can. */
 export function obstacleToHistory(tx: ReadTx, stack: string): string | undefined {
-  const older = managersBefore(tx, stacksSince)
-  if (older.length > 0)
-    return `${stacksFeature} needs skep ${stacksSince} on all managers: upgrade ${listWithReleases(older)}`
   if (!isStackName(stack)) return 'its name is not a valid name of a stack'
   const specs = membersOf(tx, stack, 'service').map(({ spec }) => spec)
   if (specs.length > deployedServicesMax || JSON.stringify(specs).length > foundCharsMax)
@@ -143,7 +139,6 @@ function* recordStack(
     return undefined
   }
   if (!stored && obstacleToHistory(tx.base, name) !== undefined) return undefined
-  useRelease(tx, stacksSince, stacksFeature)
 
   const revisions = stored ? [...stored.revisions] : yield* beginHistory(tx, name)
   const last = revisions.pop()

@@ -5,13 +5,11 @@ import { TurnBudget } from '#base/turn-budget.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { eventOf, idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
-import { usesRelease } from './releases.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
 import { Draft, emptyState, type State } from './state.js'
 import { finishSteps, isSteps, runSteps, type Steps } from './steps.js'
 import type { ReadTx, Store, StoreEvent, TableName, Tables, WriteTx } from './store.js'
 import { declarations, type TableDeclaration } from './tables.js'
-import { taskProgressSince } from './task-progress.js'
 import { Transaction } from './transaction.js'
 import { View } from './view.js'
 
@@ -294,10 +292,9 @@ export class MemoryStore implements Store, StoreMachine {
   /** In the log, the version of every object is 0. */
   private encode(actions: readonly StoreAction[], before: State, writeId: string | undefined): Uint8Array {
     const provisional = this.lastVersion
-    const mayShorten = usesRelease(new View(before, this.appliedIndex), taskProgressSince)
     for (const action of actions) stamp(action, 0)
     try {
-      return this.codec.encode({ actions, writeId }, mayShorten ? before.task.rows : undefined)
+      return this.codec.encode({ actions, writeId }, before.task.rows)
     } finally {
       for (const action of actions) stamp(action, provisional)
     }

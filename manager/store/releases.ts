@@ -1,15 +1,16 @@
 import { conflict } from '#base/errors.js'
 import { NodeRole, nodeName, type Node } from '#model/node.js'
-import { firstRelease, isAtLeast, runsAtLeast } from '#model/release.js'
+import { isAtLeast, oldestRelease, runsAtLeast } from '#model/release.js'
 import type { ReadTx, WriteTx } from './store.js'
 
 /*
  * The rule for upgrades, as in etcd. A feature that older managers would lose or misread is used only once all managers
  * have it. Its first use raises the cluster's `managerReleaseMin`, and older nodes cannot become managers from then on.
+ * Features up to `oldestRelease` need no gate.
  */
 
 /** Whether the swarm has used a feature of this release, so that no older manager can read its log. */
-export function usesRelease(tx: ReadTx, release: string): boolean {
+function usesRelease(tx: ReadTx, release: string): boolean {
   return isAtLeast(managerReleaseMin(tx), release)
 }
 
@@ -21,7 +22,7 @@ export function managersBefore(tx: ReadTx, release: string): Node[] {
   return tx.list('node').filter((node) => isManager(node) && !runsAtLeast(node, release))
 }
 
-/** `h2 (0.1.0), h3 (0.1.0)` */
+/** `h2 (0.3.0), h3 (0.3.0)` */
 export function listWithReleases(nodes: readonly Node[]): string {
   const releaseOf = ({ description }: Node): string => description?.engineVersion ?? 'has not reported its version'
   return nodes.map((node) => `${nodeName(node)} (${releaseOf(node)})`).join(', ')
@@ -41,6 +42,16 @@ export function useRelease(tx: WriteTx, release: string, feature: string): void 
   if (cluster && !usesRelease(tx, release)) tx.update('cluster', { ...cluster, managerReleaseMin: release })
 }
 
+/**
+ * Raises the record of a swarm from an older data directory or backup. Managers of `oldestRelease` read it to learn that
+ * the swarm stores events and problems, and that they must promote no older node.
+ */
+export function recordOldestRelease(tx: WriteTx): void {
+  const [cluster] = tx.list('cluster')
+  const wanted = managerReleaseMin(tx)
+  if (cluster && cluster.managerReleaseMin !== wanted) tx.update('cluster', { ...cluster, managerReleaseMin: wanted })
+}
+
 /** Throws `conflict` if a node of this release is too old to be a manager. `who` is the node, for the message. */
 export function checkMayManage(tx: ReadTx, release: string, who: string): void {
   const wanted = managerReleaseMin(tx)
@@ -56,5 +67,6 @@ export function checkNodeMayManage(tx: ReadTx, node: Node | undefined): void {
 }
 
 function managerReleaseMin(tx: ReadTx): string {
-  return tx.list('cluster')[0]?.managerReleaseMin ?? firstRelease
+  const recorded = tx.list('cluster')[0]?.managerReleaseMin
+  return recorded !== undefined && isAtLeast(recorded, oldestRelease) ? recorded : oldestRelease
 }

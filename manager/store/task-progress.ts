@@ -6,9 +6,6 @@ import { storedTask } from './stored-task.js'
  * fields, and not the task's spec and networks again.
  */
 
-/** The first release whose managers read such entries. */
-export const taskProgressSince = '0.2.0'
-
 /** An update of a task in which all other fields stay. */
 export interface TaskProgress extends Pick<Task, 'desiredState'> {
   updatedAtMs: number

@@ -8,8 +8,6 @@ import {
   hasExpired,
   isRedeemable,
   rightsLeaseMs,
-  usersFeature,
-  usersSince,
   type InvitationRequest,
   type NewUser,
   type Redemption,
@@ -19,7 +17,6 @@ import {
 } from '#model/access/user.js'
 import { parseCertificate, type SigningCa } from '#pki/root-ca.js'
 import { fingerprintOf, issueUserCertificate, sha256 } from '#pki/user-certificate.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
 import { apiAddressesIn, apiPortIn } from './rules/api-addresses.js'
 import { rightsOf } from './rules/rights.js'
@@ -44,7 +41,6 @@ export class UserControl {
       if (tx.get('user', name))
         throw conflict(`user ${name} already exists: "skep user invite ${name}" gives them another key`)
       if (tx.count('user') >= usersMax) throw conflict(`a swarm may have ${usersMax} users: remove one first`)
-      useRelease(tx, usersSince, usersFeature)
       const { text, stored } = apiPortIn(tx) === 0 ? { text: '', stored: undefined } : this.mintInvitation(tx, request)
       tx.create('user', { id: name, role, stacks: [...new Set(stacks)], keys: [], invitations: stored ? [stored] : [] })
       return text

@@ -1,4 +1,3 @@
-import { messageOf, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { Control, NewContent } from '#model/control.js'
 import type { Config, Secret } from '#model/secret.js'
@@ -83,18 +82,9 @@ export function fileRoutes<Model extends Secret | Config, Spec>(
     const control = swarm.control()
     const { spec, exceptServices } = await exchange.readJson(contentChange(files.body))
     const { id } = await files.get(control, exchange.param('id'))
-    try {
-      exchange.json(200, {
-        ID: (await files.update(control, id, version, spec, { exceptServices }, exchange.actor)).id,
-      })
-    } catch (thrown) {
-      if (!messageOf(thrown).includes('only updates to Labels are allowed')) throw thrown
-      throw new StatusError(
-        'unsupported',
-        `the content of a ${files.noun} cannot change yet: the leader of the swarm runs an older release of skep, so update the managers first`,
-        { cause: thrown },
-      )
-    }
+    exchange.json(200, {
+      ID: (await files.update(control, id, version, spec, { exceptServices }, exchange.actor)).id,
+    })
   }
 
   const remove: Handler = async (exchange) => {

@@ -82,7 +82,7 @@ export interface Control {
    */
   apply(changes: ChangeRequest, planId?: string, actor?: Actor): Promise<ApplyResult>
 
-  /** Each with only its newest revision. A leader before 0.3.0 throws `unsupported`, as for the next two. */
+  /** Each with only its newest revision. */
   listStacks(): Promise<StackDetails[]>
   getStack(name: string): Promise<StackDetails>
   getRevision(stack: string, number: number): Promise<RevisionDetails>
@@ -136,13 +136,13 @@ export interface Control {
 
   /**
    * Sentences about the local volumes of a service, or about those that a node holds: data that is at risk, and tasks
-   * that wait. A leader of 0.1.0 throws `unsupported`.
+   * that wait.
    */
   volumeWarnings(about: { serviceId?: string; nodeId?: string; onlyWaits?: boolean }, actor?: Actor): Promise<string[]>
 
   /**
    * Starts to move a local volume, with all that its tasks use beside it. Throws `conflict` if services or nodes rule it
-   * out. A leader of 0.1.0 throws `unsupported`, as for the next three.
+   * out.
    */
   moveVolume(request: MoveRequest): Promise<VolumeMove>
   /** Oldest first, with those that ended in the last hour. */
@@ -177,7 +177,7 @@ export interface Control {
   mergedLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<MergedLogBatch>
 }
 
-/** A service after a write, with what the writer should know. A leader before 0.3.0 has no warnings. */
+/** A service after a write, with what the writer should know. */
 export interface WrittenService extends Service {
   warnings?: string[]
   /** What is ordinary but worth knowing, such as that a new volume starts empty. */

@@ -3,6 +3,12 @@ import type { Node } from './node.js'
 /** The number of this release. It equals the version in `package.json`. */
 export const currentRelease = '0.4.0'
 
+/**
+ * The oldest release whose nodes may run beside this one: the one before it. Whoever raises it removes the gates for
+ * the releases up to it. Stored data of every release stays readable.
+ */
+export const oldestRelease = '0.3.0'
+
 /** The release of a node that names none when it joins. */
 export const firstRelease = '0.1.0'
 

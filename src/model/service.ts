@@ -305,7 +305,7 @@ export const serviceSpec = message('ServiceSpec', {
   endpoint: optional(8, 'EndpointSpec', endpointSpec),
   /** The conditions and steps that come before the tasks of this spec start. A change of them replaces no task. */
   before: part(9, 'Skep', startSettings),
-  /** The client sent `Privileges` with nothing in it. Only answers depend on this, so older managers may lose it. */
+  /** The client sent `Privileges` with nothing in it. Only answers depend on this. */
   hasEmptyPrivileges: stored(10, flag),
   /** The client set one of `Limits` and `Reservations`, and left the other out. Only answers depend on this too. */
   omitsEmptyResources: stored(11, flag),

@@ -67,9 +67,6 @@ export const pendingScheduling = 'pending task scheduling'
 /** Its message if it can get a node only once the task that it is to replace has stopped. */
 export const waitsForPredecessor = 'waiting for the room of the task that it replaces'
 
-/** The first release in which an update prepares the new task while the old one still runs. */
-export const preparesAheadSince = '0.2.0'
-
 /** Its message if something else has to happen before it starts. The error says what. */
 export const waitsForStartOrder = 'waiting for its turn to start'
 /** Its error then, while a `pre_start` of its service runs. */
@@ -85,7 +82,7 @@ export interface ContainerStatus {
   containerId: string
   pid: number
   exitCode: number
-  /** The first of `data.imageVolumes`, or empty. Nodes and managers of 0.2.0 have only this, and those of 0.1.0 neither. */
+  /** The first of `data.imageVolumes`, or empty. Tasks that 0.2.0 stored have only this, and those of 0.1.0 neither. */
   imageVolume?: string
   /** Absent if the node has not examined the mounts, or there is nothing to examine. Read it with `dataOf`. */
   data?: ContainerData

@@ -39,7 +39,6 @@ export interface SwarmAccess {
   reportDataPath(report: DataPathReport, signal: AbortSignal): Promise<void>
   /** Asks the leader to wake a sleeping service. Rejects with `unavailable` without a session. */
   wakeService(serviceId: string): Promise<void>
-  /** Throws `unsupported` if the managers are too old. */
   reportMissingVolume(missing: MissingVolume): Promise<KnownVolume>
   /** Reports the usage of this node's tasks to a manager. Rejects with `unavailable` without a session. */
   reportUsage(report: UsageReport, signal: AbortSignal): Promise<UsageReportResponse>

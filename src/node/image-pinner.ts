@@ -2,7 +2,6 @@ import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-back
 import type { Clock } from '#base/clock.js'
 import { isDigest } from '#engine/image/descriptor.js'
 import { withNetworkIds } from '#manager/specs/networks.js'
-import { listWithReleases, managersBefore } from '#manager/store/releases.js'
 import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
@@ -10,7 +9,6 @@ import { splitReference } from '#model/images/image-reference.js'
 import { nodeName, NodeRole, type Node } from '#model/node.js'
 import {
   buildFor,
-  pinnedImagesSince,
   isSameImageName,
   withPinnedImage,
   type PinnedImage,
@@ -124,16 +122,10 @@ export class ImagePinner implements ServiceImagesBackend {
   }
 
   private async chooseFirstPin(write: Write, newest: Found | undefined): Promise<Choice> {
-    const { spec, image, stored, wantsLatest } = write
+    const { spec, stored, wantsLatest } = write
     const { view } = this.deps.manager()
     if (newest?.isInRegistry) return { warnings: [] }
     if (!newest) return { warnings: wantsLatest ? await this.warnOfMissingImage(write) : [] }
-    const older = managersBefore(view, pinnedImagesSince)
-    if (older.length > 0) {
-      const isNeededElsewhere = eligibleNodes(view.list('node'), spec).some(({ id }) => id !== newest.node.id)
-      const warning = `nodes cannot get image ${image} from each other until all managers run skep ${pinnedImagesSince}: upgrade ${listWithReleases(older)}, or load the image on each node`
-      return { warnings: isNeededElsewhere ? [warning] : [] }
-    }
     if (stored && isRunningAlready(view, stored, spec, newest)) return { warnings: [] }
     return this.pinUnlessWorkerHasNewer(write, newest)
   }

@@ -2,8 +2,7 @@ import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
 import { matchesPlacement } from '#manager/orchestrator/placement.js'
 import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
-import { buildFor, pinnedImagesSince, type PinnedImage } from '#model/images/pinned-image.js'
-import { runsAtLeast } from '#model/release.js'
+import { buildFor, type PinnedImage } from '#model/images/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'
 
 /** The most nodes that a warning names. */
@@ -25,17 +24,8 @@ export function warnOfUnservedNodes(nodes: readonly Node[], spec: ServiceSpec, p
   const image = spec.task.container?.image ?? ''
   const eligible = eligibleNodes(nodes, spec)
   const foreign = eligible.filter(({ description }) => !buildFor(pinned, description?.platform))
-  const older = eligible.filter(
-    (node) => buildFor(pinned, node.description?.platform) && !runsAtLeast(node, pinnedImagesSince),
-  )
   const outcome = `Tasks of ${spec.name} there run the node's own image of that name, and fail without one`
   const warnings: string[] = []
-  if (older.length > 0) {
-    const names = listNodes(older, ({ description }) => description?.engineVersion)
-    warnings.push(
-      `${names} cannot get image ${image} from other nodes before skep ${pinnedImagesSince}. ${outcome}: upgrade the node, or load the image there`,
-    )
-  }
   if (foreign.length > 0) {
     const platforms = pinned.builds.map(({ platform }) => platform).join(', ')
     const names = listNodes(foreign, ({ description }) => description?.platform.architecture)
@@ -46,7 +36,7 @@ export function warnOfUnservedNodes(nodes: readonly Node[], spec: ServiceSpec, p
   return warnings
 }
 
-/** `h2 (0.1.0), h3 (0.1.0)`, in the order of the names. */
+/** `h2 (arm64), h3 (arm64)`, in the order of the names. */
 export function listNodes(nodes: readonly Node[], detailOf?: (node: Node) => string | undefined): string {
   const names = nodes.map((node) => (detailOf ? `${nodeName(node)} (${detailOf(node) ?? 'unknown'})` : nodeName(node)))
   return listSome(names.sort(), namesMax)

@@ -3,7 +3,6 @@ import { defaults } from '#model/defaults.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Member } from '#wire/peer/peer-protocol.js'
 import type { PeerManager } from '#wire/peer/peer-relay.js'
 import type { Manager } from '#manager/manager.js'
@@ -26,9 +25,7 @@ function toMember(node: Node): Member {
     nodeId: node.id,
     name: nodeName(node),
     host: status.address,
-    // A leader of release 0.1.0 does not store the port.
     port: description?.peerPort ?? defaults.remoteApiPort,
     isDown: status.state === NodeState.down,
-    ...(description && !runsAtLeast(node, '0.2.0') && { oldRelease: description.engineVersion }),
   }
 }

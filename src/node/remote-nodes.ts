@@ -11,7 +11,6 @@ import type { ReadTx } from '#manager/store/store.js'
 import type { ApiUser } from '#model/access/api-user.js'
 import { nodeName, NodeState } from '#model/node.js'
 import { isOneOff } from '#model/jobs/one-off.js'
-import { runsAtLeast } from '#model/release.js'
 import { taskName, type Task } from '#model/task.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
 
@@ -65,11 +64,6 @@ export async function connectNode(manager: Manager, ref: string, user: ApiUser):
   const name = nodeName(node)
   const remedy = 'Check it with "skep node ls", or run the command on that node'
   if (node.status.state === NodeState.down) throw unavailable(`node ${name} is down. ${remedy}`)
-  if (node.description && !runsAtLeast(node, '0.2.0'))
-    throw new StatusError(
-      'unsupported',
-      `node ${name} runs skep ${node.description.engineVersion}, and managers reach nodes since 0.2.0: upgrade it, or run the command on that node`,
-    )
   try {
     return await manager.tunnels.open({ nodeId: node.id, nodeName: name, service: 'api', user })
   } catch (thrown) {

@@ -83,7 +83,7 @@ export interface CallContext {
   readonly forwardedBy: string | undefined
   /** The client for which a manager calls, if it has named one. */
   readonly actor?: Actor | undefined
-  /** Present if a manager has chosen this one as the leader for the call. Managers of 0.2.0 send none. */
+  /** Present if a manager has chosen this one as the leader for the call. */
   readonly attempt?: Attempt | undefined
 }
 

@@ -275,11 +275,6 @@ describe('images between the nodes of a swarm', function () {
       small.host.assertEmpty()
     })
 
-    it('name the nodes of 0.1.0 when no other has them', async () => {
-      await swarm.addNode('old', '0.1.0')
-      swarm.tracker.forget('a')
-      await assert.rejects(withTime(b.fetch(web.id)), /no node that is up has .* cannot send images: old\./)
-    })
   })
 
   describe('are refused to a worker', () => {

@@ -21,9 +21,9 @@ export interface VolumeDetails extends TreeSize {
   name: string
   labels: Record<string, string>
   createdMs: number
-  /** Whether the source understands a `WantedCopy`. One of an older release does not. */
+  /** Whether the source understands a `WantedCopy`. */
   hasVersions?: boolean
-  /** Absent if the source has never measured the volume, or is of an older release. */
+  /** Absent if the source has never measured the volume. */
   history?: ContentHistory
 }
 

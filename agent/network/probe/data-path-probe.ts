@@ -352,7 +352,7 @@ export async function probeOnce(peer: NetworkPeer, rng: Rng, signal: AbortSignal
   }
 }
 
-/** The datagram by which a manager that listens on `port` calls a node. Nodes before 0.2.0 ignore it. */
+/** The datagram by which a manager that listens on `port` calls a node. */
 export function managerCall(nodeId: string, port: number): Buffer {
   return message(managerCallKind, Uint8Array.of(port >> 8, port & 0xff), nodeId)
 }

@@ -95,7 +95,7 @@ function findTemporaryObstacle(
     new Set(wanted.map(({ slot }) => slot)).size === wanted.length &&
     wanted.every(({ status, rejection }) => status.state === TaskState.running && !rejection)
   if (!isSettled && !isForReboot) return 'some of its tasks are starting or cannot start'
-  if (wanted.some(mayHaveUnknownData)) return 'a node of 0.1.0 cannot say whether its image declares a volume'
+  if (wanted.some(mayHaveUnknownData)) return 'its node has not reported whether its image declares a volume'
   const failures = service.moveFailures
   if (!failures) return undefined
   const rests = request === undefined ? nowMs < failures.lastAtMs + restMsAfter(failures) : request === failures.request

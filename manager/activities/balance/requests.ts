@@ -1,22 +1,17 @@
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import { rebalanceSince, type RebalancePlan } from '#model/services/rebalance.js'
+import type { RebalancePlan } from '#model/services/rebalance.js'
 import { planInTurns, plannedTaskMovesMax, type Scope } from './plan.js'
 import { nameOf } from './task-moves.js'
-import { useRelease } from '../../store/releases.js'
 import type { Store, WriteTx } from '../../store/store.js'
-
-export const rebalanceCommand = 'swarm rebalance'
-export const rebalanceSetting = '--rebalance auto'
 
 /** A user's request concerns every service, and waits for no node to become calm. */
 export function requestScope(request: number, nowMs: number): Scope {
   return { nowMs, request, includes: () => true, mayReceive: () => true }
 }
 
-/** Asks the leader's loop to even out the swarm. Throws `conflict` while a manager is too old. */
+/** Asks the leader's loop to even out the swarm. */
 export function requestRebalance(tx: WriteTx, nowMs: number): void {
-  useRelease(tx, rebalanceSince, rebalanceCommand)
   const cluster = must(tx.list('cluster')[0], 'a manager has a cluster')
   const last = cluster.rebalanceRequest
   const startedAtMs = last?.isRunning ? last.startedAtMs : nowMs

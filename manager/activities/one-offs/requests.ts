@@ -8,11 +8,9 @@ import { nodeName } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
 import {
   isOneOff,
-  oneOffFeature,
   oneOffServiceId,
   oneOffServiceLabel,
   oneOffSharesLabel,
-  oneOffsSince,
   type OneOff,
   type OneOffRequest,
 } from '#model/jobs/one-off.js'
@@ -26,7 +24,6 @@ import { commandTask } from '../../orchestrator/start-order/pre-start.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { checkOwns, resolveOwn } from '../../specs/access/refusal.js'
 import { writeSpec } from '../../specs/write-spec.js'
-import { useRelease } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 
 /** With the suffix, the job's name stays within the 63 characters of a service's. */
@@ -38,7 +35,6 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
   if (request.command.length === 0) throw invalid('a one-off needs a command')
   if (isOneOff(owner.spec))
     throw invalid(`${owner.spec.name} is a one-off itself: name the service that it is made from`)
-  useRelease(tx, oneOffsSince, oneOffFeature)
   const [serviceId, taskId] = [factory.ids.objectId() as ServiceId, factory.ids.objectId() as TaskId]
   const name = `${owner.spec.name.slice(0, namePrefixLengthMax).replace(/[-_]+$/, '')}_run-${serviceId.slice(0, 8)}`
   const identity = {

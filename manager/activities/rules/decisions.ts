@@ -1,18 +1,15 @@
 import { decisionsMax, type Decision } from '#model/services/decision.js'
-import { managersBefore } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 
-/** The first release whose managers keep decisions. */
-const decisionsSinceRelease = '0.2.0'
 const reasonLengthMax = 300
 
 /**
  * Adds a decision to a service. Call it in the transaction that acts on the decision, after other writes to the service,
- * so that a change of leader loses both or neither. Records nothing while a manager is too old to keep it.
+ * so that a change of leader loses both or neither.
  */
 export function recordDecision(tx: WriteTx, serviceId: string, decision: Decision): void {
   const service = tx.get('service', serviceId)
-  if (!service || managersBefore(tx, decisionsSinceRelease).length > 0) return
+  if (!service) return
   const { count = 0, recent = [] } = service.decisions ?? {}
   const added = { ...decision, reason: decision.reason.slice(0, reasonLengthMax) }
   tx.update('service', { ...service, decisions: { count: count + 1, recent: [...recent, added].slice(-decisionsMax) } })

@@ -1,12 +1,8 @@
 import { invalid, messageOf } from '#base/errors.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { schedulesSince } from '#model/jobs/job-runs.js'
 import { checkZone, parseTimes, readJobSchedule } from '#model/jobs/job-schedule.js'
-import { useRelease } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
-
-export const cronjobFeature = '--cronjob-labels'
 
 /** Checks a change of the setting for swarm-cronjob. Throws `invalid` for a service whose labels would never run. */
 export function checkCronjobSetting(tx: WriteTx, old: ClusterSpec, spec: ClusterSpec): void {
@@ -20,5 +16,4 @@ export function checkCronjobSetting(tx: WriteTx, old: ClusterSpec, spec: Cluster
       throw invalid(`service ${service.spec.name}: ${messageOf(thrown)}`)
     }
   }
-  useRelease(tx, schedulesSince, cronjobFeature)
 }

@@ -1,18 +1,16 @@
 import { groupBy } from '#base/group.js'
-import { backupSchedulesSince, mountsWithBackups } from '#model/data/backup-labels.js'
+import { mountsWithBackups } from '#model/data/backup-labels.js'
 import type { BackupOrder, BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { applySettings, overdueAtMs } from '#model/data/backup-schedule.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { runsAtLeast } from '#model/release.js'
 import { readReports, type Report } from './backup-reports.js'
 import { holdsSchedules, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { planBackups, type BackupPlan } from '../rules/backup-plans.js'
@@ -107,7 +105,6 @@ class BackupLoop implements LoopHandler {
     const hasWork = this.serviceIds.size + this.plans.size + this.askAtMs.size > 0 || hasRecordsToClose
     if (this.loop.hasTimer('tick') || !hasWork) return
     this.loop.wakeAfter('tick', tickMs)
-    if (managersBefore(store.view(), backupSchedulesSince).length > 0) return
     if (this.arePlansStale) await this.planAgain()
     await this.writeRecords()
     // The orders must not lead to a place that the volume has left meanwhile.
@@ -145,7 +142,6 @@ class BackupLoop implements LoopHandler {
       return !old || !deepEqual(old, { ...nextOf(view, plan), meta: old.meta })
     })
     await batch(store, changed, (tx, plan) => {
-      useRelease(tx, backupSchedulesSince, 'recording backups')
       const old = tx.get('volumeBackup', plan.id)
       if (old) tx.update('volumeBackup', { ...nextOf(tx, plan), meta: old.meta })
       else tx.create('volumeBackup', nextOf(tx, plan))
@@ -216,16 +212,14 @@ function nextRecord(
   // A node must not choose the secret that a later restore sends to it, nor the repository.
   const made: LastBackup | undefined =
     report?.last?.repository === settings.repository ? { ...report.last, secret: settings.credentialsFrom } : undefined
-  const node = tx.get('node', nodeId)
-  const isTooOld = node?.description !== undefined && !runsAtLeast(node, backupSchedulesSince)
   return {
     id,
     volume,
     nodeId,
     nodeName,
-    ...withBackup(tx, old, made),
+    ...withBackup(old, made),
     schedule: { ...state, isOverdue: !holdsSchedules(tx) && nowMs >= overdueAtMs(state) },
-    problem: isTooOld ? `${nodeName} makes no backups: upgrade it to skep ${backupSchedulesSince}` : plan.problem,
+    problem: plan.problem,
   }
 }
 

@@ -2,7 +2,6 @@ import { messageOf } from '#base/errors.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import {
   copyOfBackup,
-  volumeCopiesSince,
   type BackupsQuestion,
   type UnaskedPlace,
   type VolumeCopies,
@@ -88,7 +87,7 @@ async function readRepository(
   }
   const readers = chooseReaders(lineage, source)
   const found: VolumeCopy[] = []
-  const errors = readers.length > 0 ? [] : [`no node with skep ${volumeCopiesSince} or later is there to read it`]
+  const errors = readers.length > 0 ? [] : ['no node is there to read it']
   for (const node of readers) {
     try {
       for (const backup of await ask(deps, node.id, questions.volumeBackups, question, signal))

@@ -3,7 +3,6 @@ import { Semaphore } from '#base/semaphore.js'
 import {
   copyOfHeld,
   sortCopies,
-  volumeCopiesSince,
   type HeldCopies,
   type HeldCopy,
   type UnaskedPlace,
@@ -12,7 +11,7 @@ import {
 } from '#model/data/volume-copy.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
-import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { Lineage } from './lineage.js'
 import { listBackupCopies, reasonLengthMax } from './list-backups.js'
@@ -51,16 +50,10 @@ export async function listNodeCopies(deps: CopiesDeps, volume: string, signal: A
       void list.push({ Place: nodeName(node), Reason: reason.slice(0, reasonLengthMax) })
     if (node.status.state === NodeState.down) return note(unasked, 'it is down')
     if (node.status.state !== NodeState.ready) return note(silent, 'it is not connected')
-    const isOlder = !canAnswer(node, questions.volumeCopies)
-    if (isOlder) note(unasked, `it lists all of them only with skep ${volumeCopiesSince} or later`)
     try {
-      const answer = isOlder
-        ? askOlderNode(deps, node, volume, signal)
-        : ask(deps, node.id, questions.volumeCopies, volume, signal)
-      answers.set(node.id, await answer)
+      answers.set(node.id, await ask(deps, node.id, questions.volumeCopies, volume, signal))
     } catch (thrown) {
-      if (kindOf(thrown) !== 'unsupported') note(silent, messageOf(thrown))
-      else if (!isOlder) note(unasked, messageOf(thrown))
+      note(kindOf(thrown) === 'unsupported' ? unasked : silent, messageOf(thrown))
     }
   }
   const limit = new Semaphore(askedAtOnce)
@@ -77,17 +70,6 @@ export async function listNodeCopies(deps: CopiesDeps, volume: string, signal: A
     lineage,
     silent,
   }
-}
-
-/** Such a node only says whether it has the volume. The store knows its standby copy. */
-async function askOlderNode(deps: CopiesDeps, node: Node, volume: string, signal: AbortSignal): Promise<HeldCopies> {
-  const [kind] = await ask(deps, node.id, { ...questions.volumeKinds, timeoutMs: 5_000 }, [volume], signal)
-  const copies: HeldCopy[] = kind === 'missing' ? [] : [{ kind: 'volume', id: volume }]
-  for (const standby of deps.store.view().standbysOfVolume(volume)) {
-    const copy = goodCopyOf(standby)
-    if (copy?.nodeId === node.id) copies.push({ kind: 'standby', id: standby.id, timeMs: copy.momentMs })
-  }
-  return { copies }
 }
 
 /** What the store and other nodes know about the nodes that have not answered. */

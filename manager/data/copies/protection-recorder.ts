@@ -1,10 +1,8 @@
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { protections } from '#model/data/protection.js'
-import { volumeCopiesSince } from '#model/data/volume-copy.js'
 import type { VolumeLocation } from '#model/data/volume-location.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { listMountLabels } from '../rules/protection-gaps.js'
@@ -37,7 +35,6 @@ class ProtectionRecorder implements LoopHandler {
     const view = store.view()
     if (!this.isDue || this.loop.hasTimer('tick') || view.count('volumeLocation') === 0) return
     this.loop.wakeAfter('tick', tickMs)
-    if (managersBefore(view, volumeCopiesSince).length > 0) return
     this.isDue = false
     const outdated = view
       .list('volumeLocation')
@@ -45,7 +42,6 @@ class ProtectionRecorder implements LoopHandler {
     await batch(store, outdated, (tx, { id }) => {
       const location = tx.get('volumeLocation', id)
       if (!location) return
-      useRelease(tx, volumeCopiesSince, 'recording how volumes are protected')
       tx.update('volumeLocation', { ...location, protectedBy: { labels: listExpected(tx, location) } })
     })
   }

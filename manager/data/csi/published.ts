@@ -1,14 +1,9 @@
 import { deepEqual } from '#model/schema/equality.js'
 import { storageDriverOn } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { clusterMounts, isPlaced, type Task } from '#model/task.js'
 import { hasOneWritingNode, PublishState, VolumeAvailability, type Volume, type VolumePublish } from '#model/volume.js'
 import { rejectTask } from '../../orchestrator/rules/reject-task.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-
-/** The first release that attaches a volume read-only to some nodes. */
-const readOnlySince = '0.2.0'
 
 /** The tasks that may use the volume on their nodes. */
 function usersOf(tx: ReadTx, volumeId: string): Task[] {
@@ -36,14 +31,10 @@ interface WritingPlan {
 function planWriting(tx: ReadTx, volume: Volume, users: readonly Task[]): WritingPlan {
   if (!hasOneWritingNode(volume.spec.accessMode)) return { blocking: [], isReadOnly: () => false }
   const writer = users.find((task) => writesTo(task, volume.id))?.nodeId
-  const managersKnow = managersBefore(tx, readOnlySince).length === 0
-  const isReadOnly = (nodeId: string): boolean => {
-    const node = tx.get('node', nodeId)
-    return managersKnow && nodeId !== writer && node !== undefined && runsAtLeast(node, readOnlySince)
-  }
+  const isReadOnly = (nodeId: string): boolean => nodeId !== writer && tx.get('node', nodeId) !== undefined
   const own = volume.published.find(({ nodeId }) => nodeId === writer)
   if (writer === undefined || (own && !own.readOnly)) return { blocking: [], isReadOnly }
-  // Readers on a node of an older release would get a writable attachment again.
+  // Readers on a node that was removed would get a writable attachment again.
   const canEnd = (nodeId: string): boolean => isReadOnly(nodeId) || !users.some((task) => task.nodeId === nodeId)
   const blocking = volume.published.filter((entry) => entry === own || (!entry.readOnly && canEnd(entry.nodeId)))
   return { blocking, ...(blocking.length > 0 && { waiting: writer }), isReadOnly }
@@ -91,7 +82,5 @@ export function settle(tx: WriteTx, volumeId: string, nowMs: number): void {
   }
   const published = wantedPublications(tx, volume, users, plan)
   if (deepEqual(published, volume.published)) return
-  if (published.some(({ readOnly }) => readOnly) && managersBefore(tx, readOnlySince).length === 0)
-    useRelease(tx, readOnlySince, 'a read-only attachment of a cluster volume')
   tx.update('volume', { ...volume, published })
 }

@@ -1,9 +1,5 @@
 import { groupBy } from '#base/group.js'
-import {
-  directoryLocationPrefix,
-  directoryLocationsSince,
-  type DirectoryLocation,
-} from '#model/data/directory-location.js'
+import { directoryLocationPrefix, type DirectoryLocation } from '#model/data/directory-location.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { TaskData } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
@@ -12,7 +8,6 @@ import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { batch } from '../../store/batch.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { directoryRecordsOf, findDirectoryHome, singleWriterDataOf } from '../rules/directory-homes.js'
@@ -40,7 +35,7 @@ class DirectoryRecorder implements LoopHandler {
 
   async run(): Promise<void> {
     const { store } = this.deps
-    if (this.dueServiceIds.size === 0 || managersBefore(store.view(), directoryLocationsSince).length > 0) return
+    if (this.dueServiceIds.size === 0) return
     const ids = [...this.dueServiceIds]
     this.dueServiceIds.clear()
     const countBefore = store.view().count('directoryLocation')
@@ -106,7 +101,6 @@ function putRecord(tx: WriteTx, record: Omit<DirectoryLocation, 'meta'>): void {
     if (old.role !== record.role || old.target !== record.target) tx.update('directoryLocation', { ...old, ...record })
     return
   }
-  useRelease(tx, directoryLocationsSince, 'recording where bound directories are')
   tx.create('directoryLocation', record)
 }
 

@@ -111,18 +111,14 @@ class LocationChecker implements LoopHandler {
   }
 }
 
-/** Older nodes tell only the kind of each volume. */
-async function askForReports(
+function askForReports(
   deps: LocationCheckerDeps,
   nodeId: string,
   records: readonly VolumeLocation[],
   signal: AbortSignal,
 ): Promise<VolumeReport[]> {
   const queries = records.map(({ volume, data }) => ({ name: volume, createdMs: data?.createdMs ?? 0 }))
-  if (canAnswer(deps.store.view().get('node', nodeId), questions.volumeContents))
-    return ask(deps, nodeId, questions.volumeContents, queries, signal)
-  const names = records.map(({ volume }) => volume)
-  return (await ask(deps, nodeId, questions.volumeKinds, names, signal)).map((kind) => ({ kind }))
+  return ask(deps, nodeId, questions.volumeContents, queries, signal)
 }
 
 function recordReport(tx: WriteTx, record: VolumeLocation, { kind, data, wasRemoved = true }: VolumeReport): void {
@@ -134,7 +130,7 @@ function recordReport(tx: WriteTx, record: VolumeLocation, { kind, data, wasRemo
     return tx.remove('volumeLocation', record.id)
   let next: VolumeLocation = known && (isGone || kind === 'mounted') ? withoutData : record
   if (record.kind === 'unchecked') next = { ...next, kind: kind === 'mounted' ? 'mounted' : 'local' }
-  if (data) next = withVolumeData(tx, next, data)
+  if (data) next = withVolumeData(next, data)
   if (next !== record) tx.update('volumeLocation', next)
 }
 

@@ -1,13 +1,12 @@
 import { localVolumeMounts, slotCountOf, type LocalVolume } from '#model/data/local-volumes.js'
-import { volumeLocationId, volumeLocationsSince, type VolumeLocation } from '#model/data/volume-location.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { NodeId } from '#model/ids.js'
-import { NodeRole, nodeName } from '#model/node.js'
+import { nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { batch } from '../../store/batch.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -22,20 +21,17 @@ import {
 
 /**
  * Records on which node services use their local volumes. It reads that from the tasks, so services that 0.1.0 stored
- * get their records as soon as all managers can keep them.
+ * get their records too.
  */
 class LocationRecorder implements LoopHandler {
   readonly name = 'volume location recorder'
   /** The slots to look at, by service id. */
   private readonly due = new Map<string, Set<number>>()
-  /** Set while a manager is too old, until a manager changes. */
-  private isBlocked = false
 
   constructor(private readonly deps: LoopDeps) {}
 
   reset(): void {
     this.due.clear()
-    this.isBlocked = false
   }
 
   *read(tx: ReadTx): Steps {
@@ -54,19 +50,12 @@ class LocationRecorder implements LoopHandler {
       this.due.delete(change.object.id)
     } else if (change.table === 'service' && change.old && change.old.specVersion !== change.object.specVersion) {
       this.noteService(this.deps.store.view(), change.object)
-    } else if (change.table === 'node') {
-      const wasManager = [change.old, change.object].some(
-        (node) => node?.spec.role === NodeRole.manager || node?.managerStatus,
-      )
-      if (wasManager) this.isBlocked = false
     }
   }
 
   async run(): Promise<void> {
     const { store } = this.deps
-    if (this.due.size === 0 || this.isBlocked) return
-    this.isBlocked = managersBefore(store.view(), volumeLocationsSince).length > 0
-    if (this.isBlocked) return
+    if (this.due.size === 0) return
     const slots = [...this.due].flatMap(([serviceId, some]) => {
       const service = store.view().get('service', serviceId)
       // Right after scaling down, an only replica may have thousands of slots. One look covers them all.
@@ -141,7 +130,6 @@ function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: Lo
     ...(old?.nodeId === task.nodeId && old.data && { data: old.data }),
     ...(old?.protectedBy && { protectedBy: old.protectedBy }),
   }
-  useRelease(tx, volumeLocationsSince, 'recording where volumes are')
   if (old) tx.update('volumeLocation', { ...location, meta: old.meta })
   else tx.create('volumeLocation', location)
   if (old && old.nodeId !== task.nodeId && !readOnly && service.spec.mode.kind === 'replicated')

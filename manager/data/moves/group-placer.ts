@@ -1,9 +1,8 @@
 import { must } from '#base/assert.js'
 import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
-import { hasEnded, isBeforeSwitch, volumeMovesSince, type VolumeMove } from '#model/data/volume-move.js'
+import { hasEnded, isBeforeSwitch, type VolumeMove } from '#model/data/volume-move.js'
 import { Availability, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { groupsOn, groupWith, involves, isNameInUse, slotHasTask, type BoundSlot, type VolumeGroup } from './groups.js'
 import { newTask } from '../../orchestrator/task-factory.js'
@@ -14,7 +13,6 @@ import { defaultFilters, Pipeline } from '../../scheduler/pipeline.js'
 import { place } from '../../scheduler/place.js'
 import type { ReadTx } from '../../store/store.js'
 
-const tooOld: Refusal = (nodes) => `skep older than ${volumeMovesSince} on ${nodeCount(nodes)}`
 const nameTaken: Refusal = (nodes) => `another volume of that name on ${nodeCount(nodes)}`
 export const notActive: Refusal = (nodes) => `${nodeCount(nodes)} drained or paused`
 
@@ -60,7 +58,6 @@ export class GroupPlacer {
   private refusal({ volumes, slots }: VolumeGroup, tasks: readonly Task[], info: NodeInfo): Refusal | undefined {
     const { node } = info
     if (node.spec.availability !== Availability.active) return notActive
-    if (volumes.length > 0 && !runsAtLeast(node, volumeMovesSince)) return tooOld
     if (this.isNameTaken({ volumes, slots }, node.id)) return nameTaken
     const idle = slots.filter((slot) => !this.hasTask(slot)).map((slot) => this.standIn(slot))
     let refusal: Refusal | undefined

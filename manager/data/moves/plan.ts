@@ -1,15 +1,13 @@
-import { isBeforeSwitch, volumeMovesSince, type PlannedMove } from '#model/data/volume-move.js'
+import { isBeforeSwitch, type PlannedMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { GroupPlacer, notActive } from './group-placer.js'
 import { groupsOn, groupWith, involves, tasksUsingVolumes, type VolumeGroup } from './groups.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
-import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import { suggestCopies } from '../rules/promotion-hint.js'
 import { findDirectoryObstacle } from '../rules/directory-homes.js'
@@ -83,12 +81,8 @@ export class MovePlanner {
   private sourceProblem({ volumes, slots }: VolumeGroup): string | undefined {
     const { tx, source } = this
     const name = nodeName(source)
-    const older = managersBefore(tx, volumeMovesSince)
-    if (older.length > 0)
-      return `moving volumes needs skep ${volumeMovesSince} on all managers: first upgrade ${listWithReleases(older)}`
     if (source.status.state === NodeState.down)
       return `${name} is down. Bring it back${suggestCopies(tx, source.id, volumes[0] ?? '')}`
-    if (!runsAtLeast(source, volumeMovesSince)) return `${name} needs skep ${volumeMovesSince}. Upgrade it`
     const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)
       return `${other.volumes.join(', ')} is moving from ${other.sourceName} to ${other.targetName} already. Wait for that move, or cancel it`

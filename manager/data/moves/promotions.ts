@@ -2,7 +2,7 @@ import { must } from '#base/assert.js'
 import { TimeLimit } from '#base/clock.js'
 import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { hasEnded, volumeMovesSince, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
+import { hasEnded, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { Availability, NodeState, nodeName } from '#model/node.js'
@@ -14,7 +14,6 @@ import { groupsOn, groupWith, isNameInUse, tasksUsingVolumes } from './groups.js
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasVanished } from '../rules/vanished-volumes.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
@@ -159,7 +158,6 @@ export function switchToStandby(
   const { volumes, services, sourceId, sourceName, targetId, targetName } = planned
   if (sourceId !== confirmed.sourceId || targetId !== confirmed.targetId)
     throw conflict(`cannot promote ${volumes.join(', ')}: its nodes have changed meanwhile. Try again`)
-  useRelease(tx, volumeMovesSince, 'promoting standby copies')
   const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
   relocateVolumes(tx, move)
   tx.create('volumeMove', {

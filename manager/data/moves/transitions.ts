@@ -1,19 +1,12 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import {
-  hasEnded,
-  isBeforeSwitch,
-  volumeMovesSince,
-  type PlannedMove,
-  type VolumeMove,
-} from '#model/data/volume-move.js'
+import { hasEnded, isBeforeSwitch, type PlannedMove, type VolumeMove } from '#model/data/volume-move.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { followRejoinedSource } from './takeovers.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { ownLocation } from '../rules/volume-homes.js'
 
@@ -37,7 +30,6 @@ export function createMove(
   cause: VolumeMove['cause'],
   triedNodeIds: NodeId[] = [],
 ): string {
-  useRelease(tx, volumeMovesSince, 'moving volumes')
   const id = ids.objectId()
   tx.create('volumeMove', {
     ...planned,
@@ -59,8 +51,7 @@ export function createMove(
  */
 export function followAvailability(tx: WriteTx, deps: MoveDeps, old: Node, node: Node): void {
   const [wasDrained, isDrained] = [old, node].map(({ spec }) => spec.availability === Availability.drain)
-  if (isDrained && !wasDrained && managersBefore(tx, volumeMovesSince).length === 0)
-    for (const planned of planDrain(tx, node.id)) createMove(tx, deps, planned, 'drain')
+  if (isDrained && !wasDrained) for (const planned of planDrain(tx, node.id)) createMove(tx, deps, planned, 'drain')
   if (wasDrained && !isDrained)
     for (const move of tx.list('volumeMove'))
       if (move.cause === 'drain' && move.sourceId === node.id && isBeforeSwitch(move))

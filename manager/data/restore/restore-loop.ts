@@ -3,16 +3,10 @@ import { delay } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
-import {
-  volumeRestoresSince,
-  type BackupSource,
-  type PendingRestore,
-  type RestoreReport,
-} from '#model/data/volume-restore.js'
+import type { BackupSource, PendingRestore, RestoreReport } from '#model/data/volume-restore.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { runsAtLeast } from '#model/release.js'
 import { askAcrossSessions } from './ask-again.js'
 import { CopyChoices } from './copy-choices.js'
 import { LateVolumes } from './late-volumes.js'
@@ -215,8 +209,6 @@ class RestoreLoop implements LoopHandler {
 
   private async askForVolumes(job: Job, signal: AbortSignal): Promise<Partial<RestoreReport>> {
     const { group, target } = job
-    // Such a node is only ever the old one, and has made no backups that could be newer than its data.
-    if (!runsAtLeast(target, volumeRestoresSince)) return {}
     const view = this.deps.store.view()
     let sources: BackupSource[]
     try {

@@ -2,13 +2,11 @@ import { rfc3339 } from '#base/clock.js'
 import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
-import { volumeRestoresSince } from '#model/data/volume-restore.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import type { Service } from '#model/service.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
 import { scheduleHoldRemedy, scheduleHoldText, setScheduleHold } from '../../activities/rules/schedule-hold.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { boundVolumes, ownLocation, VolumeHomes } from '../rules/volume-homes.js'
 
@@ -20,7 +18,6 @@ export function prepareRestoredSwarm(
   tx: WriteTx,
   { backupTimeMs, nowMs }: { backupTimeMs: number; nowMs: number },
 ): string[] {
-  useRelease(tx, volumeRestoresSince, 'restoring a swarm')
   setScheduleHold(tx, true, nowMs)
   recordMissingLocations(tx)
   for (const record of tx.list('volumeLocation')) {

@@ -1,6 +1,4 @@
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
-import { volumeCopiesSince } from '#model/data/volume-copy.js'
-import { usesRelease } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 
 type RecordedBackups = Pick<BackupRecord, 'last' | 'others'>
@@ -13,13 +11,12 @@ export function listRecordedBackups({ last, others }: RecordedBackups): LastBack
 }
 
 /** Adds a backup to those of a record. `last` always has a secret, so that the swarm can restore it by itself. */
-export function withBackup(tx: ReadTx, old: RecordedBackups | undefined, made?: LastBackup): RecordedBackups {
+export function withBackup(old: RecordedBackups | undefined, made?: LastBackup): RecordedBackups {
   const all = [...listRecordedBackups(old ?? {}), ...(made ? [made] : [])].sort((a, b) => b.timeMs - a.timeMs)
   const newest = all.filter((one, at) => !all.slice(0, at).some((newer) => replaces(newer, one)))
   const last = newest.find(({ secret }) => secret !== '')
   const backups = newest.filter((one) => one !== last).slice(0, otherBackupsMax)
-  const hasOthers = backups.length > 0 && usesRelease(tx, volumeCopiesSince)
-  return { ...(last && { last }), ...(hasOthers && { others: { backups } }) }
+  return { ...(last && { last }), ...(backups.length > 0 && { others: { backups } }) }
 }
 
 /** A backup without a secret must not hide which secret opens the repository. */

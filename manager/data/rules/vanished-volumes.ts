@@ -1,5 +1,4 @@
 import {
-  volumeDataSince,
   volumeLocationId,
   type KnownVolume,
   type MissingVolume,
@@ -7,7 +6,6 @@ import {
   type VolumeLocation,
 } from '#model/data/volume-location.js'
 import { suggestCopies } from './promotion-hint.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /** Whether the node has reported that the volume is gone, though nobody has removed it. */
@@ -19,7 +17,7 @@ export function hasVanished(tx: ReadTx, nodeId: string, volume: string): boolean
 export function recordMissingVolume(tx: WriteTx, nodeId: string, { volume, data }: MissingVolume): KnownVolume {
   const records = locationsOn(tx, nodeId, volume)
   for (const record of records) {
-    const next = data ? withVolumeData(tx, record, data) : record
+    const next = data ? withVolumeData(record, data) : record
     if (next !== record) tx.update('volumeLocation', next)
   }
   const known = records.find((record) => record.data)?.data
@@ -27,12 +25,10 @@ export function recordMissingVolume(tx: WriteTx, nodeId: string, { volume, data 
 }
 
 /** The record to store, or the given one if there is no news. Sizes change all the time, so up to a tenth is no news. */
-export function withVolumeData(tx: WriteTx, record: VolumeLocation, data: VolumeData): VolumeLocation {
+export function withVolumeData(record: VolumeLocation, data: VolumeData): VolumeLocation {
   const { data: old } = record
   const isSame = old?.createdMs === data.createdMs && old.hasVanished === data.hasVanished
   if (isSame && Math.abs(old.bytes - data.bytes) <= old.bytes / 10) return record
-  if (managersBefore(tx, volumeDataSince).length > 0) return record
-  useRelease(tx, volumeDataSince, 'recording what volumes hold')
   return { ...record, data }
 }
 

@@ -7,7 +7,7 @@ import {
   type VolumeUser,
 } from '#model/data/local-volumes.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
-import { byCreation, keepsSourceInUse, volumeMovesSince, type VolumeMove } from '#model/data/volume-move.js'
+import { byCreation, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { PendingRestore } from '#model/data/volume-restore.js'
 import type { NodeId } from '#model/ids.js'
@@ -18,7 +18,6 @@ import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { suggestCopies } from './promotion-hint.js'
 import { directoryHomeOf } from './directory-homes.js'
-import { listWithReleases, managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The node that holds a task's local volume. */
@@ -51,8 +50,7 @@ export const holdersMax = 200
  * Says which nodes hold the local volumes of tasks. A service stays where it has used a volume, whatever its constraints
  * say. A service that has not used it yet follows others that have, if its constraints allow that.
  *
- * Recorded locations come first. Tasks fill the gaps: before the first record is written, and while a manager of 0.1.0
- * keeps the swarm from writing any.
+ * Recorded locations come first. Tasks fill the gap before the first record is written.
  */
 export class VolumeHomes {
   /** Decisions that are not in the view yet, by the name of the volume. */
@@ -206,8 +204,7 @@ export class VolumeHomes {
       const brokeOff = last.phase === 'failed' || last.phase === 'cancelled'
       return { outlastsDrain: keepsSourceInUse(last), ...(brokeOff && { moveError: last.error }) }
     }
-    const older = managersBefore(this.view, volumeMovesSince)
-    return older.length > 0 ? { moveError: `first upgrade the managers ${listWithReleases(older)}` } : {}
+    return {}
   }
 
   private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {

@@ -1,10 +1,9 @@
 import { copyEveryMsOf, mountsWithCopies } from '#model/data/copy-labels.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
+import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import type { ReadTx } from '../../store/store.js'
 import { involves, groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../moves/groups.js'
@@ -74,9 +73,6 @@ function isLeftBehind(tx: ReadTx, node: Node, volume: string): boolean {
 }
 
 function findProblem(tx: ReadTx, node: Node, volume: string): string {
-  const name = nodeName(node)
-  if (node.description && !runsAtLeast(node, volumeStandbysSince))
-    return `${name} makes no copies: upgrade it to skep ${volumeStandbysSince}`
   const home = findOtherHome(tx, node.id, volume)
   if (home === undefined) return ''
   return `services use the volume ${volume} of ${home}, not this one. Label that one instead: "skep --node ${home} volume update --copies 2 ${volume}"`
@@ -87,7 +83,7 @@ export type Target = Pick<VolumeStandby, 'targetId' | 'targetName'>
 /** Whether the node may go on getting copies. One that is paused or busy for a while does, so that the choice is stable. */
 export function mayStay(tx: ReadTx, { primaryId, group }: WantedStandby, node: Node | undefined): node is Node {
   if (!node || node.id === primaryId || node.status.state === NodeState.down) return false
-  if (node.spec.availability === Availability.drain || !runsAtLeast(node, volumeStandbysSince)) return false
+  if (node.spec.availability === Availability.drain || !node.description) return false
   // The copy could not be promoted there.
   if (isNameInUse(tx, node.id, group.volumes)) return false
   const homes = new VolumeHomes(tx)
@@ -114,5 +110,5 @@ export function chooseStandby(
     .filter(({ id, status }) => status.state === NodeState.ready && !excludedIds.includes(id))
     .sort((a, b) => (counts.get(a.id) ?? 0) - (counts.get(b.id) ?? 0))
     .find((node) => node.description?.spaceProblem === undefined && planner.planTo(group.volumes, node).problem === '')
-  return found ?? `no other node is ready, active and runs skep ${volumeStandbysSince}. Add one`
+  return found ?? 'no other node is ready and active. Add one'
 }

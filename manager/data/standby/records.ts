@@ -1,10 +1,9 @@
 import type { IdSource } from '#base/id.js'
 import { hasEnded } from '#model/data/volume-move.js'
-import { volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
+import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { chooseStandby, mayStay, type WantedStandby } from './plan.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /* The changes of records that need no node. */
@@ -46,7 +45,6 @@ export function recordWanted(
     .sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
   const id = old?.id ?? ids.objectId()
   if (!old) {
-    useRelease(tx, volumeStandbysSince, 'a standby copy')
     tx.create('volumeStandby', {
       id,
       volumes: group.volumes,

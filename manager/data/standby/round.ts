@@ -139,7 +139,7 @@ export class StandbyRound {
     return this.runStep(primaryId, { step: 'inspect', volumes: [...new Set([...volumes, ...(last?.volumes ?? [])])] })
   }
 
-  /** The freezes begin anew with another target, as after a promotion. A node of 0.2.0 reports none. */
+  /** The freezes begin anew with another target, as after a promotion. */
   private addFreeze(momentMs: number, pauseMs: number | undefined): Pick<StandbyCopy, 'freezes'> {
     if (pauseMs === undefined) return {}
     const { last, targetId } = this.record

@@ -1,7 +1,7 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import { mountsWithCopies } from '#model/data/copy-labels.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { copyOverdueAtMs, volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
+import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -11,7 +11,6 @@ import { StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } fro
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
-import { managersBefore } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
@@ -113,7 +112,6 @@ class StandbyLoop implements LoopHandler {
     const hasWork = this.serviceIds.size + this.nodeIds.size + this.progress.size + store.view().count('volumeStandby')
     if (this.loop.hasTimer('tick') || hasWork === 0) return
     this.loop.wakeAfter('tick', tickMs)
-    if (managersBefore(store.view(), volumeStandbysSince).length > 0) return
     if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
     const isLate = (record: VolumeStandby): boolean =>
       !record.isOverdue && record.everyMs > 0 && clock.nowMs() >= copyOverdueAtMs(record)

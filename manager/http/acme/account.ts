@@ -1,13 +1,12 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { httpCertificatesSince, type AcmeAccount } from '#model/http/http-certificate.js'
+import type { AcmeAccount } from '#model/http/http-certificate.js'
 import type { HttpSettings } from '#model/http/http-settings.js'
 import type { AcmeClient } from './client.js'
 import { createKeyPem, thumbprintOf } from './jws.js'
 import { AcmeProblem } from './problem.js'
 import { addFailure, noAttempts, type Authority } from './schedule.js'
-import { useRelease } from '../../store/releases.js'
 import type { Store } from '../../store/store.js'
 import { httpSettingsIn } from '../rules/http-settings.js'
 
@@ -48,7 +47,6 @@ export class StoredAccount {
     const id = authority.directoryUrl
     await store.update((tx) => {
       if (tx.get('acmeAccount', id)) return
-      useRelease(tx, httpCertificatesSince, 'an ACME account')
       const [earlier] = tx.list('acmeAccount')
       if (earlier) tx.remove('acmeAccount', earlier.id)
       const key = { ...unregistered(earlier?.keyPem), eabKeyId: earlier?.eabKeyId ?? '' }

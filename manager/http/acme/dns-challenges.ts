@@ -2,7 +2,6 @@ import { listSome } from '#base/list-some.js'
 import {
   challengeNameOf,
   delegationRemedy,
-  dnsChallengeSince,
   dnsPortRemedy,
   nameServerOf,
   notDelegatedError,
@@ -16,7 +15,6 @@ import { addressesOf, findDelegation, probeServers, type DelegatedZone } from '.
 import type { DnsDeps } from './dns-query.js'
 import { NameUnreachable } from './problem.js'
 import { isUrgent } from './schedule.js'
-import { listWithReleases, managersBefore, useRelease } from '../../store/releases.js'
 import type { Store } from '../../store/store.js'
 
 export interface DnsChallengesDeps extends DnsDeps {
@@ -70,7 +68,7 @@ export class DnsChallenges {
     throw new NameUnreachable(
       lacking.length > 0
         ? `the name server at ${listSome(lacking)} does not have the challenge yet: run "skep doctor" there`
-        : `${zone} is delegated to ${listSome(nameServers)}, but no node answers at ${listSome(addresses)}: open port 53 for UDP and TCP, and check that skep ${dnsChallengeSince} or later runs there and no other program has the port. If the nodes cannot reach their own public address, use ${skipCheck}${this.portHint()}`,
+        : `${zone} is delegated to ${listSome(nameServers)}, but no node answers at ${listSome(addresses)}: open port 53 for UDP and TCP, and check that no other program has the port. If the nodes cannot reach their own public address, use ${skipCheck}${this.portHint()}`,
     )
   }
 
@@ -100,15 +98,9 @@ export class DnsChallenges {
   private async storeDelegation(wildcard: string, delegation: Delegation | undefined): Promise<void> {
     const { store, signal } = this.deps
     signal.throwIfAborted()
-    const older = delegation ? managersBefore(store.view(), dnsChallengeSince) : []
-    if (older.length > 0)
-      throw new NameUnreachable(
-        `a wildcard needs skep ${dnsChallengeSince} on all managers: upgrade ${listWithReleases(older)}`,
-      )
     await store.update((tx) => {
       const record = tx.get('httpCertificate', wildcard)
       if (record?.source !== 'acme' || deepEqual(record.delegation, delegation)) return
-      useRelease(tx, dnsChallengeSince, 'a wildcard from ACME')
       const { delegation: _old, ...rest } = record
       tx.update('httpCertificate', { ...rest, ...(delegation && { delegation }) })
     })

@@ -1,10 +1,9 @@
 import { conflict, invalid, notFound } from '#base/errors.js'
-import { alertsFeature, alertsSince, wholeSwarm } from '#model/monitoring/alert.js'
+import { wholeSwarm } from '#model/monitoring/alert.js'
 import { nodeName } from '#model/node.js'
 import type { Problem } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { useRelease } from '../../store/releases.js'
 import { resolve } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
@@ -41,7 +40,6 @@ export function setSilence(tx: WriteTx, target: string, durationMs: number, nowM
   for (const other of tx.list('alertSilence')) if (other.untilMs <= nowMs) tx.remove('alertSilence', other.id)
   if (tx.count('alertSilence') >= silencesMax)
     throw conflict(`a swarm may have ${silencesMax} silences: silence a stack, a code or the whole swarm instead`)
-  useRelease(tx, alertsSince, alertsFeature)
   tx.create('alertSilence', { id, untilMs })
 }
 

@@ -178,8 +178,6 @@ export class LogBroker {
    */
   private askForRemovedTasks(subscription: LogSubscription): void {
     const view = this.deps.store.view()
-    for (const { id } of subscription.listOlderNodes(view))
-      subscription.sink.warn?.(id, `${this.describeNode(id)} keeps no logs of removed tasks: upgrade skep there`)
     for (const { id, status } of subscription.listOtherNodes(view)) {
       if (status.state === 'ready')
         for (const nodeId of subscription.includeNode(id)) this.sendSubscription(subscription, nodeId)
@@ -230,12 +228,6 @@ export class LogBroker {
         // The node was named as missing, and the merge has passed the times of its lines.
         if (subscription.sink.isSorted && !subscription.options.follow && !subscription.isOpenFor(nodeId))
           throw goneError()
-        // A node of 0.1.0 ignores the pattern, and sends all lines.
-        if (subscription.options.grep !== undefined && progress === undefined) {
-          this.giveUp(subscription, nodeId, 'runs skep 0.1.0, which cannot search logs: upgrade it')
-          this.listeners.get(nodeId)?.push(subscription.message(this.deps.store.view(), nodeId, true))
-          return {}
-        }
         if (lines.some(({ data }) => data.length > logMessageBytesMax))
           throw invalid(`a line of a log has more than ${logMessageBytesMax} bytes: send it in parts`)
         if (

@@ -48,12 +48,7 @@ export class SortedSink implements LogSink {
   async send(nodeId: string, lines: readonly LogMessage[], progress: PublishLogsMessage['progress']): Promise<boolean> {
     const { follow } = this.deps
     const node = this.watch(nodeId)
-    if (progress === undefined) {
-      const name = this.deps.describeNode(nodeId)
-      this.warn(nodeId, `${name} runs skep 0.1.0, which does not sort its lines: they may be out of order`)
-      // Such a node says neither when it has caught up nor that it is still there.
-      if (follow) this.unwatch(nodeId)
-    } else if (this.warned.has(nodeId)) {
+    if (this.warned.has(nodeId)) {
       this.warn(nodeId, `${this.deps.describeNode(nodeId)} is back: its lines follow, later than those of others`)
       this.warned.delete(nodeId)
     }

@@ -2,15 +2,11 @@ import { notFound } from '#base/errors.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/monitoring/log-positions.js'
 import type { Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { PublishLogsMessage, SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { LogSink } from './sink.js'
 import type { ReadTx } from '../../store/store.js'
-
-/** The first release whose nodes keep the logs of removed tasks. */
-const keptLogsSince = '0.3.0'
 
 /** One caller's request for logs: the nodes that take part, what they sent, and when everything has arrived. */
 export class LogSubscription {
@@ -79,15 +75,7 @@ export class LogSubscription {
   /** The nodes that were not asked, and may have logs of removed tasks. */
   listOtherNodes(tx: ReadTx): Node[] {
     if (!this.wantsRemoved) return []
-    return tx
-      .list('node')
-      .filter((node) => runsAtLeast(node, keptLogsSince) && !this.open.has(node.id) && !this.finished.has(node.id))
-  }
-
-  /** The nodes that are too old to keep the logs of removed tasks, if those are wanted. */
-  listOlderNodes(tx: ReadTx): Node[] {
-    if (!this.wantsRemoved) return []
-    return tx.list('node').filter((node) => node.description && !runsAtLeast(node, keptLogsSince))
+    return tx.list('node').filter((node) => node.description && !this.open.has(node.id) && !this.finished.has(node.id))
   }
 
   /** Goes on without a node. A follower asks it when it connects. */

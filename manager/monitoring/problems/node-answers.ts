@@ -28,7 +28,7 @@ export async function examineNode(deps: AskDeps, nodeId: string, signal: AbortSi
   return { report, aheadMs: time + errorMs - clock.nowMs(), errorMs }
 }
 
-/** A heartbeat shows neither a wrong clock nor the faults of an older node, so all nodes are also asked in turn. */
+/** A heartbeat does not show a wrong clock, so all nodes are also asked in turn. */
 const routinePeriodMs = 20_000
 const routinePerRoundMax = 10
 const withNewsPerRoundMax = 200

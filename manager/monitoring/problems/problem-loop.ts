@@ -3,7 +3,6 @@ import { asSentence } from '#base/sentence.js'
 import { problemsFeature, problemsSince, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
-import { managersBefore, useRelease, usesRelease } from '../../store/releases.js'
 import { runSteps } from '../../store/steps.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { ReadTx } from '../../store/store.js'
@@ -57,9 +56,8 @@ class ProblemKeeper implements LoopHandler {
       this.suspects.add(change.object.serviceId)
     } else if (change.table === 'service') this.suspects.add(change.object.id)
     else if (change.table === 'node') {
-      const { id, status, managerStatus } = change.object
+      const { id, status } = change.object
       const view = this.deps.store.view()
-      if (managerStatus && !usesRelease(view, problemsSince)) this.isDue = true
       if (change.action === 'remove' || status.state === 'down')
         for (const { serviceId } of view.tasksByNode(id)) this.suspects.add(serviceId)
     } else return
@@ -70,14 +68,6 @@ class ProblemKeeper implements LoopHandler {
     if (!this.isDue) return
     this.isDue = false
     const { store } = this.deps
-    if (!usesRelease(store.view(), problemsSince)) {
-      // The change of the last older manager's node wakes this loop.
-      if (managersBefore(store.view(), problemsSince).length > 0) return
-      await store.update(
-        (tx) => managersBefore(tx, problemsSince).length > 0 || useRelease(tx, problemsSince, problemsFeature),
-      )
-      if (!usesRelease(store.view(), problemsSince)) return
-    }
     if (this.isSurveyDue) {
       this.isSurveyDue = false
       this.survey.askDue(store.view())

@@ -1,7 +1,6 @@
 import { delay, type Clock, type Timer } from '#base/clock.js'
 import { invalid, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { runsAtLeast } from '#model/release.js'
 import { reportedRequestsMax } from '#model/monitoring/request-figures.js'
 import { reportedTasksMax, type UsageJson, type UsageQuery } from '#model/monitoring/usage.js'
 import type { Client, Handlers } from '#wire/service-table.js'
@@ -167,7 +166,7 @@ export class ClusterUsage implements Disposable {
     return store
       .view()
       .managers()
-      .filter((node) => node.id !== nodeId && runsAtLeast(node, '0.2.0'))
+      .filter((node) => node.id !== nodeId)
       .flatMap(({ managerStatus }) =>
         managerStatus?.address ? clientOf(usageService, connections.to(managerStatus.address)) : [],
       )

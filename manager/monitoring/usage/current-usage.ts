@@ -1,6 +1,5 @@
 import type { Clock } from '#base/clock.js'
 import { NodeState, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { usageFigureNames, usagePeriodMinMs, type TaskUsage, type Usage } from '#model/monitoring/usage.js'
@@ -125,8 +124,7 @@ export function finishNodeSum(sum: UsageSum, node: Node): UsageSum {
 function absenceOf(node: Node): string | undefined {
   const { state } = node.status
   if (state !== NodeState.ready) return state === NodeState.unknown ? 'is not connected' : `is ${state}`
-  if (runsAtLeast(node, '0.2.0')) return undefined
-  return `runs skep ${node.description?.engineVersion ?? '0.1.0'}, and nodes send figures since 0.2.0`
+  return undefined
 }
 
 function isPossible(usage: Usage): boolean {

@@ -2,7 +2,6 @@ import type { Clock } from '#base/clock.js'
 import { getOrCreate } from '#base/get-or-create.js'
 import { httpRoutesOf, routeAddress } from '#model/http/http-route.js'
 import { NodeState, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import {
   addCounts,
   addLoad,
@@ -104,7 +103,7 @@ export class RequestFigures {
       if (node.status.state === NodeState.down) continue
       const report = this.reports.get(node.id)
       if (!report || report.receivedMs < oldestMs) {
-        if (runsAtLeast(node, '0.2.0')) missingNodes.push(node)
+        if (node.description) missingNodes.push(node)
         continue
       }
       hasReports = true

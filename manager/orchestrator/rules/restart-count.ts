@@ -1,9 +1,8 @@
 import { hostShutDown } from '#model/hosts/host-shutdown.js'
-import { problemsSince, type Restart } from '#model/monitoring/problem.js'
+import type { Restart } from '#model/monitoring/problem.js'
 import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { usesRelease } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 
 const recentMax = 20
@@ -21,7 +20,7 @@ export function restartOf({ slot, nodeId, specVersion, status }: Task): Restart 
 
 /** Call it in the transaction that replaces the task, so that each restart counts once. */
 export function countRestart(tx: WriteTx, task: Task): void {
-  if (!hasCrashed(task) || !usesRelease(tx, problemsSince)) return
+  if (!hasCrashed(task)) return
   const restart = { ...restartOf(task), error: task.status.err.slice(0, errorLengthMax) }
   const old = tx.get('serviceRestarts', task.serviceId)
   if (old)

@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { defaults } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
-import { FailureAction, UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
@@ -20,8 +20,6 @@ export interface RolloutView {
   withoutNode(): number
   /** Whether the new tasks have to wait until something else has happened. */
   mustWait(): boolean
-  /** Whether a manager of 0.1.0 may become the leader. It would start a prepared task while the old one runs. */
-  hasOldManager(): boolean
   /** Creates a task of the new spec for the slot, with desired state `ready`. */
   make(key: SlotKey, like: Task): NewTask
 }
@@ -380,8 +378,7 @@ export class Rollout {
 
     // A task that does not run has nothing to lose, and the tasks of earlier attempts must not pile up.
     const others = wanted.filter(({ id }) => id !== taskId)
-    const mayRunOn = this.config.order === UpdateOrder.startFirst || !view.hasOldManager()
-    const olds = others.filter((task) => mayRunOn && task.status.state === TaskState.running)
+    const olds = others.filter((task) => task.status.state === TaskState.running)
     const stoppedAtOnce = others.filter((task) => !olds.includes(task))
     for (const task of stoppedAtOnce) actions.push({ kind: 'shutdown', task, cause: 'out of date' })
     // The scheduler or the node may have reported long ago, and will not do it again.

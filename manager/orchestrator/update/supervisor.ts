@@ -5,9 +5,8 @@ import { obstacleTo } from '#model/services/activity.js'
 import { withScaledReplicas } from '#model/services/autoscale.js'
 import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
-import { runsAtLeast } from '#model/release.js'
 import { mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
-import { preparesAheadSince, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { recordWorked } from '../../specs/worked.js'
 import type { WriteTx } from '../../store/store.js'
@@ -198,7 +197,6 @@ export class UpdateSupervisor {
   ): RolloutView {
     const global = isGlobal(service)
     let withoutNode: number | undefined
-    let hasOldManager: boolean | undefined
     let factory: TaskFactory | undefined
     const countWithoutNode = (): number => {
       const tasks = tx.tasksByService(service.id)
@@ -218,7 +216,6 @@ export class UpdateSupervisor {
       isStopping: (task) => !isWanted(task) && isAwaitable(tx, task),
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
-      hasOldManager: () => (hasOldManager ??= tx.managers().some((node) => !runsAtLeast(node, preparesAheadSince))),
       make: (_, like) =>
         newTask(
           (factory ??= { ...this.factory, ids: neighbouringIds(this.factory.ids) }),

@@ -3,7 +3,7 @@ import type { ClusterId, NodeId } from '#model/ids.js'
 import { CertificateState, NodeRole, NodeState, type Availability, type Node } from '#model/node.js'
 import type { IdSource } from '#base/id.js'
 import { checkApiConfig } from '#model/access/api-port.js'
-import { historySince } from '#model/monitoring/history.js'
+import { oldestRelease } from '#model/release.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { checkZone } from '#model/jobs/job-schedule.js'
 import { createCsr } from '#pki/csr.js'
@@ -69,8 +69,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
       id: clusterId,
       // The key is stored with the root only.
       spec: { ...spec, cleanup: spec.cleanup ?? 'auto', ca: { ...spec.ca, signingCaKeyPem: '' } },
-      // The history begins with the swarm's first transaction.
-      managerReleaseMin: historySince,
+      managerReleaseMin: oldestRelease,
       rootCa: {
         ...root,
         digest,

@@ -3,7 +3,6 @@ import type { AlertOverview } from '#model/monitoring/alert.js'
 import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/monitoring/alert-json.js'
 import { complete, count, flag, maybe, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
-import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
 
 const channelSpec = complete<AlertChannelSpecJson>({ Name: text, URL: text, Heartbeat: maybe(flag) })
@@ -11,32 +10,30 @@ const silenceSpec = complete<AlertSilenceSpecJson>({ Target: text, Seconds: coun
 
 /** Not in Docker's API: the channels that problems are sent to, and silences. */
 export function alertRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
-  const explain = explainOldLeader('sends no alerts')
-
   const list: Handler = async (exchange) => {
-    exchange.json(200, encodeOverview(await swarm.control().getAlerts().catch(explain)))
+    exchange.json(200, encodeOverview(await swarm.control().getAlerts()))
   }
 
   const add: Handler = async (exchange) => {
     const { Name: name, URL: url, Heartbeat: isHeartbeat = false } = await exchange.readJson(channelSpec)
-    await swarm.control().addAlertChannel({ name, url, isHeartbeat }).catch(explain)
+    await swarm.control().addAlertChannel({ name, url, isHeartbeat })
     exchange.empty(201)
   }
 
   const remove: Handler = async (exchange) => {
-    await swarm.control().removeAlertChannel(exchange.param('name')).catch(explain)
+    await swarm.control().removeAlertChannel(exchange.param('name'))
     exchange.empty(204)
   }
 
   const test: Handler = async (exchange) => {
-    await swarm.control().testAlertChannel(exchange.param('name')).catch(explain)
+    await swarm.control().testAlertChannel(exchange.param('name'))
     exchange.empty(204)
   }
 
   const silence: Handler = async (exchange) => {
     const { Target: target, Seconds: seconds } = await exchange.readJson(silenceSpec)
     const durationMs = seconds * 1000
-    await swarm.control().silenceAlerts(target, durationMs).catch(explain)
+    await swarm.control().silenceAlerts(target, durationMs)
     exchange.empty(204)
   }
 

@@ -123,7 +123,6 @@ export function auditedClientOf(connection: Duplex): AuditedClient {
       user: connectionUserOf(connection)?.keyOwner?.() ?? nameOf(actorOn(connection)),
       from: originOf(connection),
     }
-  // A manager of an older release tells only the name in a certificate.
   const { client, user } = behindManager
   return client ?? { user: user === undefined ? 'unknown' : `tls:${user}`, from: 'manager' }
 }

@@ -1,7 +1,6 @@
 import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/stacks/change-plan.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Handler, Route } from '../route.js'
-import { explainOldLeader } from './old-leader.js'
 import { completeRequest, sentChanges, type RequestDeps } from './request.js'
 
 /**
@@ -15,7 +14,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     // Older clients name no stack, and deploy any number of services one by one.
     if (sent.stack !== undefined) checkServiceCount(sent.services.length)
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
-    const made = await control.plan(request, exchange.actor).catch(explainOldLeader('makes no plans'))
+    const made = await control.plan(request, exchange.actor)
     const changes = made.changes.map(withWarnings)
     exchange.json(200, encodeChangePlan({ ...made, changes, errors: [...errors, ...made.errors] }))
   }
@@ -29,9 +28,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     checkServiceCount(sent.services.length)
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
     if (errors.length > 0) throw refusedChanges(errors)
-    const result = await control
-      .apply(request, planId, exchange.actor)
-      .catch(explainOldLeader('cannot apply a deployment'))
+    const result = await control.apply(request, planId, exchange.actor)
     if (result.errors.length > 0) throw refusedChanges(result.errors)
     exchange.json(200, encodeAppliedChanges({ ...result, changes: result.changes.map(withWarnings) }))
   }

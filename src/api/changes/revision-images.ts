@@ -4,14 +4,13 @@ import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { ApiDeps } from '../backends.js'
 import { registryAuth } from '../registry-auth.js'
-import { explainOldLeader } from './old-leader.js'
 
 const lookUpsMaxMs = 10_000
 const lookUpsAtOnce = 16
 
 /**
  * The reasons against a rollback that only registries know: no node has an image of the revision, and its registry does not
- * give it. Throws `unsupported` for an older leader, which would take the request for one that changes nothing.
+ * give it.
  */
 export async function findLostImages(
   { swarm, images, clock }: Pick<ApiDeps, 'swarm' | 'images' | 'clock'>,
@@ -23,9 +22,9 @@ export async function findLostImages(
     .getStack(stack)
     .then((found) => control.getRevision(stack, rollbackTo || (found.rollbackTo ?? 0)))
     // The leader names what is missing in its answer to the request.
-    .catch((thrown: unknown) =>
-      kindOf(thrown) === 'notFound' ? undefined : explainOldLeader('cannot roll a stack back')(thrown),
-    )
+    .catch((thrown: unknown) => {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+    })
   if (!details || details.servicesToPull.length === 0) return []
   const logins = new Map(
     (await control.listServices()).map(({ spec }) => [spec.name, spec.task.container?.registryAuth]),

@@ -1,4 +1,4 @@
-import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import type { LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
@@ -41,20 +41,11 @@ export function mergedLogHandler(swarm: SwarmBackend, loggedTasks: LoggedTasks):
         await exchange.write(encodeBatch(batch))
       }
     } catch (thrown) {
-      if (signal.aborted || exchange.open) throw explainOldLeader(thrown)
-      await exchange.write(encodeLine({ Error: messageOf(explainOldLeader(thrown)) }))
+      if (signal.aborted || exchange.open) throw thrown
+      await exchange.write(encodeLine({ Error: messageOf(thrown) }))
     }
     exchange.end()
   }
-}
-
-function explainOldLeader(thrown: unknown): unknown {
-  if (kindOf(thrown) !== 'unsupported') return thrown
-  return new StatusError(
-    'unsupported',
-    "the swarm's leader runs skep 0.1.0, which cannot merge or search logs: upgrade it, or read one service at a time without a pattern",
-    { cause: thrown },
-  )
 }
 
 /** Lines of `MergedLogJson`. The ids of a task are encoded once, because a whole object for each line is slow. */

@@ -1,9 +1,7 @@
-import { kindOf } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { Control } from '#model/control.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, isOnNode } from '#model/data/task-data.js'
-import { volumeLocationsSince } from '#model/data/volume-location.js'
 import type { Service } from '#model/service.js'
 
 /**
@@ -20,12 +18,8 @@ export async function volumeWarningsOf(
   if (data.length === 0) return []
   try {
     return await control.volumeWarnings({ serviceId: id, onlyWaits: isUnchanged }, actor)
-  } catch (thrown) {
+  } catch {
     if (isUnchanged || !data.some(isOnNode)) return []
-    if (kindOf(thrown) !== 'unsupported')
-      return [`cannot check the volumes of ${spec.name}: see "skep service ps ${spec.name}"`]
-    return [
-      `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade them, "skep node ls" shows which`,
-    ]
+    return [`cannot check the volumes of ${spec.name}: see "skep service ps ${spec.name}"`]
   }
 }

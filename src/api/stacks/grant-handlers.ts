@@ -7,7 +7,6 @@ import {
 } from '#model/access/grant.js'
 import { complete, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
-import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
 
 const grantList = maybe(listOf(complete<GrantJson>({ Kind: oneOf(...grantKinds), Value: text })))
@@ -17,10 +16,8 @@ const decode = (grants: GrantJson[] = []): Grant[] => grants.map(({ Kind: kind, 
 
 /** Not in Docker's API: what the deployers of a stack may use beyond its own objects. */
 export function grantRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
-  const explain = explainOldLeader('has no grants')
-
   const list: Handler = async (exchange) => {
-    const records = await swarm.control().listGrants(exchange.actor).catch(explain)
+    const records = await swarm.control().listGrants(exchange.actor)
     const rows = records.flatMap(({ id, grants }) =>
       grants.map(({ kind, value }): StackGrantJson => ({ Stack: id, Kind: kind, Value: value })),
     )
@@ -29,10 +26,7 @@ export function grantRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 
   const change: Handler = async (exchange) => {
     const { Stack: stack, Add: added, Remove: removed } = await exchange.readJson(changeBody)
-    await swarm
-      .control()
-      .changeGrants({ stack, added: decode(added), removed: decode(removed) }, exchange.actor)
-      .catch(explain)
+    await swarm.control().changeGrants({ stack, added: decode(added), removed: decode(removed) }, exchange.actor)
     exchange.empty(204)
   }
 

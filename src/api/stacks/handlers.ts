@@ -2,29 +2,26 @@ import { invalid } from '#base/errors.js'
 import { encodeRevisionDetails, encodeStack } from '#model/stacks/stack-history.js'
 import { filterHistory, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
-import { explainOldLeader } from '../changes/old-leader.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
 import { volumeRemovalRoute } from './volume-removal.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
 export function stackRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route[] {
-  const explain = explainOldLeader('keeps no history of stacks')
-
   const list: Handler = async (exchange) => {
-    const stacks = await swarm.control().listStacks().catch(explain)
+    const stacks = await swarm.control().listStacks()
     exchange.json(200, exchange.filter(stacks.map(encodeStack), filterStacks))
   }
 
   const inspect: Handler = async (exchange) => {
-    const stack = await swarm.control().getStack(exchange.param('name')).catch(explain)
+    const stack = await swarm.control().getStack(exchange.param('name'))
     exchange.json(200, exchange.filter(encodeStack(stack), filterHistory))
   }
 
   const revision: Handler = async (exchange) => {
     const number = exchange.param('number')
     if (!/^\d{1,9}$/.test(number)) throw invalid(`invalid revision ${JSON.stringify(number)}: give its number`)
-    const details = await swarm.control().getRevision(exchange.param('name'), Number(number)).catch(explain)
+    const details = await swarm.control().getRevision(exchange.param('name'), Number(number))
     exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterHistory))
   }
 

@@ -17,7 +17,6 @@ import {
   type WhoamiJson,
 } from '#model/access/user-json.js'
 import type { ApiDeps } from '../backends.js'
-import { explainOldLeader } from '../changes/old-leader.js'
 import { connectionUserOf, setConnectionUser } from '../connection-user.js'
 import type { Exchange } from '../exchange.js'
 import type { Handler, Route } from '../route.js'
@@ -39,10 +38,8 @@ const redemption = complete<RedemptionJson>({ Name: text, Secret: text, PublicKe
 
 /** Not in Docker's API: users, their keys, and who a connection belongs to. */
 export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'users' | 'clock'>): Route[] {
-  const explain = explainOldLeader('has no users')
-
   const list: Handler = async (exchange) => {
-    const all = await swarm.control().listUsers().catch(explain)
+    const all = await swarm.control().listUsers()
     exchange.json(
       200,
       all.map((user) => encodeUser(user, clock.nowMs())),
@@ -52,13 +49,13 @@ export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'use
   const create: Handler = async (exchange) => {
     const body = await exchange.readJson(userSpec)
     const user = { ...decodeInvitation(body.Name, body), role: body.Role, stacks: body.Stacks ?? [] }
-    const Invitation = await swarm.control().createUser(user, exchange.actor).catch(explain)
+    const Invitation = await swarm.control().createUser(user, exchange.actor)
     exchange.json(201, { Invitation } satisfies InvitationJson)
   }
 
   const invite: Handler = async (exchange) => {
     const request = decodeInvitation(exchange.param('name'), await exchange.readJson(invitationSpec, {}))
-    const Invitation = await swarm.control().inviteUser(request, exchange.actor).catch(explain)
+    const Invitation = await swarm.control().inviteUser(request, exchange.actor)
     exchange.json(201, { Invitation } satisfies InvitationJson)
   }
 
@@ -73,19 +70,19 @@ export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'use
       removeKeys,
     }
     using _held = userConnectionOf(exchange)?.hold()
-    await swarm.control().updateUser(change, exchange.actor).catch(explain)
+    await swarm.control().updateUser(change, exchange.actor)
     exchange.empty(204)
   }
 
   const remove: Handler = async (exchange) => {
     using _held = userConnectionOf(exchange)?.hold()
-    await swarm.control().removeUser(exchange.param('name'), exchange.actor).catch(explain)
+    await swarm.control().removeUser(exchange.param('name'), exchange.actor)
     exchange.empty(204)
   }
 
   const redeem: Handler = async (exchange) => {
     const { Name: name, Secret: secret, PublicKey: publicKeyPem } = await exchange.readJson(redemption)
-    const Certificate = await swarm.control().redeemInvitation({ name, secret, publicKeyPem }).catch(explain)
+    const Certificate = await swarm.control().redeemInvitation({ name, secret, publicKeyPem })
     exchange.json(201, { Certificate })
   }
 

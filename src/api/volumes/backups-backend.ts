@@ -9,8 +9,6 @@ export interface ClusterBackups {
   readSecret(ref: string): string
   /** The name of a secret, by its name or id. */
   nameSecret(ref: string): string
-  /** False while the leader may be of a release that expects a secret in every record. */
-  recordsWithoutSecret(): boolean
   /** The repositories and secrets of the schedules of volumes of this name, or else of their last backups. */
   findRepositories(volume: string): { nodeId: string; repository: string; secret: string }[]
   /** The last good backup of each volume, scheduled or made by hand with a secret. */

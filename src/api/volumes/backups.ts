@@ -1,4 +1,4 @@
-import { conflict, invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
+import { conflict, invalid, messageOf, unavailable } from '#base/errors.js'
 import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import {
   credentialsHeader,
@@ -63,7 +63,7 @@ class BackupExchange {
       const warnings = this.deps.swarm.describeDataBeside(nodeId, saved).map((data) => `the backup leaves out ${data}`)
       if (secret !== undefined) await this.record(made, nodeId, call.repository, this.cluster.nameSecret(secret))
       // A backup with a file of credentials also has to work in a swarm that has lost its quorum.
-      else if (this.cluster.recordsWithoutSecret())
+      else
         await this.record(made, nodeId, call.repository, '').catch((thrown: unknown) =>
           warnings.push(messageOf(thrown)),
         )
@@ -77,8 +77,6 @@ class BackupExchange {
       for (const { Name: volume, Series: series } of made.Volumes)
         await this.deps.swarm.control().recordBackup({ nodeId, volume, last: { ...backup, series } })
     } catch (thrown) {
-      // A leader of 0.1.0 keeps no records.
-      if (kindOf(thrown) === 'unsupported') return
       throw unavailable(
         `backup ${made.ID.slice(0, 8)} was made, but the swarm has no record of it: ${messageOf(thrown)}`,
         thrown,

@@ -210,7 +210,7 @@ function volumeHandlers(
     // The answer has no place for a warning that Docker's client would show.
     if (needs?.unanswered)
       throw unavailable(
-        'unused named volumes were kept, because no manager of 0.2.0 or later has answered which of them services need: try again when one does, or remove them by name with "volume rm"',
+        'unused named volumes were kept, because no manager has answered which of them services need: try again when one does, or remove them by name with "volume rm"',
       )
     exchange.json(200, { VolumesDeleted: deleted, SpaceReclaimed: reclaimed })
   }
@@ -226,8 +226,7 @@ async function clusterVolumes(swarm: SwarmBackend, warnings: string[]): Promise<
   try {
     return (await swarm.control().listVolumes()).map(encodeVolume)
   } catch (thrown) {
-    // A leader of an older release does not know cluster volumes.
-    if (kindOf(thrown) !== 'unsupported') warnings.push(messageOf(thrown))
+    warnings.push(messageOf(thrown))
     return []
   }
 }

@@ -1,8 +1,8 @@
 import { rfc3339 } from '#base/clock.js'
-import { invalid, kindOf, notFound, StatusError } from '#base/errors.js'
+import { invalid, notFound } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
-import { byCreation, volumeMovesSince, type VolumeMove } from '#model/data/volume-move.js'
+import { byCreation, type VolumeMove } from '#model/data/volume-move.js'
 import {
   describeMove,
   encodePromotionPlan,
@@ -68,20 +68,15 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
     { method: 'POST', path: '/skep/v1/volume-moves/:id/cancel', handle: cancel },
     { method: 'GET', path: '/skep/v1/nodes/:id/drain-plan', handle: plan },
   ]
-  return routes.map((route) => ({ ...route, handle: explainingOldLeader(route.handle) }))
+  return routes.map((route) => ({ ...route, handle: route.handle }))
 }
 
 /**
  * The moves that are under way or have failed, and takeovers that wait for their source, unless a later one has replaced
- * them. Empty under a leader of 0.1.0.
+ * them.
  */
 async function unfinishedMoves(control: Control): Promise<VolumeMoveJson[]> {
-  try {
-    return latestMoves(await listMoves(control)).filter(isUnfinishedMove)
-  } catch (thrown) {
-    if (kindOf(thrown) !== 'unsupported') throw thrown
-    return []
-  }
+  return latestMoves(await listMoves(control)).filter(isUnfinishedMove)
 }
 
 /** For the list of volumes, which works without a leader too. */
@@ -121,17 +116,5 @@ function encodeTask({ id, serviceAnnotations, slot, status }: Task): VolumeMoveD
     State: taskStateName(status.state),
     Error: status.err,
     Timestamp: rfc3339(status.timestampMs),
-  }
-}
-
-function explainingOldLeader(handle: Handler): Handler {
-  return async (exchange) => {
-    try {
-      await handle(exchange)
-    } catch (thrown) {
-      if (kindOf(thrown) !== 'unsupported') throw thrown
-      const message = `volumes move only once all managers run skep ${volumeMovesSince} or later: upgrade them first`
-      throw new StatusError('unsupported', message, { cause: thrown })
-    }
   }
 }

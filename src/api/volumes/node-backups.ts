@@ -28,8 +28,6 @@ export function nodeBackups(name: string, connect: () => Promise<Duplex>): Backu
     } catch (thrown) {
       connection.destroy()
       call.signal.throwIfAborted()
-      if (verb === 'restore-as' && messageOf(thrown).startsWith('page not found'))
-        throw new StatusError('unsupported', `${name} is too old for --as: upgrade it, or choose another with --node`)
       if (thrown instanceof StatusError) throw new StatusError(thrown.kind, `on ${name}: ${thrown.message}`)
       throw unavailable(`the connection to ${name} broke (${messageOf(thrown)}): run the command again`, thrown)
     }

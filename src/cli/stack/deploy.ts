@@ -68,7 +68,7 @@ function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack
   }
 }
 
-/** Undefined if the daemon or the leader is too old to apply changes, or an authorization plugin denies the route. */
+/** Undefined if the daemon is too old to apply changes, or an authorization plugin denies the route. */
 function unlessUnavailable(thrown: unknown): undefined {
   if (kindOf(thrown) === 'unsupported' || kindOf(thrown) === 'forbidden') return undefined
   throw thrown

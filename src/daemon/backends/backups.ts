@@ -16,10 +16,8 @@ import {
 } from '#manager/control/backups.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
-import { usesRelease } from '#manager/store/releases.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { volumeCopiesSince } from '#model/data/volume-copy.js'
 import { NodeState, nodeName } from '#model/node.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
@@ -99,7 +97,6 @@ export function backupsBackend(
         ownNodeId: identity.nodeId,
         readSecret: (ref) => readSecretText(store.view(), ref),
         nameSecret: (ref) => resolve(store.view(), 'secret', ref).spec.name,
-        recordsWithoutSecret: () => usesRelease(store.view(), volumeCopiesSince),
         findRepositories: (volume) => findRepositories(store.view(), volume),
         listLastBackups: () =>
           store

@@ -1,11 +1,10 @@
 import type { StandbysBackend } from '#api/volumes/standbys-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid } from '#base/errors.js'
-import { checkManagersHave } from '#manager/store/releases.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { copyEveryMsOf, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/data/copy-labels.js'
 import { standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
-import { copiedVolumesMax, volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
+import { copiedVolumesMax, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
@@ -43,8 +42,6 @@ export function standbysBackend({ volumes, swarm, agent, clock }: StandbysDeps):
         )
       if (agent.copiedVolumes.list().filter(({ name }) => name !== volume).length >= copiedVolumesMax)
         throw refuse(`${copiedVolumesMax} volumes of this node have such labels: put them into the mounts of services`)
-      const view = swarm.membership?.manager?.store.view()
-      if (view) checkManagersHave(view, volumeStandbysSince, 'a standby copy')
     },
     async applyLabels(volume, labels) {
       const wanted = copyEveryMsOf(labels) === undefined ? {} : copyLabelsOf(labels)

@@ -5,7 +5,7 @@ import { delay, type Clock } from '#base/clock.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
-import { listWatchFindings, hasProblemSet } from './watch-findings.js'
+import { listWatchFindings } from './watch-findings.js'
 
 /** How long changes are collected for one round. */
 const roundMs = 200
@@ -31,7 +31,7 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
     changed.add(event)
     return false
   })
-  let found: { atMs: number; findings: ObjectFinding[]; isOfSet: boolean } | undefined
+  let findings: ObjectFinding[] | undefined
   let last: { atMs: number; hasLeader: boolean } | undefined
   while (!changed.isRestored) {
     const hasLeader = deps.hasLeader()
@@ -40,11 +40,10 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
       const round = changed
       changed = new ChangedIds()
       yield* encodeObjects(store, round)
-      const [before, isOfSet] = [found, hasProblemSet(store.view())]
-      if (found?.isOfSet !== isOfSet || (isOfSet ? round.hasProblems : clock.monotonicMs() - found.atMs >= quietMaxMs))
-        found = { findings: await listWatchFindings(deps), atMs: clock.monotonicMs(), isOfSet }
-      const isNew = !deepEqual(found.findings, before?.findings)
-      yield { ...(isNew && { Findings: found.findings }), HasProblemSet: isOfSet, HasLeader: hasLeader }
+      const before = findings
+      if (!findings || round.hasProblems) findings = listWatchFindings(store.view())
+      const isNew = !deepEqual(findings, before)
+      yield { ...(isNew && { Findings: findings }), HasProblemSet: true, HasLeader: hasLeader }
       last = { atMs: clock.monotonicMs(), hasLeader }
     }
     await delay(clock, roundMs, signal)

@@ -5,7 +5,7 @@ import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { HostPorts } from '#node/beside-docker/docker-swarm.js'
 import { problem, withCode } from './finding.js'
 
-/** A node cannot give up the VXLAN port by itself. It has Docker's if it joined first, or through an older manager. */
+/** A node cannot give up the VXLAN port by itself. It has Docker's if it joined first. */
 export async function dockerFindings(ports: NodePorts | undefined, host: HostPorts): Promise<Finding[]> {
   if (ports?.DataPath !== defaults.dataPathPort || !(await host.findDockerSwarm())?.isRunning) return []
   const { check, remedy } = problemCodes['port-of-docker']

@@ -70,7 +70,7 @@ export class Doctor {
 
   /**
    * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
-   * which would mislead a user who has just fixed something, and beside an older manager there is none.
+   * which would mislead a user who has just fixed something.
    */
   async examineAll(signal: AbortSignal, seesService?: (id: string) => boolean): Promise<DoctorReport> {
     const { swarm, clock } = this.deps

@@ -8,7 +8,7 @@ export type Actor =
   | { kind: 'user'; name: string }
   /** One of the leader's loops. */
   | { kind: 'loop'; name: string }
-  /** The request came through a manager of an older release, or with a key that the swarm does not know. */
+  /** The request came with a key that the swarm does not know. */
   | { kind: 'unknown' }
 
 export const unknownActor: Actor = { kind: 'unknown' }

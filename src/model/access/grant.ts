@@ -4,9 +4,6 @@ import { familiarRepository, parseReference } from '../images/image-reference.js
 import type { Meta } from '../object.js'
 import { matchesStack as matches } from './user.js'
 
-export const grantsSince = '0.3.0'
-export const grantsFeature = 'a grant'
-
 /** Each is a flag of `skep stack grant`. */
 export const grantKinds = [
   'path',

@@ -2,7 +2,6 @@ import type { Meta } from '../object.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
-export const usersFeature = 'skep user'
 export const apiPortFeature = '--api-port'
 
 /** Each role may do all that the ones before it may. */

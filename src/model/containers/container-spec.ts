@@ -284,7 +284,7 @@ export const containerSpec = message('ContainerSpec', {
   postStart: field(52, 'Skep.PostStart', listOf(containerHook)),
   /** Run before the container is stopped, within its grace period. */
   preStop: field(53, 'Skep.PreStop', listOf(containerHook)),
-  /** Set by the daemon that takes the spec. Older agents run their own image of that name, as they always did. */
+  /** Set by the daemon that takes the spec. */
   fixedImage: optional(54, 'Skep.FixedImage', pinnedImage),
 })
 

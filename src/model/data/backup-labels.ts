@@ -20,8 +20,6 @@ export const maxPauseLabel = 'skep.max-pause-seconds'
 /** The schedule that stands for none, whatever the other labels say. */
 export const scheduleOff = 'off'
 
-export const backupSchedulesSince = '0.2.0'
-
 export type Labels = Readonly<Record<string, string>>
 
 /** True for a misspelt one too, so that it is refused instead of ignored. */

@@ -20,9 +20,6 @@ export interface DirectoryLocation {
   role: 'home' | 'away' | 'former'
 }
 
-/** The first release whose nodes examine bind mounts, and whose managers keep these records. */
-export const directoryLocationsSince = '0.3.0'
-
 /** The start of the ids of a directory's records: those of one service, or without it of all. */
 export function directoryLocationPrefix(source: string, serviceName?: string): string {
   return `${JSON.stringify(source)}/${serviceName === undefined ? '' : `${serviceName}/`}`

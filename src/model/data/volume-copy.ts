@@ -1,8 +1,5 @@
 import type { RepositoryAccess, RestoreResult, VolumeBackup } from './volume-backup.js'
 
-/** The first release whose nodes list their copies of a volume. */
-export const volumeCopiesSince = '0.3.0'
-
 /** A place that has data of a volume. The API shows it as it is. */
 export interface VolumeCopy {
   /** `kept` was set aside. `unused` has the volume's name, on a node where no service looks for it. */

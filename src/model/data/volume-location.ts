@@ -30,9 +30,6 @@ export interface VolumeLocation {
   data?: VolumeData
 }
 
-/** The first release whose managers keep these records, and whose nodes answer `questions.volumeKinds`. */
-export const volumeLocationsSince = '0.2.0'
-
 /** Without a service, the start of the ids of all records of that volume. No volume has a slash in its name. */
 export function volumeLocationId(volume: string, serviceName = ''): string {
   return `${volume}/${serviceName}`
@@ -40,9 +37,6 @@ export function volumeLocationId(volume: string, serviceName = ''): string {
 
 /** What a node has under the name of a volume. */
 export type VolumeKind = 'local' | 'mounted' | 'missing'
-
-/** The first release whose managers record `VolumeData`, and whose nodes answer `questions.volumeContents`. */
-export const volumeDataSince = '0.3.0'
 
 /** What a volume held when its node last reported it. */
 export interface VolumeData {

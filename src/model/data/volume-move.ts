@@ -2,9 +2,6 @@ import type { KeptVolume } from './kept-volume.js'
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
 
-/** The first release whose managers keep moves, and whose nodes answer `questions.volumeMove`. */
-export const volumeMovesSince = '0.2.0'
-
 /**
  * The phases of a move, in order. Until `switched` the source has the data, and the move can end as `failed` or
  * `cancelled`.

@@ -1,6 +1,3 @@
-/** The first release whose managers restore a swarm's volumes, and whose nodes answer `questions.volumeRestore`. */
-export const volumeRestoresSince = '0.2.0'
-
 /** On the location of a volume in a restored swarm or an automatic failover, until a node is known to have its data. */
 export interface PendingRestore {
   /** When the swarm's backup was made, or the failover began. */

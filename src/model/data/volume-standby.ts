@@ -1,9 +1,6 @@
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
 
-/** The first release whose managers keep standby copies, and whose nodes answer `questions.volumeStandby`. */
-export const volumeStandbysSince = '0.2.0'
-
 /** The standby copy of local volumes. Volumes that one task uses share a record, and are copied as of one moment. */
 export interface VolumeStandby {
   id: string

@@ -5,7 +5,6 @@ import { Availability, type Node } from '../node.js'
  * when the node reports another boot, so a host returns to service even if the command has ended.
  */
 export const rebootLabel = 'skep.reboot'
-export const rebootSince = '0.3.0'
 
 /** How long alerts and automatic failovers wait for a host that reboots. */
 export const rebootGraceMs = 15 * 60_000

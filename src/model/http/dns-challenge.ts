@@ -1,8 +1,5 @@
 import type { ServiceSpec } from '../service.js'
 
-/** The first release whose managers order wildcards with DNS-01, and whose nodes answer it. */
-export const dnsChallengeSince = '0.3.0'
-
 /** Where the public DNS sends the questions for a wildcard's challenge. */
 export interface Delegation {
   /** `_acme-challenge.example.com`, or the name at the end of its CNAME records. */

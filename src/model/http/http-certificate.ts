@@ -2,9 +2,6 @@ import type { Delegation } from './dns-challenge.js'
 import { letsEncryptStagingUrl } from './http-settings.js'
 import type { Meta } from '../object.js'
 
-/** The first release whose managers have the tables `httpCertificate`, `acmeAccount` and `httpAuthority`. */
-export const httpCertificatesSince = '0.2.0'
-
 /** Who provides a certificate: an ACME authority, the swarm's own authority, or the user in a secret. */
 export type CertificateSource = 'acme' | 'swarm' | 'secret'
 

@@ -11,10 +11,6 @@ import { parseSubnet, prefixText } from '../networks/subnet.js'
  */
 export const httpLabel = 'skep.http'
 
-export const httpRoutesSince = '0.2.0'
-/** The release that brought further options of routes and settings of the proxy. */
-export const httpOptionsSince = '0.3.0'
-
 /**
  * A name and path that the proxies send to a port of a service's tasks. No text in it has a space, a quote, a backslash,
  * `#`, `$`, `%` or a control character, except the values of headers.
@@ -141,15 +137,6 @@ const newerOptions = new Set([
   'strip-auth',
   'pass-preflight',
 ])
-
-/** Names the first option or path of the routes that releases before `httpOptionsSince` cannot read. */
-export function newerOptionOf(labels: Labels): string | undefined {
-  if (httpRoutesOf(labels).length === 0) return undefined
-  if (httpRoutesOf(labels).some(isChallengeRoute)) return `a route for ${challengePath}`
-  const options = splitHttpRoutes(labels[httpLabel] ?? '').flatMap((text) => splitWords(text).slice(1))
-  const key = options.map((word) => splitAtEquals(word)[0]).find((one) => newerOptions.has(one))
-  return key && `the route option ${key}`
-}
 
 /** The names of the headers that the routes set or remove, sorted. */
 export function headerNamesOf(routes: readonly HttpRoute[]): string[] {

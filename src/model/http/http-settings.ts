@@ -56,12 +56,6 @@ export function httpSettingsOf(spec: { http?: HttpConfig } | undefined): HttpSet
   }
 }
 
-/** The flag of a setting in use that releases before `httpOptionsSince` ignore. */
-export function newerSettingOf(config: HttpConfig | undefined): string | undefined {
-  if (config?.proxyProtocolSources.length) return '--http-proxy-protocol-from'
-  return config?.headerBytesMax ? '--http-max-header-size' : undefined
-}
-
 /** Throws `invalid` for the first wrong setting. */
 export function checkHttpConfig(config: HttpConfig): void {
   const { acmeDirectoryUrl, acmeRootPem, acmeEmail, acmeEabKeyId, acmeEabKey } = config

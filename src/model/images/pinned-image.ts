@@ -5,9 +5,6 @@ import { int64, listOf, text } from '../schema/kinds.js'
 import { field, message, type ModelOf } from '../schema/message.js'
 import type { TaskSpec } from '../service.js'
 
-/** The first release that knows pinned images. */
-export const pinnedImagesSince = '0.2.0'
-
 const imageBuild = message('ImageBuild', {
   /** `linux/amd64` */
   platform: field(1, 'Platform', text),

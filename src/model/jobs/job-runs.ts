@@ -1,6 +1,3 @@
-/** The first release that runs services on a schedule. */
-export const schedulesSince = '0.2.0'
-
 export const scheduleLabel = 'skep.schedule'
 
 /** The labels of a job's schedule, by the flags that set them. */

@@ -2,10 +2,6 @@ import type { AlertChannelJson } from './alert-json.js'
 import type { Meta } from '../object.js'
 import type { Problem } from './problem.js'
 
-/** The first release whose managers have the tables `alertChannel`, `alertSilence` and `alert`. */
-export const alertsSince = '0.3.0'
-export const alertsFeature = 'skep alert'
-
 export interface AlertChannelSpec {
   name: string
   /** It is a secret: no answer, error or log line contains more of it than its scheme and host. */

@@ -29,7 +29,7 @@ export interface Finding {
   Message: string
   /** The remedy. Absent if nothing has to be done, or the message says it. */
   Remedy?: string
-  /** The kind of problem. Absent if the level is `ok`, and from older nodes. */
+  /** The kind of problem. Absent if the level is `ok`, and from older daemons. */
   Code?: ProblemCode
   /** A node leaves it out if the finding is about the node itself. */
   Subject?: SubjectJson

@@ -1,8 +1,6 @@
 import type { ClusterEvent } from '../control.js'
 import type { Meta } from '../object.js'
 
-/** The first release whose managers store events. */
-export const historySince = '0.3.0'
 export const historyAgeMaxMs = 30 * 24 * 3_600_000
 
 /** An event in the store. It is written in the transaction whose change it describes. */

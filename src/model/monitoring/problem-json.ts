@@ -8,7 +8,7 @@ export interface ProblemsJson {
   Problems: ProblemJson[]
   /** Only services that have restarted. */
   Restarts: RestartsJson[]
-  /** Why the set is missing or may be out of date: a manager is too old, or there is no leader. */
+  /** Why the set is missing or may be out of date: there is no leader. */
   WhyStale?: string
 }
 

@@ -4,10 +4,6 @@ import type { Meta } from '../object.js'
 import type { ProblemCode } from './problem-codes.js'
 import type { Service } from '../service.js'
 
-/** The first release whose leader keeps problems and counts restarts. */
-export const problemsSince = '0.3.0'
-export const problemsFeature = 'the set of problems'
-
 /** An ended problem stays in the store this long, so that every reader sees its end. */
 export const endedProblemKeptMs = 15 * 60_000
 

@@ -3,7 +3,7 @@ import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { Check } from '../schema/json-check.js'
 import { NodeState, type Node } from '../node.js'
-import { runsAtLeast } from '../release.js'
+import { oldestRelease, runsAtLeast } from '../release.js'
 
 /** How a body or an answer looks on the wire. */
 export interface Form<T> {
@@ -16,8 +16,8 @@ export interface Form<T> {
 export interface Question<Body, Answer> {
   /** The name on the wire. */
   readonly kind: string
-  /** The first release whose nodes answer it. */
-  readonly since: string
+  /** The first release whose nodes answer it, if that is later than `oldestRelease`. */
+  readonly since?: string
   /** How long to wait, if it is less than `answerWaitMaxMs`. */
   readonly timeoutMs?: number
   readonly body: Form<Body>
@@ -45,7 +45,10 @@ export const plainText: Form<string> = {
 export const nothing: Form<void> = { encode: () => new Uint8Array(), decode: () => undefined }
 
 /** Whether the node is there, and new enough for the question. */
-export function canAnswer(node: Node | undefined, { since }: { since: string }): node is Node {
+export function canAnswer(
+  node: Node | undefined,
+  { since = oldestRelease }: Pick<Question<never, unknown>, 'since'>,
+): node is Node {
   return node?.status.state === NodeState.ready && runsAtLeast(node, since)
 }
 

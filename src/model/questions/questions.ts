@@ -1,12 +1,5 @@
-import { backupSchedulesSince } from '../data/backup-labels.js'
-import { volumeCopiesSince } from '../data/volume-copy.js'
-import { volumeDataSince, volumeLocationsSince } from '../data/volume-location.js'
-import { volumeMovesSince } from '../data/volume-move.js'
-import { volumeRestoresSince } from '../data/volume-restore.js'
-import { volumeStandbysSince } from '../data/volume-standby.js'
 import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../schema/json-check.js'
-import { pinnedImagesSince, type KeepImageRequest } from '../images/pinned-image.js'
-import { firstRelease } from '../release.js'
+import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
@@ -21,29 +14,26 @@ const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<B
  */
 export const questions = {
   /** The node's time. */
-  clock: question({ kind: 'clock', since: firstRelease, body: nothing, answer: json(fraction) }),
-  doctor: question({ kind: 'doctor', since: firstRelease, body: nothing, answer: json(host.hostReport, 256 * 1024) }),
+  clock: question({ kind: 'clock', body: nothing, answer: json(fraction) }),
+  doctor: question({ kind: 'doctor', body: nothing, answer: json(host.hostReport, 256 * 1024) }),
   trace: question({
     kind: 'trace',
-    since: firstRelease,
     body: json(host.traceRequest),
     answer: json(host.serviceTrace),
   }),
   /** Whether another host answers the node at one of these ports. */
-  probeHost: question({ kind: 'probe-host', since: '0.2.0', body: json(host.hostPorts), answer: json(flag) }),
+  probeHost: question({ kind: 'probe-host', body: json(host.hostPorts), answer: json(flag) }),
   /** Has the node open a tunnel to the manager with this id. */
-  tunnel: question({ kind: 'tunnel', since: '0.2.0', body: plainText, answer: nothing }),
+  tunnel: question({ kind: 'tunnel', body: plainText, answer: nothing }),
   /** Has the node connect to a manager, which relays a stream from another node. */
   peer: question({
     kind: 'peer',
-    since: '0.2.0',
     body: json(complete<{ managerId: string; ticket: string }>({ managerId: text, ticket: text })),
     answer: nothing,
   }),
   /** For how many milliseconds a task has had no connection on these ports: 0 while one is open. */
   taskIdle: question({
     kind: 'task-idle',
-    since: '0.2.0',
     timeoutMs: 5_000,
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
@@ -52,7 +42,6 @@ export const questions = {
   /** The image that a name or id means on the node. A node that is cut off must not hold up a deployment. */
   namedImage: question({
     kind: 'named-image',
-    since: pinnedImagesSince,
     timeoutMs: 1_000,
     body: plainText,
     answer: host.namedImage,
@@ -60,25 +49,22 @@ export const questions = {
   /** Has the node get an image, and keep it from being removed. The answer comes when it is there. */
   keepImage: question({
     kind: 'keep-image',
-    since: pinnedImagesSince,
     body: json(complete<KeepImageRequest>({ id: text, name: text, service: text })),
     answer: nothing,
   }),
   /** Has the node get the image of a task that may come to it with its volume. The answer comes when it is there. */
   moveImage: question({
     kind: 'volume-move-image',
-    since: volumeMovesSince,
     body: json(data.moveImage),
-    // Leaders of 0.2.0 parse it as JSON.
+    // Its form on the wire is JSON.
     answer: { ...nothing, encode: () => Buffer.from('{}') },
   }),
 
   /** Has a storage driver of the node carry out a request. Repeating one is safe, because its calls are idempotent. */
-  csi: question({ kind: 'csi', since: firstRelease, body: json(data.csiRequest), answer: json(data.csiAnswer) }),
+  csi: question({ kind: 'csi', body: json(data.csiRequest), answer: json(data.csiAnswer) }),
   /** The names of the node's local volumes that are not empty. */
   filledVolumes: question({
     kind: 'filled-volumes',
-    since: '0.3.0',
     timeoutMs: 3_000,
     body: nothing,
     answer: json(listOf(text), 512 * 1024),
@@ -86,14 +72,12 @@ export const questions = {
   /** Has the node remove the volumes of the stack with this name. */
   removeStackVolumes: question({
     kind: 'remove-stack-volumes',
-    since: '0.3.0',
     body: json(text),
     answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text })), 512 * 1024),
   }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
   volumeDriver: question({
     kind: 'volume-driver',
-    since: '0.2.0',
     timeoutMs: 2_000,
     body: plainText,
     answer: json(orNull(data.volumeDriver, null)),
@@ -101,61 +85,52 @@ export const questions = {
   /** What the volumes with these names are on the node, in the same order. */
   volumeKinds: question({
     kind: 'volume-kinds',
-    since: volumeLocationsSince,
     body: json(listOf(text)),
     answer: json(listOf(oneOf('local', 'mounted', 'missing'))),
   }),
   /** What these volumes hold, in the same order. The node measures them, and from then on notices their losses. */
   volumeContents: question({
     kind: 'volume-contents',
-    since: volumeDataSince,
     body: json(listOf(data.volumeQuery)),
     answer: json(listOf(data.volumeReport)),
   }),
   volumeMove: question({
     kind: 'volume-move',
-    since: volumeMovesSince,
     body: json(data.moveStep),
     answer: json(data.stepReport),
   }),
   volumeStandby: question({
     kind: 'volume-standby',
-    since: volumeStandbysSince,
     body: json(data.standbyStep),
     answer: json(data.standbyReport),
   }),
   /** The answer comes within a second. The leader asks until the node is done, which gives up if it is no longer asked. */
   volumeRestore: question({
     kind: 'volume-restore',
-    since: volumeRestoresSince,
     body: json(data.restoreOrder),
     answer: json(data.restoreReport),
   }),
   /** What the node has of the volume with this name. */
   volumeCopies: question({
     kind: 'volume-copies',
-    since: volumeCopiesSince,
     timeoutMs: 15_000,
     body: json(text),
     answer: json(copies.heldCopies, 256 * 1024),
   }),
   volumeBackups: question({
     kind: 'volume-backups',
-    since: volumeCopiesSince,
     timeoutMs: 35_000,
     body: json(copies.backupsQuestion),
     answer: json(listOf(copies.listedBackup)),
   }),
   copyRestore: question({
     kind: 'copy-restore',
-    since: volumeCopiesSince,
     body: json(copies.copyRestoreOrder),
     answer: json(listOf(copies.restoredVolume), 256 * 1024),
   }),
   /** Where the restic repository in this directory of the node is stored. */
   repositoryPlace: question({
     kind: 'repository-place',
-    since: volumeCopiesSince,
     timeoutMs: 5_000,
     body: json(text),
     answer: json(oneOf('disk', 'share', 'missing')),
@@ -163,7 +138,6 @@ export const questions = {
   /** Gives the node all the volumes that it is to back up. */
   backupSchedules: question({
     kind: 'backup-schedules',
-    since: backupSchedulesSince,
     body: json(listOf(data.backupOrder)),
     answer: json(data.backupReports),
   }),

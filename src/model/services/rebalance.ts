@@ -4,7 +4,6 @@ import { valueOf } from '../settings/setting.js'
 
 /** With `auto` the service's tasks move whatever the swarm's setting is. With `off` they never do. */
 export const rebalanceLabel = serviceSettings.rebalance.label
-export const rebalanceSince = serviceSettings.rebalance.since
 
 export type RebalanceMode = 'auto' | 'off'
 

@@ -4,7 +4,7 @@ import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
 import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../hosts/migration.js'
 import { lostContentLabel } from '../data/volume-loss.js'
 import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../jobs/one-off.js'
-import { rebootLabel, rebootSince } from '../hosts/reboot.js'
+import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
 
@@ -59,7 +59,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
   own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that were lost in a failover'),
-  own(rebootLabel, 'node', rebootSince, 'the state of its reboot'),
+  own(rebootLabel, 'node', '0.3.0', 'the state of its reboot'),
   own(dockerNodeIdLabel, 'node', '0.3.0', "its ID in Docker's swarm"),
 ]
 

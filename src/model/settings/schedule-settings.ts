@@ -1,5 +1,5 @@
 import { explainZone, zoneOf } from '../jobs/cron.js'
-import { scheduleLabel, scheduleLabels, schedulesSince } from '../jobs/job-runs.js'
+import { scheduleLabel, scheduleLabels } from '../jobs/job-runs.js'
 import { checkZone, parseOverlap, parseScheduleDuration, parseTimes, splitSchedules } from '../jobs/job-schedule.js'
 import { declareSetting } from './setting.js'
 import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
@@ -7,7 +7,7 @@ import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
 /** These labels need the schedule itself, which stands for them as a feature. */
 const option = {
   on: 'service',
-  since: schedulesSince,
+  since: '0.2.0',
   isRemovedBy: (text: string) => text === '',
   feature: false,
   isNotInherited: true,
@@ -19,7 +19,7 @@ export const scheduleSettings = {
   schedule: declareSetting({
     label: scheduleLabel,
     on: 'service',
-    since: schedulesSince,
+    since: '0.2.0',
     help: 'runs a job on a [schedule](services.md#schedules)',
     parse(text) {
       const schedules = splitSchedules(text)

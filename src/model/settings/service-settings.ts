@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
 import { atLargestScale, autoscaleLabel, autoscaleOf, parseAutoscale } from '../services/autoscale.js'
 import { canaryLabel, parseCanary, type CanarySettings } from '../services/canary.js'
-import { httpLabel, httpRoutesOf, httpRoutesSince, parseHttpRoutes } from '../http/http-route.js'
+import { httpLabel, httpRoutesOf, parseHttpRoutes } from '../http/http-route.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../networks/network-table.js'
 import type { ServiceSpec } from '../service.js'
 import { lostRoutes } from './lost-routes.js'
@@ -54,7 +54,7 @@ export const serviceSettings = {
   http: declareSetting({
     label: httpLabel,
     on: 'service',
-    since: httpRoutesSince,
+    since: '0.2.0',
     help: '[HTTP routes](https.md#routes)',
     parse: parseHttpRoutes,
     respell: respellRoutes,

@@ -5,7 +5,6 @@ import { checkAutoPromotion } from '../data/auto-promotion.js'
 import {
   asksForBackups,
   BackupLabel,
-  backupSchedulesSince,
   maxPauseLabel,
   parseMaxPauseMs,
   scheduleOff,
@@ -21,17 +20,16 @@ import {
   parseCopyEveryMs,
   parseStandbyPromotion,
 } from '../data/copy-labels.js'
-import { volumeStandbysSince } from '../data/volume-standby.js'
 
 /** They may be wrong while the schedule is off. Otherwise `parseBackupLabels` refuses them together. */
 const backupOption = {
   on: 'volume',
-  since: backupSchedulesSince,
+  since: '0.2.0',
   acceptsWrongValue: true,
   feature: { name: 'a schedule for backups', isUsed: (_: string, labels: Labels) => asksForBackups(labels) },
   isForAgents: true,
 } as const
-const copyOption = { on: 'volume', since: volumeStandbysSince, feature: false } as const
+const copyOption = { on: 'volume', since: '0.2.0', feature: false } as const
 const needsCopy = `has no effect without a standby copy: set ${CopyLabel.copies}=2, or leave it out`
 
 /** The settings in the labels of a volume. */

@@ -4,10 +4,6 @@ import type { Meta } from '../object.js'
 import type { ServiceSpec } from '../service.js'
 import type { Revision } from './stack-history.js'
 
-/** The first release that keeps the history of stacks. */
-export const stacksSince = '0.3.0'
-export const stacksFeature = 'the history of stacks'
-
 /** The most revisions that a swarm can be set to keep of each stack. */
 export const stackHistoryLimitMax = 50
 

@@ -225,9 +225,7 @@ export class BlobFetcher {
 
 /** The error for an image that only other nodes can have, if the leader cannot be asked. */
 export function explainTrackerFailure(thrown: unknown): Error {
-  if (kindOf(thrown) !== 'unsupported')
-    return new TemporaryError(`cannot ask the managers which nodes have the image: ${messageOf(thrown)}`)
-  return notFound('nodes get images from each other only if all managers run 0.2.0 or later: upgrade them', thrown)
+  return new TemporaryError(`cannot ask the managers which nodes have the image: ${messageOf(thrown)}`)
 }
 
 const wantedOf = ({ image, digest, manifest }: WantedBlob): WantedBlob => ({ image, digest, manifest })

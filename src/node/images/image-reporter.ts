@@ -1,5 +1,4 @@
 import type { Clock, Timer } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { reportedImagesMax, type ReportImagesRequest } from '#wire/services/images-service.js'
 import type { ImageStore } from '#engine/image/image-store.js'
@@ -60,8 +59,8 @@ export class ImageReporter implements Disposable {
     } catch (thrown) {
       this.deps.log.debug('cannot report the images of this node', { err: thrown })
       this.reported = ''
-      // A manager of 0.1.0 will not learn it. The next session may have another one.
-      if (kindOf(thrown) !== 'unsupported') [this.isDue, pauseMs] = [true, retryMs]
+      this.isDue = true
+      pauseMs = retryMs
     }
     if (!this.isClosed) this.timer = this.deps.clock.setTimer(pauseMs, () => void this.report())
   }

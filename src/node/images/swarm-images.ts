@@ -140,13 +140,12 @@ export class SwarmImages {
         signal.throwIfAborted()
         throw explainTrackerFailure(thrown)
       }
-      const { manifests, isComplete, oldNodes } = answer
+      const { manifests, isComplete } = answer
       if (manifests.length > 0) return manifests
       if (!isComplete) throw new TemporaryError('waiting for nodes to report their images')
       if (waitedMs >= reportWaitMs) {
-        const old = oldNodes.length > 0 ? ` Nodes before 0.2.0 cannot send images: ${oldNodes.join(', ')}.` : ''
         throw notFound(
-          `no node that is up has ${id}.${old} Start a node that has it, or build or load it again and update the service`,
+          `no node that is up has ${id}. Start a node that has it, or build or load it again and update the service`,
         )
       }
       await delay(clock, pauseMs, signal)

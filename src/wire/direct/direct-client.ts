@@ -14,7 +14,7 @@ export interface DirectClientDeps {
   clock: Clock
   /** Returns an error unless the certificate belongs to a manager of the cluster. */
   managerOf(clusterId: string): (host: string, certificate: PeerCertificate) => Error | undefined
-  /** gRPC, for managers that refuse a direct call, as the managers of earlier releases do. */
+  /** gRPC, for managers that refuse a direct call. */
   indirect(address: string): Transport
 }
 

@@ -149,7 +149,7 @@ export class LeaderRouter {
             })
           },
           options.timeoutMs,
-          writes && isWrite(method) ? new RepeatedWrite(name, writes) : undefined,
+          writes && isWrite(method) ? new RepeatedWrite(writes) : undefined,
         )
       })
     }

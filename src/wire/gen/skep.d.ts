@@ -25064,9 +25064,6 @@ export namespace skep {
             /** FindManifestsResponse isComplete. */
             isComplete: boolean;
 
-            /** FindManifestsResponse oldNodes. */
-            oldNodes: string[];
-
             /**
              * Creates a new FindManifestsResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -25104,9 +25101,6 @@ export namespace skep {
 
                 /** FindManifestsResponse isComplete */
                 isComplete?: (boolean|null);
-
-                /** FindManifestsResponse oldNodes */
-                oldNodes?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -38140,7 +38140,6 @@ export const skep = $root.skep = (() => {
 
             const FindManifestsResponse = function (properties) {
                 this.manifests = [];
-                this.oldNodes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -38149,7 +38148,6 @@ export const skep = $root.skep = (() => {
 
             FindManifestsResponse.prototype.manifests = $util.emptyArray;
             FindManifestsResponse.prototype.isComplete = false;
-            FindManifestsResponse.prototype.oldNodes = $util.emptyArray;
 
             FindManifestsResponse.create = function(properties) {
                 return new FindManifestsResponse(properties);
@@ -38167,9 +38165,6 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.HeldManifest.encode(message.manifests[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.isComplete != null && message.isComplete !== false)
                     writer.uint32(16).bool(message.isComplete);
-                if (message.oldNodes != null && message.oldNodes.length)
-                    for (let i = 0; i < message.oldNodes.length; ++i)
-                        writer.uint32(26).string(message.oldNodes[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38218,14 +38213,6 @@ export const skep = $root.skep = (() => {
                                 message.isComplete = value;
                             else
                                 delete message.isComplete;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.oldNodes && message.oldNodes.length))
-                                message.oldNodes = [];
-                            message.oldNodes.push(reader.stringVerify());
                             continue;
                         }
                     }

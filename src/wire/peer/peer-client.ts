@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { onAbort, unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { abortError, NotAppliedError } from '../grpc/error-status.js'
 import type { PeerConnections } from './peer-connections.js'
@@ -35,7 +35,7 @@ export class PeerClient {
   private readonly members = new Map<string, Promise<Member | undefined>>()
   /** The nodes whose port drops packets, with the address and the monotonic time of the last attempt. */
   private readonly silentPorts = new Map<string, { address: string; triedMs: number }>()
-  /** The manager that answered last. Those before it in the list may be away, or too old. */
+  /** The manager that answered last. Those before it in the list may be away. */
   private preferredManagerId = ''
 
   constructor(private readonly deps: PeerClientDeps) {}
@@ -44,12 +44,7 @@ export class PeerClient {
   async open(request: PeerRequest, signal: AbortSignal): Promise<Duplex> {
     const member = await unlessAborted(this.findMember(request.nodeId), signal, () => abortError(signal))
     if (!member) throw unavailable(`node ${request.nodeId} is not a member of the swarm`)
-    const { name, oldRelease } = member
-    if (oldRelease !== undefined)
-      throw new StatusError(
-        'unsupported',
-        `node ${name} runs skep ${oldRelease}, and nodes send data to each other since 0.2.0: upgrade it`,
-      )
+    const { name } = member
     if (member.isDown) throw unavailable(`node ${name} is down`)
     const direct = await this.connectDirectly(member, signal)
     const stream = direct ? await sendOpen(direct, member, request, signal) : await this.relay(member, request, signal)
@@ -81,7 +76,7 @@ export class PeerClient {
       stream.destroy()
       return member
     } catch (thrown) {
-      const reason = `no manager with skep 0.2.0 or later answers: ${messageOf(thrown)}`
+      const reason = `no manager answers: ${messageOf(thrown)}`
       throw new NotAppliedError(reason, { cause: thrown })
     }
   }
@@ -118,9 +113,6 @@ export class PeerClient {
     const { nodeId, connections, relay } = this.deps
     return this.askManagers(async (manager) => {
       if (manager.nodeId === nodeId) return relay.open(nodeId, request, signal)
-      // An old manager would only close the connection, which looks like a failure of the node.
-      if (manager.nodeId !== this.preferredManagerId && (await this.findMember(manager.nodeId))?.oldRelease)
-        throw new NotAppliedError(`no manager with skep 0.2.0 or later relays to node ${member.name}`)
       const stream = await connections.connect(manager, managerTimeoutMs, signal).catch((thrown: unknown) => {
         if (signal.aborted) throw thrown
         throw new NotAppliedError(`no manager relays to node ${member.name}: ${messageOf(thrown)}`, { cause: thrown })

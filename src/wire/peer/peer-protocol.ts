@@ -44,8 +44,6 @@ export interface PeerAddress {
 export interface Member extends PeerAddress {
   name: string
   isDown: boolean
-  /** Its release, if that has no streams between nodes. */
-  oldRelease?: string
 }
 
 /** Sends the message and waits for the reply. Throws the other end's refusal, and closes the stream then. */

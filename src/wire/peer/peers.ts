@@ -29,7 +29,7 @@ export interface Peers {
   /**
    * Opens a stream on a connection of its own, directly or through a manager. Each direction ends on its own, and a
    * slow reader slows the writer down. A stream that is cut or silent fails with `unavailable`. The signal also cuts
-   * the open stream. Throws the service's refusal, `unsupported` for an old node, and `unavailable`.
+   * the open stream. Throws the service's refusal and `unavailable`.
    */
   open(request: PeerRequest, signal: AbortSignal): Promise<Duplex>
   /** Offers a service to other nodes, in every swarm that this host joins. */

@@ -15,7 +15,6 @@ interface FindManifestsRequest {
 export interface FindManifestsResponse {
   manifests: { digest: string; nodeName: string }[]
   isComplete: boolean
-  oldNodes: string[]
 }
 
 /** A blob, with the reason why a node needs it. */

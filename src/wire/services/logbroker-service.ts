@@ -18,7 +18,7 @@ export interface SubscriptionMessage {
   selector: LogSelector
   options: LogOptions
   close: boolean
-  /** Sort the lines by time, search them, and report the progress. Nodes of 0.1.0 ignore it. */
+  /** Sort the lines by time, search them, and report the progress. */
   sorted?: boolean
 }
 

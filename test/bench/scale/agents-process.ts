@@ -70,7 +70,7 @@ const calls = {
           diskFreeBytes: 3e9,
           diskTotalBytes: 9e9,
         }),
-        send: (report, wanted) => sendUsage({ session, managers: managerList, connections }, report, wanted),
+        send: (report, wanted) => sendUsage({ session, connections }, report, wanted),
         clock: systemClock,
         log: nullLogger,
       })

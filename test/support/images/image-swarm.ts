@@ -35,10 +35,10 @@ export class TrackerFixture {
   })
   private tasks = 0
 
-  async addNode(id: string, engineVersion = '0.2.0'): Promise<void> {
+  async addNode(id: string): Promise<void> {
     const platform = { architecture: 'x86_64', os: 'linux' }
     const resources = { nanoCpus: 1e9, memoryBytes: 1e9, generic: [] }
-    const description = { hostname: id, platform, resources, engineVersion, engineLabels: {}, plugins: [] }
+    const description = { hostname: id, platform, resources, engineVersion: '', engineLabels: {}, plugins: [] }
     await this.store.update((tx) => tx.create('node', node(id, { description })))
   }
 

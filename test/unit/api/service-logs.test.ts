@@ -180,14 +180,10 @@ describe('logs of services', () => {
       assert.deepEqual([grep, positions], ['x', [{ taskId: 't', timestamp: 'at-1', lines: 1 }]])
     })
 
-    it('are refused for bad input, and by a leader of 0.1.0', async () => {
-      daemon.deps.swarm.theControl.mergedLogs = () => {
-        throw new StatusError('unsupported', 'unknown method')
-      }
+    it('are refused for bad input', async () => {
       const refusals: [string, RegExp][] = [
         ['stack logs nothing', /nothing found in stack: nothing/],
         ['service logs shop_web nothing', /no such task or service: nothing/],
-        ['service logs --grep a shop_web', /leader runs skep 0.1.0, which cannot merge or search logs/],
       ]
       for (const [command, reason] of refusals) {
         const { code, stdout, stderr } = await run(command)

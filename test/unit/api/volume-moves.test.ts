@@ -71,13 +71,6 @@ describe('moves of volumes in the API', () => {
     assert.equal((await api.volumes.moves.inspect('m1')).Tasks.length, 1)
   })
 
-  it('name the upgrade under an old leader, which still lists volumes without a warning', async () => {
-    const refuse = (): Promise<never> => Promise.reject(new StatusError('unsupported', 'unknown method'))
-    answerWith({ moveVolume: refuse, listVolumeMoves: refuse })
-    await assert.rejects(api.volumes.moves.start('pgdata', 'h3'), /all managers run skep 0.2.0 or later: upgrade/)
-    assert.deepEqual((await api.volumes.listWithWarnings()).Warnings, [])
-  })
-
   it("are planned with the source's sizes, or with its reason for a refusal", async () => {
     daemon.deps.swarm.theControl.addNode('h2')
     let questions = 0

@@ -50,16 +50,6 @@ describe('skep alert', () => {
     assert.equal((await run('ls')).stderr, 'node/h2 is silenced until 2023-11-15T00:13:20Z\n')
   })
 
-  it('stores nothing while a manager is too old', async () => {
-    await swarm.store.update((tx) => {
-      const old = node('old')
-      tx.create('node', { ...old, spec: { ...old.spec, role: 'manager' } })
-      for (const { managerReleaseMin: _, ...cluster } of tx.list('cluster')) tx.update('cluster', cluster)
-    })
-    for (const line of ['add x https://example.test', 'silence'])
-      assert.match((await run(line)).stderr, /needs skep 0.3.0 on all managers: first upgrade old/)
-  })
-
   const mail = 'smtp://me:secret@mail.test?from=a@b.test&to=c@b.test'
   const refusals = {
     'add OPS https://example.test/secret': 'already exists',

@@ -116,8 +116,6 @@ describe('http logs', () => {
       'GET /info': { Swarm: { NodeID: 'n1' } },
       'GET /nodes': [
         { ID: 'n1', Description: { Hostname: 'h1' } },
-        // It has no proxy, so its log is not missing.
-        { ID: 'n2', Description: { Hostname: 'h2', Engine: { EngineVersion: '0.1.0' } } },
       ],
       'GET /skep/v1/http/routes': [
         { Name: 'a.test', Path: '', URL: 'https://a.test:8443', ServiceID: 's1', ServiceName: 'web' },

@@ -139,39 +139,6 @@ secrets: {users: {content: "ann:$$6$$salt$$${'h'.repeat(86)}"}}`
     assert.deepEqual([http?.headerBytesMax, http?.proxyProtocolSources], [65_536, ['10.0.0.1', '10.1.0.0/16']])
   })
 
-  it('refuse what a node of 0.2.0 would not serve, and name such a node if it comes later', async () => {
-    const setRelease = (engineVersion: string) =>
-      daemon.manager.setNode('n2', (node) => ({
-        ...node,
-        description: { ...must(node.description, 'test nodes have one'), engineVersion },
-      }))
-    const problems = () =>
-      proxyProblems(daemon.manager.store.view())
-        .map((problem) => problem.Error)
-        .join()
-    await setRelease('0.2.0')
-    await succeed(`${create} --http 'a.test=80 redirect-www' x:1`)
-    assert.equal(problems(), '')
-    for (const route of ['b.test=80 redirect-to=c.test', 'b.test/.well-known/acme-challenge=80'])
-      await fail(`${create}2 --http '${route}' x:1`, /needs skep 0.3.0 on all nodes/)
-    for (const [line, problem] of [
-      ['swarm update --http-proxy-protocol-from 10.0.0.1', /ignores --http-proxy-protocol-from: upgrade it/],
-      [`service update -d --http 'a.test=80 compress' web`, /serves no route of web, .* option compress: upgrade it/],
-    ] as const) {
-      await fail(line, /needs skep 0.3.0 on all nodes: first upgrade .*0.2.0/)
-      await setRelease('0.3.0')
-      await succeed(line)
-      await setRelease('0.2.0')
-      assert.match(problems(), problem)
-    }
-    await succeed('service update -d --force --replicas 2 web')
-    await daemon.manager.pass(30_000, 500)
-    assert.deepEqual(
-      daemon.manager.running((await daemon.control.getService('web')).id).map(({ nodeId }) => nodeId),
-      ['n1', 'n1'],
-    )
-  })
-
   it('move from one service of a stack to another in one deployment', async () => {
     await succeed(deploy, 'services: {blue: {image: x}, green: {image: x, x-http: a.test=80}}')
     await succeed(deploy, 'services: {blue: {image: x, x-http: a.test=80}, green: {image: x}}')

@@ -51,7 +51,7 @@ describe('the watch of a swarm', () => {
       Tasks: [],
       Removed: [],
       Findings: [],
-      HasProblemSet: false,
+      HasProblemSet: true,
       HasLeader: true,
     }
     assert.deepEqual(await readRound(), nothing)
@@ -96,30 +96,10 @@ describe('the watch of a swarm', () => {
     assert.equal((await readRound()).Tasks[0]?.UpToDate, false)
   })
 
-  it('names the node and the service that are down where no set of problems is kept, and a missing leader', async () => {
-    await using manager = await TestManager.lead(1)
-    await manager.create('web')
-    await manager.pass(1_000)
-    await manager.stop()
-    let hasLeader = true
-    const readRound = startWatch(manager, () => hasLeader)
-    assert.deepEqual((await readRound()).Findings, [])
-    await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
-    hasLeader = false
-    const { Findings, HasLeader } = await readRound()
-    assert.deepEqual(
-      Findings.map(({ NodeID, ServiceID }) => NodeID ?? ServiceID),
-      ['n1', manager.service('web').id],
-    )
-    assert.match(Findings[1]?.Message ?? '', /^web is down/)
-    assert.equal(HasLeader, false)
-  })
-
   it("has the leader's open problems with their starts and the restarts, and judges nothing itself", async () => {
     await using manager = await TestManager.lead(1)
     await manager.create('web')
     await manager.stop()
-    await manager.store.update((tx) => useRelease(tx, problemsSince, problemsFeature))
     await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
     const readRound = startWatch(manager)
     const first = await readRound()

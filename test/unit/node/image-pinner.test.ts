@@ -207,12 +207,10 @@ describe('pinning the image of a service', () => {
     assert.match((await write('n1', anew)).said, /^no node has image web:1/)
   })
 
-  it('names workers of 0.1.0 and nodes of another architecture, and still gives them tasks', async () => {
+  it('names nodes of another architecture, and still gives them tasks', async () => {
     await describeNode('n2', { platform: { os: 'linux', architecture: 'aarch64' } })
-    await describeNode('n3', { engineVersion: '0.1.0' })
     await put('n1', a)
     const { said } = await write('n1')
-    assert.match(said, /^n3 \(0\.1\.0\) cannot get image web:1 from other nodes/)
     assert.match(said, /is for linux\/amd64, and another architecture is needed on n2 \(aarch64\)/)
     await manager.updateSpec('web', (spec) => ({ ...spec, mode: { kind: 'replicated', replicas: 3 } }))
     assert.deepEqual(
@@ -235,32 +233,6 @@ describe('pinning the image of a service', () => {
     const descriptor = { mediaType: MediaType.ociIndex, digest: c, size: 1 }
     await storeOf('n1').addIndex({ descriptor, manifests, addedAtMs: 0 }, [parseReference('web:1')])
     assert.deepEqual(await write('n1'), { ids: [a, b], image: 'web:1', said: '' })
-  })
-
-  it('pins nothing while a manager runs 0.1.0, and restarts no task for it after the upgrade', async () => {
-    await describeNode('n2', { engineVersion: '0.1.0' })
-    await put('n1', a)
-    const { ids, said } = await write('n1')
-    assert.deepEqual(ids, [])
-    assert.match(said, /until all managers run skep 0\.2\.0: upgrade n2 \(0\.1\.0\)/)
-    await describeNode('n2', { engineVersion: '0.2.0' })
-    assert.deepEqual((await write('n1', anew)).ids, [])
-    await put('n1', b)
-    assert.deepEqual((await write('n1', anew)).ids, [b])
-  })
-
-  it('restarts no task after the upgrade if the deployment has a network by its name', async () => {
-    await manager.store.update((tx) => tx.create('network', network('net1', { spec: networkSpec('shop') })))
-    const attach = (target: string): Partial<TaskSpec> => ({
-      networks: [{ target, aliases: [], addresses: [], driverOptions: {} }],
-    })
-    await describeNode('n2', { engineVersion: '0.1.0' })
-    await put('n1', a)
-    task = attach('net1')
-    await write('n1')
-    await describeNode('n2', { engineVersion: '0.2.0' })
-    task = attach('shop')
-    assert.deepEqual((await write('n1', anew)).ids, [])
   })
 
   it('pins nothing for a service that always pulls', async () => {

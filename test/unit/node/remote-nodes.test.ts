@@ -37,7 +37,7 @@ describe('tasks and nodes that a manager is asked for', () => {
     store = createTestStore().store
     const { running, failed, shutdown, ready } = TaskState
     await store.update((tx) => {
-      const description = { hostname: 'w1.example.com', engineVersion: '0.1.0' } as NodeDescription
+      const description = { hostname: 'w1.example.com' } as NodeDescription
       tx.create('node', node('n1', { description }))
       tx.create('node', node('n2', { status: { state: 'down', message: '', address: '' } }))
       for (const name of ['web', 'agent']) tx.create('service', service(name))
@@ -70,9 +70,8 @@ describe('tasks and nodes that a manager is asked for', () => {
     assert.equal(locate(idOf('r'))?.container, undefined)
   })
 
-  it('are named at once if they are down or run 0.1.0', async () => {
+  it('are named at once if they are down', async () => {
     const manager = { store } as Manager
     await assert.rejects(connectNode(manager, 'n2', {}), /node n2 is down/)
-    await assert.rejects(connectNode(manager, 'n1', {}), /node w1.example.com runs skep 0.1.0/)
   })
 })

@@ -48,7 +48,6 @@ describe('the recovery of a manager whose log has progress entries', function ()
   async function foundSwarm(raft: Partial<ClusterSpec['raft']>): Promise<SwarmNode> {
     const [node, options] = [createNode('first'), await loopbackOptions()]
     await node.init({ ...options, spec: { ...options.spec, raft: { ...defaultClusterSpec().raft, ...raft } } })
-    await managerOf(node).store.update((tx) => useRelease(tx, taskProgressSince, 'this test'))
     const { id: target } = await node.control().createNetwork(networkSpec('back'))
     const task = taskSpec({ networks: [{ target, aliases: ['www'], addresses: [], driverOptions: {} }] })
     await node.control().createService(serviceSpec('web', { task, mode: { kind: 'replicated', replicas: 2 } }))

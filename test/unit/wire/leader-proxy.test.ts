@@ -54,7 +54,7 @@ describe('calls to the leader', () => {
   })
   afterEach(() => scope[Symbol.asyncDispose]())
 
-  /** A manager with its own `Control`. Only the leader's must be used. Its swarm also has managers of 0.2.0. */
+  /** A manager with its own `Control`. Only the leader's must be used. */
   async function manager(nodeId: string, control: Partial<Control>, leaderTimeoutMs = 60_000) {
     const identity = await cluster.identity(nodeId, 'manager')
     const leadership = new FakeLeadership()
@@ -78,7 +78,6 @@ describe('calls to the leader', () => {
       router.client(controlService, handlers, () => ({ nodeId, role: 'manager', clusterId: cluster.clusterId }), {
         newId: () => 'write',
         appliedIndex: () => 7,
-        isKeptByAll: () => false,
       }),
     )
     const over = (pool: ConnectionPool) => controlClient(clientOf(controlService, pool.to(`127.0.0.1:${server.port}`)))
@@ -187,7 +186,7 @@ describe('calls to the leader', () => {
     })
   })
 
-  it('are repeated beside managers of 0.2.0 if they only read, and otherwise report an unknown outcome', async () => {
+  it('are repeated at the next leader, whether they read or write', async () => {
     let arrived = 0
     const never = async () => {
       arrived++
@@ -195,21 +194,17 @@ describe('calls to the leader', () => {
     }
     const [old, next, follower] = [
       await manager('m1', { getService: never, removeService: never }),
-      await manager('m2', { getService: async () => service as never }),
+      await manager('m2', { getService: async () => service as never, removeService: async () => undefined }),
       await manager('m3', {}),
     ]
     old.leadership.set({ self: true })
     next.leadership.set({ self: true })
     follower.leadership.set(old.leader())
     const [read, write] = [follower.own.getService('web'), follower.own.removeService('web')]
-    const refused = assert.rejects(write, {
-      kind: 'unavailable',
-      message: /the leader changed: the outcome of this call is not known/,
-    })
     await eventually('both calls arrived', () => arrived === 2)
     follower.leadership.set(next.leader())
     assert.deepStrictEqual(await read, service)
-    await refused
+    await write
   })
 
   it('are not repeated if a write failed at the leader', async () => {
@@ -228,46 +223,6 @@ describe('calls to the leader', () => {
       message: /^leadership was lost: the outcome of this call is not known/,
     })
     assert.equal(attempts, 1)
-  })
-
-  it('are repeated beside managers of 0.2.0 if a name or version guards them', async () => {
-    let arrived = 0
-    const never = async () => {
-      arrived++
-      return await new Promise<never>(() => undefined)
-    }
-    const refuse = (kind: 'outOfSequence' | 'conflict') => async () => {
-      throw new StatusError(kind, 'refused')
-    }
-    const [old, next, follower] = [
-      await manager('m1', { createService: never, updateService: never, createNetwork: never }),
-      await manager('m2', {
-        createService: async () => service as never,
-        updateService: refuse('outOfSequence'),
-        createNetwork: refuse('conflict'),
-      }),
-      await manager('m3', {}),
-    ]
-    old.leadership.set({ self: true })
-    next.leadership.set({ self: true })
-    follower.leadership.set(old.leader())
-    const { own } = follower
-    const lost = follower.own.createService(service?.spec as never)
-    const done = [own.updateService('web', 1, service?.spec as never, false), own.createNetwork(network?.spec as never)]
-    const refused = Promise.all(
-      done.map((write) =>
-        assert.rejects(write, {
-          kind: 'unavailable',
-          message: /the leader changed: the outcome of this call is not known/,
-        }),
-      ),
-    )
-    await eventually('the calls arrived', () => arrived === 3)
-    follower.leadership.set(next.leader())
-    assert.deepStrictEqual(await lost, service)
-    await refused
-    // Without an earlier attempt, the outcome is known, and the refusal is reported.
-    await assert.rejects(own.updateService('web', 1, service?.spec as never, false), { kind: 'outOfSequence' })
   })
 
   it('are refused in any term but the one in which they were sent', async () => {
@@ -319,7 +274,7 @@ describe('calls to the leader', () => {
     leading.server.serve(leading.router.serveOrForward(table, { createNetwork }))
     leading.leadership.set({ self: true })
     follower.leadership.set(leading.leader())
-    const record = { newId: () => 'write', appliedIndex: () => 7, isKeptByAll: () => true }
+    const record = { newId: () => 'write', appliedIndex: () => 7 }
     const client = follower.router.client(table, { createNetwork }, () => assert.fail('it does not lead'), record)
     await assert.rejects(client.createNetwork({ spec: network?.spec as never }), { message: 'no node answers' })
     assert.deepEqual(attempts, [{ term: 1, write: { id: 'write', afterIndex: 7 } }])

@@ -267,9 +267,7 @@ describe('a stream between nodes', () => {
     await echo()
   })
 
-  it('reports why a node does not connect to the manager, and asks no old manager', async () => {
-    Object.assign((await addNode('m2')).member, { oldRelease: '0.1.0' })
-    managerIds = ['m1', 'm2']
+  it('reports why a node does not connect to the manager', async () => {
     w2.peers.workerPort.close()
     w2.peers.server.callBack = () => Promise.reject(new Error('no route'))
     await assert.rejects(open(), { message: 'node w2 does not connect to the manager: no route' })
@@ -278,14 +276,12 @@ describe('a stream between nodes', () => {
 
   it('is refused while no manager can say who is a member', async () => {
     m1.member.port = await freePort()
-    await assert.rejects(open(m1), { kind: 'unavailable', message: /^no manager with skep 0.2.0 or later answers/ })
+    await assert.rejects(open(m1), { kind: 'unavailable', message: /^no manager answers/ })
   })
 
-  it('names a node that is old, down, unknown or silent', async () => {
-    members.set('old', { ...w2.member, name: 'old', oldRelease: '0.1.0' })
+  it('names a node that is down, unknown or silent', async () => {
     members.set('down', { ...w2.member, name: 'down', isDown: true })
     members.set('away', { ...w2.member, nodeId: 'away', name: 'away' })
-    await assert.rejects(open(w1, 'old'), { kind: 'unsupported', message: /^node old runs skep 0.1.0/ })
     await assert.rejects(open(w1, 'down'), { message: 'node down is down' })
     await assert.rejects(open(w1, 'other'), { message: 'node other is not a member of the swarm' })
     const failed = assert.rejects(open(w1, 'away'), { message: 'node away did not answer in 2500 ms' })

@@ -4,7 +4,7 @@ import { RepeatedWrite } from '#wire/forwarding/repeated-write.js'
 
 describe('a write whose sender is demoted', () => {
   const begin = () =>
-    new RepeatedWrite('createService', { newId: () => 'w', appliedIndex: () => 1, isKeptByAll: () => true })
+    new RepeatedWrite({ newId: () => 'w', appliedIndex: () => 1 })
   const forbidden = new StatusError('forbidden', 'node n2 was made a worker')
 
   it('is refused at its first attempt', () => {

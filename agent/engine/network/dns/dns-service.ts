@@ -232,7 +232,7 @@ export class DnsService implements SandboxWatcher, Disposable {
     return this.deps.overlayNames.scopeOf(networkId) ?? this.deps.inherited?.overlayNames?.scopeOf(networkId)
   }
 
-  /** Whether the names of one of its networks are still unknown: skepd 0.1.0 leaves none to its successor. */
+  /** Whether the names of one of its networks are still unknown, because the previous daemon left none. */
   private lacksNames({ endpoints }: Client): boolean {
     if (this.deps.overlayNames.isComplete) return false
     return endpoints.some(

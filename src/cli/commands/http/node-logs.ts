@@ -4,8 +4,6 @@ import { unavailable } from '#base/errors.js'
 import { Heap } from '#base/heap.js'
 import type { Semaphore } from '#base/semaphore.js'
 import type { HttpLogEntry, HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
-import { httpRoutesSince } from '#model/http/http-route.js'
-import { isAtLeast } from '#model/release.js'
 import { limitRequests, listMembers, nodeErrorText, type SwarmMember } from '../../all-nodes.js'
 import type { Context } from '../../context.js'
 import { escapeControls } from '../../terminal-text.js'
@@ -27,10 +25,8 @@ export async function mergeNodeLogs(
   const { api, clock, globals, signal, stdout } = context
   const limit = limitRequests(context)
   const listNodes = async (): Promise<Member[]> =>
-    globals.node === undefined
-      ? (await listMembers(context)).filter(hasProxy)
-      : [{ id: '', name: globals.node, api, isOwn: true }]
-  // Only admins may connect to other nodes. An older manager has no other roles.
+    globals.node === undefined ? await listMembers(context) : [{ id: '', name: globals.node, api, isOwn: true }]
+  // Only admins may connect to other nodes. An older daemon has no other roles.
   const isAdmin = await api.users.whoami().then(
     ({ Role }) => Role === 'admin',
     () => true,
@@ -60,8 +56,6 @@ export async function mergeNodeLogs(
   }
   return readers.some(({ isMissing }) => isMissing) ? 1 : 0
 }
-
-const hasProxy = ({ version }: SwarmMember): boolean => version === undefined || isAtLeast(version, httpRoutesSince)
 
 /** The entries that the nodes have now. It holds one page of each node. */
 async function* merge(readers: readonly NodeLogReader[]): AsyncGenerator<NodeLogEntry> {

@@ -16,7 +16,7 @@ export async function printDrainPlan({ api, stdout }: Context, ref: string): Pro
   return moves.some(({ Problem }) => Problem !== '') ? 1 : 0
 }
 
-/** The ids of the moves that have ended. Undefined if the daemon or the leader is too old to move volumes. */
+/** The ids of the moves that have ended. Undefined if the daemon is too old to move volumes. */
 export async function listEndedMoves({ api }: Context): Promise<Set<string> | undefined> {
   try {
     return new Set((await api.volumes.moves.list()).filter(moveHasEnded).map(({ ID }) => ID))

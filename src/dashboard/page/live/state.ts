@@ -21,7 +21,7 @@ export const services = signal<ReadonlyMap<string, SwarmService>>(new Map())
 /** With the tasks that have ended. */
 export const tasks = signal<ReadonlyMap<string, TaskSummary>>(new Map())
 export const findings = signal<readonly ObjectFinding[]>([])
-/** Whether `findings` are the leader's whole set of problems, and restarts are counted. Older managers do neither. */
+/** Whether `findings` are the leader's whole set of problems, and restarts are counted. Only a manager has them. */
 export const hasProblemSet = signal(false)
 /** Empty on a manager. */
 export const containers = signal<readonly ContainerSummary[]>([])

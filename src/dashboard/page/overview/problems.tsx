@@ -88,8 +88,6 @@ function findDoubt(doctorError: string | undefined): string | undefined {
   if (!hasLeader.value || !reachesDaemon.value) return 'This page is not live.'
   if (!hasProblemSet.value) {
     if (doctorError !== undefined) return `The hosts cannot be checked. ${asSentence(doctorError)}`
-    if (host.value?.isManager)
-      return 'A manager is too old to keep track of problems, so some go unnoticed. Upgrade skep on all managers.'
     return lastReport ? undefined : 'Disks, certificates and backups are being checked.'
   }
   const unsettled = [...healthByService.value.values()].filter(

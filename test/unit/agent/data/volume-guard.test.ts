@@ -91,14 +91,12 @@ describe("the guard of a task's volumes", () => {
     assert.deepEqual([await findObstacle(), await listProblems()], ['', []])
   })
 
-  it('learns from the managers of a volume whose record is lost too, and waits for them unless they are too old', async () => {
+  it('learns from the managers of a volume whose record is lost too, and waits for them', async () => {
     takeAway()
     db = new MemoryKeyValue()
     boot()
     managerError = new StatusError('unavailable', 'no leader')
     assert.match(await findObstacle(), /waiting for the managers/)
-    managerError = new StatusError('unsupported', 'no such method')
-    assert.equal(await findObstacle(), '')
     managerError = undefined
     assert.match(await findObstacle(), /last seen with 2MB, has vanished/)
   })

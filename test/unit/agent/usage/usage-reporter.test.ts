@@ -115,21 +115,6 @@ describe('the usage reports of a node', () => {
     assert.equal(clock.pendingTimers, 0)
   })
 
-  it('go to another manager only if the manager of the session is too old', async () => {
-    const send = (failure: StatusError) => {
-      const to = (address: string): Transport => ({
-        async *call() {
-          if (address === 'own') throw failure
-          yield usageService.methods.report.response.encode({ periodMs: 9 })
-        },
-      })
-      const session = { state: { connected: true, manager: 'own' } } as const
-      const deps = { session, managers: { bestFirst: ['other', 'own'] }, connections: { to } }
-      return sendUsage(deps, { tasks: [] }, new AbortController().signal)
-    }
-    assert.deepEqual(await send(new StatusError('unsupported', 'unknown method')), { periodMs: 9 })
-    await assert.rejects(send(unavailable('it is busy')), /it is busy/)
-  })
 })
 
 describe('the usage of a host', () => {

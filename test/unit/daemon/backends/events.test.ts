@@ -113,17 +113,4 @@ describe('the events of engine and cluster', () => {
     assert.deepEqual(await onlyNew(), ['a', 'b'])
   })
 
-  it('stay in memory, up to a limit, until the last manager is upgraded', async () => {
-    await setManagerRelease(leader.store, '0.2.0')
-    follow()
-    const live = request(false)
-    const early = Array.from({ length: 1_100 }, (_, at) => `s${at}`)
-    await create(...early)
-    assert.equal(leader.store.view().count('event'), 0)
-    await setManagerRelease(leader.store, '0.3.0')
-    await create('late')
-    assert.equal(leader.store.view().count('event'), 2)
-    assert.deepEqual(await live(), [...early, 'm1', 'late'])
-    assert.deepEqual(namesOf(backend.listSince(0)), [...early.slice(-1024), 'm1', 'late'])
-  })
 })

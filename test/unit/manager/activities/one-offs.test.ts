@@ -232,20 +232,6 @@ describe('a one-off command', () => {
     )
   })
 
-  it('needs managers and a node of its release', async () => {
-    await createDb('--replicas 0')
-    const setRelease = (id: string, role: 'manager' | 'worker'): Promise<void> =>
-      daemon.manager.setNode(id, (node) => ({
-        ...node,
-        spec: { ...node.spec, role },
-        description: { ...must(node.description, 'it is described'), engineVersion: '0.2.0' },
-      }))
-    await setRelease('n1', 'manager')
-    await refused('conflict', 'a one-off command needs skep 0.3.0 on all managers', prepare())
-    for (const id of ['n1', 'n2', 'n3']) await setRelease(id, 'worker')
-    assert.match(taskOf(await prepare()).status.err, /older skepd, which does not know one-off commands/)
-  })
-
   it('ends the command line with 125 and leaves nothing if its task is rejected', async () => {
     await createDb('--replicas 0')
     daemon.manager.agent.behave = () => 'reject'

@@ -87,18 +87,6 @@ describe('the network of the HTTP proxies in the allocator', () => {
     assert.equal(new Set(all.filter(Boolean)).size, 4)
   })
 
-  it('gives a node of 0.1.0 neither an address nor a task until it is upgraded', async () => {
-    await using manager = await TestManager.lead(1)
-    await manager.setNode('n1', describedAs({ engineVersion: '0.1.0' }))
-    await manager.create('web', routed())
-    assert.deepEqual(nodeAddresses(manager), [undefined])
-    assert.match(manager.tasks('web')[0]?.status.err ?? '', /older skepd, which does not know HTTP routes/)
-    await manager.setNode('n1', describedAs({ engineVersion: '0.2.0' }))
-    await manager.pass(2_000)
-    assert.ok(nodeAddresses(manager)[0])
-    assert.equal(manager.running('web').length, 1)
-  })
-
   it('is encrypted if all nodes can encrypt at the first route, and stays so', async () => {
     const unable = describedAs({ encryptionProblem: 'no WireGuard' })
     const encrypts = (manager: TestManager) =>

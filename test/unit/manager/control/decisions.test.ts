@@ -42,13 +42,4 @@ describe('a decision about a service', () => {
     assert.deepEqual(seen, ['update scale first', 'update scale second', 'update scale third'])
   })
 
-  it('is not recorded while a manager runs 0.1.0', async () => {
-    const { control, store } = controlFixture()
-    const old = testNode('old')
-    const description = { ...old.description!, engineVersion: '0.1.0' }
-    await store.update((tx) => tx.create('node', { ...old, description, spec: { ...old.spec, role: 'manager' } }))
-    const web = await control.createService(serviceSpec('web'))
-    await decide(store, web.id, 'up')
-    assert.deepEqual(await control.getService('web'), web)
-  })
 })

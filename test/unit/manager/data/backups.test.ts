@@ -159,16 +159,6 @@ describe("the scheduled backups of a service's volume", () => {
     assert.deepEqual(counts().map(Boolean), [true, true, false])
   })
 
-  it('fail aloud on a node of 0.1.0, which gets no new task', async () => {
-    for (const id of hosts.keys()) await setRelease(id, '0.1.0', 'worker')
-    await swarm.deploy('db')
-    await swarm.deploy('db', mounting(labels))
-    await swarm.deploy('new', mounting(labels, 'other'))
-    await swarm.settle()
-    assert.match(record()?.problem ?? '', /makes no backups: upgrade it to skep 0\.2\.0/)
-    assert.match(swarm.waitOf('new'), /does not know a schedule for backups/)
-  })
-
   it('are refused if they cannot be made', async () => {
     const refused = (settings: Settings, error: RegExp) => assert.rejects(swarm.deploy('db', settings), error)
     const inMode = (mode: ServiceSpec['mode']): Settings => ({ ...mounting(labels), mode })

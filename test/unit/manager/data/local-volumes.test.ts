@@ -374,19 +374,6 @@ describe('a service with a local volume', () => {
     })
   }
 
-  it('stays by its tasks while a manager is of 0.1.0, and gets its record after the upgrade', async () => {
-    await setManagerRelease('0.1.0')
-    await deploy('db', { on: 'n1' })
-    await crowd('n1')
-    await deploy('db', { image: 'db:2' })
-    assert.deepEqual(nodesOf('db'), ['n1'])
-    assert.deepEqual(records(), [])
-    assert.match(await warningsOf('db'), /until all managers run skep 0.2.0: upgrade n3 \(0.1.0\)/)
-    await setManagerRelease('0.2.0')
-    assert.deepEqual(records(), ['data/db n1'])
-    assert.equal((await control.getCluster()).managerReleaseMin, '0.2.0')
-  })
-
   it('gets its record from a new leader that finds none', async () => {
     await deploy('db', { on: 'n1' })
     await manager.stop()
@@ -418,7 +405,7 @@ describe('a service with a local volume', () => {
     async function haveVolumes(byNode: Record<string, string[]>): Promise<void> {
       for (const id of ['n1', 'n2', 'n3'])
         await change(id, ({ description }) => ({
-          description: { ...must(description, 'it is described'), engineVersion: '0.2.0' },
+          description: { ...must(description, 'it is described'), engineVersion: '0.3.0' },
         }))
       const askNode: Control['askNode'] = async (id, _, body, signal) => {
         const present = byNode[id]

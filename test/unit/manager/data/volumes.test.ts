@@ -119,24 +119,6 @@ describe('cluster volumes', () => {
     assert.deepEqual(states('data'), [`${moved?.nodeId} ${PublishState.published}`])
   })
 
-  it('are given up by the old task of an update first on a node of 0.1.0, which cannot mount them ahead', async () => {
-    await create('data')
-    await run('db', 'data')
-    const [old] = manager.running('db')
-    await manager.setNode(old!.nodeId, (node) => ({
-      ...node,
-      description: { ...node.description!, engineVersion: '0.1.0' },
-    }))
-    const isHeld = (): boolean =>
-      manager.tasks('db').some((one) => one.id === old?.id && one.status.state === TaskState.running)
-    manager.agent.behave = ({ id }) => (id !== old?.id && isHeld() ? 'hang' : 'run')
-    await manager.updateSpec('db', (spec) => ({ ...spec, task: { ...spec.task, forceUpdate: 1 } }))
-    assert.deepEqual(
-      manager.running('db').map(({ spec }) => spec.forceUpdate),
-      [1],
-    )
-  })
-
   it('are created, attached for tasks, detached after them, and deleted', async () => {
     await create('data')
     await run('db', 'data')
@@ -290,16 +272,6 @@ describe('cluster volumes', () => {
       assert.match(reasons('db').join(), /data is attached for writing to node n2, which is down: make sure that/)
     })
 
-    it('stay writable for a reader on a node of 0.1.0, which holds up no writer', async () => {
-      await manager.setNode('n2', (node) => ({
-        ...node,
-        description: { ...node.description!, engineVersion: '0.1.0' },
-      }))
-      await share('onewriter')
-      await runOn('reader', 'node.id==n2', true)
-      await runOn('db', 'node.id==n3')
-      assert.deepEqual([modes(), manager.tasks('reader').length], [['n2 writes', 'n3 writes'], 1])
-    })
   })
 
   it('volumes of a group stand in for one another, where their topology allows it', async () => {

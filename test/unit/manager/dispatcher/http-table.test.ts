@@ -39,12 +39,12 @@ describe("the table of the HTTP proxies' network", () => {
       status: { ...task('x').status, state: TaskState.running },
     })
   /** A node's own tables. `read` applies the messages that have arrived, and returns their number. */
-  const follow = async (id: string, engineVersion = '0.2.0') => {
+  const follow = async (id: string) => {
     const agent = fixture.agent(id)
     await agent.register()
     await fixture.store.update((tx) => {
       const node = must(tx.get('node', id), 'the node is there')
-      tx.update('node', { ...node, description: { ...must(node.description, 'it has registered'), engineVersion } })
+      tx.update('node', { ...node, description: { ...must(node.description, 'it has registered') } })
     })
     const { sessionId } = agent
     const { handlers } = fixture.dispatcher
@@ -62,8 +62,8 @@ describe("the table of the HTTP proxies' network", () => {
     return { agent, tables, read }
   }
 
-  it('reaches each node of 0.2.0 with routes, tasks, nodes and settings, and no node of 0.1.0', async () => {
-    const [one, old] = [await follow('n1'), await follow('n3', '0.1.0')]
+  it('reaches each node with routes, tasks, nodes and settings', async () => {
+    const one = await follow('n1')
     await setRoutes('app.test=80')
     await createNetwork()
     const late = await follow('n2')
@@ -84,8 +84,6 @@ describe("the table of the HTTP proxies' network", () => {
         headerBytesMax: 32_768,
       })
     }
-    await old.read()
-    assert.equal(old.tables.networks.size, 0)
   })
 
   it('tells the proxy of a node that it is drained, until it is active again', async () => {

@@ -99,9 +99,8 @@ describe('the tracker of images', () => {
     assert.deepEqual([...sources.keys()], ['a'])
   })
 
-  it('is complete when each node of 0.2.0 has reported or is down', async () => {
+  it('is complete when each node has reported or is down', async () => {
     for (const nodeId of ['a', 'b']) await swarm.addNode(nodeId)
-    await swarm.addNode('old', '0.1.0')
     swarm.tracker.start(swarm.store.view())
     await swarm.client('a').reportImages({ images: [{ id, manifest }], documents: [] })
     assert.deepEqual([swarm.tracker.isComplete, swarm.tracker.holdersOf(id)], [false, ['a']])

@@ -83,7 +83,7 @@ describe('the dispatcher of a large swarm', () => {
     }
     const [idle, busy] = [await followProxies('n100'), await followProxies('n101')]
     const description = { ...must(fixture.store.view().get('node', 'n100')?.description, 'it has registered') }
-    description.engineVersion = '0.2.0'
+    description.engineVersion = '0.3.0'
     const spec = serviceSpec('web', { labels: { 'skep.http': 'app.test=80' } })
     await fixture.store.update((tx) => tx.create('service', { ...service('web'), spec }))
     await create({ ...network, spec: { ...network.spec, driver: { name: 'overlay', options: { encrypted: 'true' } } } })

@@ -50,17 +50,9 @@ describe('the pace of new sessions', () => {
     assert.deepEqual([countReady(), kindOf(agents[99]?.session?.failure)], [24, 'notFound'])
   })
 
-  it('is four times as high at the first attempt, unless a manager of 0.1.0 may take over', async () => {
+  it('is four times as high at the first attempt', async () => {
     const agent = fixture.agent('n0')
     await agent.register()
-    const firstSpreadWith = async (id: string, engineVersion: string): Promise<number> => {
-      const managerStatus = { raftId: 1, address: '10.0.0.1:2377', leader: false, reachability: 'reachable' } as const
-      await fixture.store.update((tx) => {
-        const node = must(tx.get('node', id), 'the node is there')
-        tx.update('node', { ...node, managerStatus, description: { ...description, engineVersion } })
-      })
-      return must((await agent.heartbeat()).firstSpreadMs, 'it is sent')
-    }
-    assert.deepEqual([await firstSpreadWith('n1', '0.2.0'), await firstSpreadWith('n2', '0.1.0')], [500, 0])
+    assert.equal((await agent.heartbeat()).firstSpreadMs, 500)
   })
 })

@@ -31,7 +31,6 @@ class Swarm implements AsyncDisposable {
   probeDelayMs = 0
   isUdpBlocked = false
   lossPercent = 0
-  version = '0.2.0'
   /** The ids of all nodes that were ever found unreachable. */
   readonly found = new Set<string>()
   private readonly rng: Rng
@@ -121,7 +120,7 @@ class Swarm implements AsyncDisposable {
       }
       this.clock.setTimer(waitMs, () => void beat(sessionId).catch(() => undefined))
     }
-    const own = { ...description, hostname: id, engineVersion: this.version, dataPathProbePort: 7946, peerPort: 2377 }
+    const own = { ...description, hostname: id, dataPathProbePort: 7946, peerPort: 2377 }
     const messages = leader.handlers.session({ description: own, sessionId: '', advertiseAddress: id }, call)
     let isFirst = true
     try {
@@ -223,10 +222,6 @@ describe('a host that falls silent', () => {
     'its kernel has never answered': {
       before: ({ firewalled }) => firewalled.add('n3'),
       silence: ({ stalled }) => stalled.add('n3'),
-    },
-    'the other nodes are too old to probe it': {
-      before: (swarm) => (swarm.version = '0.1.0'),
-      silence: ({ dead }) => dead.add('n3'),
     },
   }
   for (const [name, { nodes = 3, before, silence }] of Object.entries(doubts))

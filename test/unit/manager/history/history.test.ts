@@ -134,17 +134,6 @@ describe("the swarm's history", () => {
     assert.deepEqual(events(other), events())
   })
 
-  it('begins with the upgrade of the last manager, which keeps older managers out', async () => {
-    await setManagerRelease(swarm.store, '0.2.0')
-    assert.equal((await swarm.control.getCluster()).managerReleaseMin, undefined)
-    await setManagerRelease(swarm.store, '0.3.0')
-    assert.equal((await swarm.control.getCluster()).managerReleaseMin, '0.3.0')
-    assert.deepEqual(
-      events().map(({ attributes }) => attributes),
-      [{ name: 'm1', 'version.old': '0.2.0', 'version.new': '0.3.0' }],
-    )
-  })
-
   it('writes nothing at rest, and drops expired events with the next change', async () => {
     const { control, cluster, clock } = swarm
     await control.createService(serviceSpec('expired'))

@@ -163,24 +163,6 @@ describe('the loop for certificates of routes', () => {
     for (const name of names) await swarm.issued(name)
   })
 
-  it('writes nothing while a manager runs 0.1.0, and begins after its upgrade', async () => {
-    await using swarm = await CertificateFixture.start()
-    const setVersion = (engineVersion: string): Promise<void> =>
-      swarm.manager.setNode('n1', (node) => ({
-        ...node,
-        spec: { ...node.spec, role: 'manager' },
-        description: { ...must(node.description, 'it has one'), engineVersion },
-      }))
-    await setVersion('0.1.0')
-    const spec = serviceSpec('web', { labels: { [httpLabel]: 'app.internal=80' } })
-    await swarm.write((tx) => tx.create('service', service('web', { spec })))
-    await swarm.changeLeader()
-    assert.equal(swarm.store.view().count('httpAuthority') + swarm.store.view().count('httpCertificate'), 0)
-    await setVersion('0.2.0')
-    await swarm.issued('app.internal')
-    assert.equal(swarm.store.view().list('cluster')[0]?.managerReleaseMin, '0.2.0')
-  })
-
   it("serves each new version of a route's secret, and keeps the last good one", async () => {
     await using swarm = await CertificateFixture.start()
     await swarm.setSecret('own', await ownPem('example.com'))

@@ -129,7 +129,6 @@ describe('the state of routes and certificates', () => {
     assert.deepEqual(await examine(), ['ok routes: proxies, names and certificates work'])
     await addNode('n2', { proxyProblem: 'HAProxy is not installed' })
     await addNode('n3', { proxyProblem: 'HAProxy is not installed' })
-    await addNode('n4', { engineVersion: '0.1.0' })
     records = { 'a.com': ['127.0.0.1'], 'b.com': ['127.0.0.1'], 'c.com': ['127.0.0.1'] }
     await swarm.route('web', 'a.com=80, b.com=80, c.com=80')
     await swarm.changeRecord('c.com', { issued: fromAcme(swarm.clock.nowMs(), 8) })
@@ -137,10 +136,9 @@ describe('the state of routes and certificates', () => {
     await swarm.write((tx) => tx.create('acmeAccount', { ...acmeAccount(directory), error: 'away' }))
     await swarm.passDays(7)
     const lines = await examine()
-    assert.deepEqual(lines.slice(0, 5), [
+    assert.deepEqual(lines.slice(0, 4), [
       'problem proxy: The reverse proxy on n2 does not serve all routes. HAProxy is not installed.',
       'problem proxy: The reverse proxy on n3 does not serve all routes. HAProxy is not installed.',
-      'problem proxy: The reverse proxy on n4 does not serve all routes. It runs skep 0.1.0, which has no proxy: upgrade it to 0.2.0.',
       'problem certificate: a.com has no certificate from ACME yet. Away.',
       'problem certificate: b.com has no certificate from ACME yet. Away.',
     ])

@@ -66,27 +66,6 @@ async function start(raft: FakeRaft, roles: Record<string, ['worker' | 'manager'
 }
 
 describe('the role manager', () => {
-  it('lets a swarm of more than 100 nodes use 0.2.0 once all its managers run that', async () => {
-    const workers = Array.from({ length: 98 }, (_, at) => [`w${at}`, ['worker', 'worker']])
-    const manager = ['manager', 'manager']
-    await using run = await start(
-      new FakeRaft('m1', 'm2'),
-      Object.fromEntries([['m1', manager], ['m2', manager], ...workers]),
-    )
-    const releaseAfter = async (change: (tx: WriteTx) => void): Promise<string | undefined> => {
-      await run.store.update(change)
-      await run.quiet()
-      return run.store.view().list('cluster')[0]?.managerReleaseMin
-    }
-    const install = (id: string, engineVersion: string) => (tx: WriteTx) =>
-      tx.update('node', { ...run.get(id), description: { ...description, engineVersion } })
-    await releaseAfter((tx) => tx.create('cluster', cluster()))
-    for (const id of ['m1', 'm2']) assert.equal(await releaseAfter(install(id, '0.2.0')), undefined)
-    await releaseAfter(install('m2', '0.1.0'))
-    assert.equal(await releaseAfter((tx) => tx.create('node', node('another'))), undefined)
-    assert.equal(await releaseAfter(install('m2', '0.2.0')), '0.2.0')
-  })
-
   it('lets a promoted node renew its certificate as a manager', async () => {
     await using run = await start(new FakeRaft('m1'), { m1: ['manager', 'manager'], w1: ['manager', 'worker'] })
     assert.deepEqual([run.get('w1').certificate.role, run.get('w1').certificate.state], ['manager', 'renew'])

@@ -83,15 +83,6 @@ describe('tasks of a node that is cut off', () => {
       assert.equal(manager.running('db').length, 1)
     })
 
-    it('get no node of 0.1.0', async () => {
-      for (const id of ['n1', 'n2'])
-        await manager.setNode(id, (node) => ({
-          ...node,
-          description: { ...node.description!, engineVersion: '0.1.0' },
-        }))
-      await begin()
-      assert.match(manager.tasks('db')[0]?.status.err ?? '', /older skepd, which does not know --stop-on-disconnect/)
-    })
   })
 
   it('share their restart attempts with the node, also under a new leader', async () => {

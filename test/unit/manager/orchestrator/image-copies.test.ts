@@ -95,10 +95,10 @@ describe('the copies of an image that no registry has', () => {
     assert.deepEqual(await keptAfterAWhile(), ['n2 a', 'n3 a'])
   })
 
-  it('go to no node of 0.1.0, to another node after a failure, and stay with one that is slow', async () => {
+  it('go to no drained node, to another node after a failure, and stay with one that is slow', async () => {
     await manager.setNode('n2', (node) => ({
       ...node,
-      description: { ...(node.description as NodeDescription), engineVersion: '0.1.0' },
+      spec: { ...node.spec, availability: 'drain' },
     }))
     failures.set('n3', [new StatusError('exhausted', 'no space')]).set('n4', [new StatusError('deadline', 'no answer')])
     held.add('n1 a')

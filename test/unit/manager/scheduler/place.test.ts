@@ -385,14 +385,6 @@ describe('placement', () => {
     )
   })
 
-  it('leaves out nodes of older releases, which would ignore log options without a driver', () => {
-    const logDriver = { name: '', options: { 'max-size': '1m' } }
-    const container = { ...containerSpec.zero(), image: 'x' }
-    const old = info('old')
-    old.node.description = { ...old.node.description!, engineVersion: '0.1.0' }
-    assert.match(reasonOf(run(tasks(1, { container, logDriver }), [old])) ?? '', /does not know --log-opt without/)
-  })
-
   it('leaves out nodes of older releases, which would ignore a setting of the container', () => {
     const container = { ...containerSpec.zero(), image: 'x', securityOptions: ['no-new-privileges'] }
     const old = info('old')

@@ -194,35 +194,6 @@ describe('the history of a stack', () => {
     assert.deepEqual(await shop.control.listStacks(), [])
   })
 
-  it('stores nothing while a manager is older, and then begins with the stack as it is', async () => {
-    await using shop = await startShop()
-    const old = testNode('old')
-    const runs = (engineVersion: string) => ({ ...(old.description ?? assert.fail()), engineVersion })
-    await shop.store.update((tx) =>
-      tx.create('node', { ...old, spec: { ...old.spec, role: 'manager' }, description: runs('0.2.0') }),
-    )
-    await shop.deploy({ services: [member('web', 'web:1')] })
-    await shop.update(member('web', 'web:2'))
-    await shop.settle()
-    const why = 'the history of stacks needs skep 0.3.0 on all managers: upgrade old (0.2.0)'
-    assert.equal((await shop.control.getStack('shop')).whyNoHistory, why)
-    assert.deepEqual((await shop.control.plan(request({ rollbackTo: 0 }))).errors, [
-      `stack shop has no history: ${why}`,
-    ])
-
-    await shop.manager.setNode('old', (node) => ({ ...node, description: runs('0.3.0') }))
-    await shop.settle()
-    const [found] = (await shop.control.getStack('shop')).revisions
-    assert.deepEqual([found?.cause, found?.outcome, found?.summary], ['found', 'completed', 'web: new'])
-    assert.deepEqual([shop.store.view().count('stack'), shop.store.view().count('stackEntry')], [0, 0])
-    assert.equal((await shop.control.getCluster()).managerReleaseMin, undefined)
-
-    await shop.deploy({ services: [member('web', 'web:3')] })
-    assert.deepEqual(shop.outcomes(), ['1 found completed', '2 deploy completed'])
-    assert.equal((await shop.control.getCluster()).managerReleaseMin, '0.3.0')
-    await shop.rollBack()
-    assert.deepEqual(shop.running('web'), ['web:2'])
-  })
 })
 
 describe('stacks whose names make the same volume', () => {

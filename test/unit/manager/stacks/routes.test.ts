@@ -60,14 +60,6 @@ describe('the routes for stacks', () => {
     )
   })
 
-  it('do not send a rollback to an older leader, which would find nothing to do', async () => {
-    const getStack = () => Promise.reject(new StatusError('unsupported', 'unknown method'))
-    await using daemon = await startManagerDaemon(1, (control) => ({ ...control, getStack }))
-    const [status, { message }] = await call<{ message: string }>(daemon, 'plan', { Stack: 'shop', RollbackTo: 0 })
-    assert.equal(status, 501)
-    assert.match(message, /cannot roll a stack back: update the managers first/)
-  })
-
   it('give the same history on each manager', async () => {
     await using scope = new Scope()
     const { managers } = await startManagers(scope, 3)

@@ -9,12 +9,12 @@ import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { cluster, task } from '#test/support/cluster/objects.js'
 
 /** A leader and a follower with the task t1. */
-async function startSwarm(managerReleaseMin: string | undefined) {
+async function startSwarm() {
   const { store, cluster: group, clock } = createTestStore({ codec: wireChangeCodec })
   const follower = new MemoryStore(group, wireChangeCodec, clock)
   group.add(follower)
   await store.update((tx) => {
-    tx.create('cluster', cluster('c', managerReleaseMin === undefined ? {} : { managerReleaseMin }))
+    tx.create('cluster', cluster('c'))
     tx.create('task', task('t1', { jobIteration: 2 }))
   })
   return {
@@ -46,7 +46,7 @@ describe('the steps of a task in the log', () => {
   }
   for (const [name, step] of Object.entries(steps))
     it(`have only what changed: ${name}`, async () => {
-      const swarm = await startSwarm('0.2.0')
+      const swarm = await startSwarm()
       const before = must(swarm.agreed(), 'the task is there')
       await swarm.clock.advance(5)
       await swarm.change(step)
@@ -62,13 +62,13 @@ describe('the steps of a task in the log', () => {
   }
   for (const [name, edit] of Object.entries(others))
     it(`have the whole task if another field ${name}`, async () => {
-      const swarm = await startSwarm('0.2.0')
+      const swarm = await startSwarm()
       await swarm.change(edit)
       assert.deepEqual([swarm.lastActions(), swarm.agreed()?.status.state], [['update'], TaskState.running])
     })
 
   it('have the whole task if it was removed and created again', async () => {
-    const swarm = await startSwarm('0.2.0')
+    const swarm = await startSwarm()
     await swarm.clock.advance(5)
     await swarm.store.update((tx) => {
       const old = must(tx.get('task', 't1'), 'the task is there')
@@ -78,28 +78,22 @@ describe('the steps of a task in the log', () => {
     assert.deepEqual([swarm.lastActions(), swarm.agreed()?.meta.createdAtMs], [['update'], swarm.clock.nowMs()])
   })
 
-  it('have the whole task as long as a manager of 0.1.0 may read them', async () => {
-    const swarm = await startSwarm(undefined)
-    await swarm.change(running)
-    assert.deepEqual(swarm.lastActions(), ['update'])
-  })
-
   it('have the whole task if it has a field that a manager may have lost while it ran 0.1.0', async () => {
-    const swarm = await startSwarm('0.2.0')
+    const swarm = await startSwarm()
     await swarm.change((old) => ({ ...old, attempts: 2 }))
     await swarm.change(running)
     assert.deepEqual(swarm.lastActions(), ['update'])
   })
 
   it('have the whole task if its status has such a field, also when the status stays', async () => {
-    const swarm = await startSwarm('0.2.0')
+    const swarm = await startSwarm()
     await swarm.change((old) => ({ ...old, status: { ...old.status, restarts: 2 } }))
     await swarm.change((old) => ({ ...old, desiredState: TaskState.shutdown }))
     assert.deepEqual(swarm.lastActions(), ['update'])
   })
 
   it('build on steps that are not committed yet', async () => {
-    const swarm = await startSwarm('0.2.0')
+    const swarm = await startSwarm()
     swarm.group.hold()
     const writes = Object.values(steps).map(swarm.change)
     swarm.group.release()
@@ -110,7 +104,7 @@ describe('the steps of a task in the log', () => {
 
   for (const action of ['update', 'remove'] as const)
     it(`give all managers the same task if another leader's ${action} comes before them`, async () => {
-      const swarm = await startSwarm('0.2.0')
+      const swarm = await startSwarm()
       const object = { ...must(swarm.agreed(), 'the task is there'), slot: 7 }
       swarm.group.hold()
       const own = swarm.change(running)
@@ -121,7 +115,7 @@ describe('the steps of a task in the log', () => {
     })
 
   it('are refused in a snapshot, where there is no task before them', async () => {
-    const swarm = await startSwarm('0.2.0')
+    const swarm = await startSwarm()
     await swarm.change(running)
     assert.throws(() => wireChangeCodec.decode(must(swarm.group.log.at(-1), 'it has entries')), /t1 has no object/)
   })

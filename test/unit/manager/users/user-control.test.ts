@@ -95,16 +95,6 @@ describe('the control API for users', () => {
     await removed
   })
 
-  it('creates no user beside an older manager, whichever leads', async () => {
-    const { store, control } = controlFixture()
-    await store.update((tx) => {
-      tx.create('cluster', cluster())
-      tx.create('node', node('old', { spec: { ...node('old').spec, role: 'manager' } }))
-    })
-    const follower = withFeatureChecks({ ...control, createUser: () => assert.fail('the leader was asked') }, store)
-    for (const one of [control, follower]) await refused('conflict', 'on all managers', one.createUser(newUser, socket))
-  })
-
   it('keeps the API port apart from other ports', async () => {
     for (const port of [443, 2377, 30_001, 70_000]) await refused('invalid', 'invalid API port', swarm.setPort(port))
     await refused('invalid', 'without a port', swarm.setPort(2378, ['swarm.example.com:2378']))

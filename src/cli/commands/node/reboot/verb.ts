@@ -4,8 +4,8 @@ import { flag, UsageError } from '#base/flags.js'
 import { findLoginError } from '#client/config/contexts/login-error.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { TaskMoveDecision } from '#model/services/rebalance.js'
-import { rebootGraceMs, rebootSince } from '#model/hosts/reboot.js'
-import { firstRelease, isAtLeast } from '#model/release.js'
+import { rebootGraceMs } from '#model/hosts/reboot.js'
+import { firstRelease, isAtLeast, oldestRelease } from '#model/release.js'
 import { verb } from '../../../command.js'
 import type { Context } from '../../../context.js'
 import { Faults } from '../../../hosts/faults.js'
@@ -74,8 +74,8 @@ async function planReboots(
   const nodes = await api.nodes.list()
   for (const node of nodes) {
     const [name, version] = [nameOf(node), node.Description?.Engine?.EngineVersion ?? firstRelease]
-    if ((isChosen(node) || node.ManagerStatus) && !isAtLeast(version, rebootSince))
-      faults.add(name, `it runs skep ${version}: first run "skep swarm upgrade"`)
+    if ((isChosen(node) || node.ManagerStatus) && !isAtLeast(version, oldestRelease))
+      faults.add(name, `it runs skep ${version}: upgrade it first`)
     if (!isChosen(node) && hasTurn(node)) faults.add(name, 'its reboot has not ended: wait for it, or name it too')
     // A manager that has just rebooted may not count yet. Each host's turn checks the quorum again.
     if (isChosen(node) && interruptedAtMs === undefined)

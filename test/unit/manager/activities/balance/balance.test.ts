@@ -48,7 +48,6 @@ class Swarm implements AsyncDisposable {
   static async withEmptyNode(nodes: number, services: Record<string, Partial<ServiceSpec>>): Promise<Swarm> {
     const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`)
     const swarm = new Swarm(await TestManager.lead(nodes), ids)
-    for (const id of ids) await swarm.setRelease(id, '0.2.0')
     await swarm.setAvailability(`n${nodes}`, 'drain')
     for (const [name, over] of Object.entries(services)) {
       await swarm.control.createService(serviceSpec(name, over))
@@ -126,9 +125,6 @@ class Swarm implements AsyncDisposable {
     return this.manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state } }))
   }
 
-  setRelease(id: string, engineVersion: string): Promise<void> {
-    return this.manager.setNode(id, (node) => ({ ...node, description: { ...node.description!, engineVersion } }))
-  }
 
   async changeLeader(): Promise<void> {
     await this.manager.stop()
@@ -216,7 +212,7 @@ describe('rebalancing', () => {
 
   for (const [known, reason] of [
     [{ imageVolume: '/data' }, 'its image declares a volume at /data'],
-    [{}, 'a node of 0.1.0 cannot say whether its image declares a volume'],
+    [{}, 'its node has not reported whether its image declares a volume'],
   ] as const)
     it(`moves no task if ${reason}`, async () => {
       await using swarm = await Swarm.withEmptyNode(2, {})
@@ -388,13 +384,9 @@ describe('rebalancing', () => {
     )
   })
 
-  it('refuses a wrong label, and every way to ask while a manager runs 0.1.0', async () => {
+  it('refuses a wrong label', async () => {
     await using swarm = await Swarm.withEmptyNode(2, { web: {} })
     await refused('invalid', 'use auto or off', swarm.update({ labels: { 'skep.rebalance': 'yes' } }))
-    await swarm.setRelease('n1', '0.1.0')
-    await swarm.manager.setNode('n1', (node) => ({ ...node, spec: { ...node.spec, role: 'manager' } }))
-    for (const ask of [() => swarm.setMode('auto'), () => swarm.rebalance(), () => swarm.update(asking)])
-      await refused('conflict', 'first upgrade n1 (0.1.0)', ask())
   })
 
   it('keeps the setting when a client sends a spec without it', async () => {

@@ -424,19 +424,6 @@ describe('a job with a schedule', () => {
     await refused('invalid', 'service job has no schedule', swarm.control.runService('job'))
   })
 
-  it('is refused while a manager runs 0.1.0', async () => {
-    await using swarm = await Swarm.start()
-    await swarm.manager.setNode('n1', (node) => ({
-      ...node,
-      spec: { ...node.spec, role: 'manager' },
-      description: { ...node.description!, engineVersion: '0.1.0' },
-    }))
-    await refused(
-      'conflict',
-      'first upgrade n1 (0.1.0)',
-      swarm.create({ mode: once, labels: { 'skep.schedule': '@daily' } }),
-    )
-  })
 })
 
 describe('a service with the labels of swarm-cronjob', () => {

@@ -228,23 +228,6 @@ describe('draining a node with volumes', () => {
     assert.deepEqual([swarm.nodesOf('db'), swarm.nodesOf('dump')], [[targetId], [targetId]])
   })
 
-  it('stores no move while a manager runs 0.1.0, and says so', async () => {
-    await swarm.manager.setNode('n3', (node) => ({
-      ...node,
-      spec: { ...node.spec, role: 'manager' },
-      description: { ...must(node.description, 'n3 is described'), engineVersion: '0.1.0' },
-    }))
-    await swarm.deploy('db')
-    // Without records, only the task's container shows where the data is.
-    await swarm.manager.store.update((tx) => {
-      const task = must(swarm.tasksOf('db')[0], 'db has a task')
-      tx.update('task', { ...task, status: { ...task.status, container: { containerId: 'c', pid: 1, exitCode: 0 } } })
-    })
-    await drain()
-    assert.deepEqual(swarm.moves, [])
-    assert.match(swarm.waitOf('db'), /cannot move: first upgrade the managers n3 \(0.1.0\)/)
-  })
-
   it('leaves a move that a user has started alone', async () => {
     await swarm.deploy('db')
     await swarm.move('copy first')

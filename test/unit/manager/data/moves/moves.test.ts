@@ -195,12 +195,8 @@ describe('a move of a volume', () => {
     assert.deepEqual(swarm.moves, [])
   })
 
-  it('is refused for old managers, and for nodes that are old, down or drained', async () => {
-    await setRelease('n3', '0.1.0', 'manager')
+  it('is refused for nodes that are down or drained', async () => {
     await swarm.deploy('db')
-    await refused('conflict', 'first upgrade n3 (0.1.0)', request())
-    await setRelease('n3', '0.1.0', 'worker')
-    await refused('conflict', 'skep older than 0.2.0', request('n3'))
     await refused('conflict', 'it is on n1 already', request('n1'))
     await swarm.setAvailability('n2', 'drain')
     await refused('conflict', 'drained or paused', request())

@@ -260,15 +260,4 @@ describe('the loop for standby copies', () => {
     await refuses({ ...withLabels(twoCopies), labels: { 'skep.volume-policy': 'fresh' } }, /use stay/)
   })
 
-  it('refuses the labels, and writes no record, while a manager runs 0.1.0', async () => {
-    await swarm.manager.setNode('n3', (node) => ({
-      ...node,
-      spec: { ...node.spec, role: 'manager' },
-      ...(node.description && { description: { ...node.description, engineVersion: '0.1.0' } }),
-    }))
-    await assert.rejects(swarm.deploy('db', withLabels(twoCopies)), /a standby copy needs skep 0.2.0 on all managers/)
-    await standby.label('n1', 'data', 60_000)
-    await standby.pass(5_000)
-    assert.deepEqual(standby.records, [])
-  })
 })

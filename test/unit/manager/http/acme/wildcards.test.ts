@@ -110,16 +110,4 @@ describe('the order of a wildcard from pebble', () => {
     assert.equal(swarm.orders.length, 1)
   })
 
-  it('waits for a manager of 0.2.0', async () => {
-    const node = testNode('old')
-    const description = { ...must(node.description, 'it has one'), engineVersion: '0.2.0' }
-    await swarm.store.update((tx) =>
-      tx.create('node', { ...node, spec: { ...node.spec, role: 'manager' }, description }),
-    )
-    delegate(nodeAddress)
-    await swarm.addName(wildcard)
-    assert.equal((await swarm.waitForError(wildcard, /needs skep 0.3.0 on all managers/)).delegation, undefined)
-    await swarm.store.update((tx) => tx.remove('node', node.id))
-    await swarm.waitForCertificate(wildcard)
-  })
 })

@@ -174,19 +174,6 @@ describe('merged logs, from the agents to the reader', () => {
       assert.deepEqual([present.lines(), present.warnings()], [['4'], []])
     })
 
-  it('name a node that is too old to have removed tasks', async () => {
-    await addNode('n1', [['1']])
-    await test.store.update((tx) =>
-      tx.create('node', node('n2', { description: { ...description, engineVersion: '0.2.0' } })),
-    )
-    const logs = read({ removed: true })
-    await logs.waitForEnd()
-    assert.deepEqual(
-      [logs.lines(), logs.warnings()],
-      [['1'], ['node n2 keeps no logs of removed tasks: upgrade skep there']],
-    )
-  })
-
   it('name a node that is away after 2 s, and show the others', async () => {
     await addNode('n1', [['1', '3']])
     await addNode('n2', [['2']], { network: gate().opened })
@@ -245,28 +232,6 @@ describe('merged logs, from the agents to the reader', () => {
     assert.equal(count, 6000)
   })
 
-  for (const follow of [false, true])
-    it(`never take the lines of a node of 0.1.0 for matches${follow ? ', also for a follower' : ''}`, async () => {
-      await addNode('n1', [['1 hit', '3 other']])
-      await addNode('n2', [['2 other']], { isOld: true })
-      const logs = read({ grep: 'hit', follow })
-      await logs.waitForLines(1)
-      await test.clock.advance(10_000)
-      assert.deepEqual(
-        [logs.lines(), logs.warnings()],
-        [['1 hit'], ['lines are missing: node n2 runs skep 0.1.0, which cannot search logs: upgrade it']],
-      )
-      assert.equal(logs.reader.failure === undefined, follow)
-    })
-
-  it('have the lines of a node of 0.1.0 if there is no pattern', async () => {
-    await addNode('n1', [['1', '3']])
-    await addNode('n2', [['2']], { isOld: true })
-    const logs = read()
-    await logs.waitForEnd()
-    assert.deepEqual([logs.lines(), logs.reader.failure], [['1', '2', '3'], undefined])
-    assert.match(logs.warnings().join(), /^node n2 runs skep 0.1.0, which does not sort/)
-  })
 
   it('are refused for a bad pattern before the first batch', async () => {
     await assert.rejects(request({ grep: 'a(' })[Symbol.asyncIterator]().next(), /invalid pattern: .*missing closing/)

@@ -347,30 +347,6 @@ describe('the set of problems', function () {
     assert.deepEqual(swarm.open(), [])
   })
 
-  it('is not stored until the last older manager is upgraded', async () => {
-    await swarm[Symbol.asyncDispose]()
-    manager = new TestManager()
-    swarm = new WatchedSwarm(manager)
-    await manager.store.update((tx) => {
-      tx.create('cluster', cluster())
-      for (const id of ['n1', 'n2']) tx.create('node', testNode(id))
-    })
-    const setRelease = (engineVersion: string): Promise<void> =>
-      manager.setNode('n1', (node) => ({
-        ...node,
-        description: { ...must(node.description, 'it has one'), engineVersion },
-      }))
-    await setManager('n1', 'reachable')
-    await setRelease('0.2.0')
-    await swarm.setState('n2', 'down')
-    await swarm.beginTerm()
-    await swarm.pass(20)
-    assert.deepEqual(swarm.rows(), [])
-    assert.match(listProblems(manager.store.view(), true).WhyStale ?? '', /first upgrade n1 \(0\.2\.0\)/)
-    await setRelease('0.3.0')
-    await swarm.pass(7)
-    assert.deepEqual(swarm.open(), ['node-down/n2'])
-  })
 })
 
 describe('a crash loop', () => {

@@ -30,10 +30,10 @@ const figures = (taskId: string, cpus: number): TaskUsage => ({
   sentBytesPerSecond: 20,
 })
 
-function describeNode(hostname: string, engineVersion: string): NodeDescription {
+function describeNode(hostname: string): NodeDescription {
   const resources = { nanoCpus: 4e9, memoryBytes: 8e9, generic: [] }
   const platform = { architecture: 'x86_64', os: 'linux' }
-  return { hostname, platform, resources, engineVersion, engineLabels: {}, plugins: [] }
+  return { hostname, platform, resources, engineVersion: '', engineLabels: {}, plugins: [] }
 }
 
 function runningTask(id: string, slot: number, nodeId: string): Omit<Task, 'meta'> {
@@ -53,9 +53,9 @@ async function startSwarm() {
   await store.update((tx) => {
     for (const id of ['m1', 'm2']) {
       const managerStatus = { raftId: 1, address: id, leader: false, reachability: 'reachable' } as const
-      tx.create('node', node(id, { description: describeNode(id, '0.2.0'), managerStatus }))
+      tx.create('node', node(id, { description: describeNode(id), managerStatus }))
     }
-    for (const id of ['w1', 'w2']) tx.create('node', node(id, { description: describeNode(id, '0.2.0') }))
+    for (const id of ['w1', 'w2']) tx.create('node', node(id, { description: describeNode(id) }))
     tx.create('service', service('web'))
     tx.create('task', runningTask('t1', 1, 'w1'))
     tx.create('task', runningTask('t2', 2, 'w2'))

@@ -76,27 +76,6 @@ describe('the old tasks of an update', () => {
           if (order === 'stop-first' || Object.keys(over).length > 0) assertNoOverlap(manager)
         })
 
-  it('stop at once while a manager of 0.1.0 could take over and start the new one beside them', async () => {
-    await using manager = await TestManager.lead(2)
-    const managerStatus = { raftId: 2, address: '', leader: false, reachability: 'reachable' } as const
-    const runRelease = (engineVersion: string) =>
-      manager.setNode('n2', (node) => ({
-        ...node,
-        managerStatus,
-        description: { ...node.description!, engineVersion },
-      }))
-    await runRelease('0.1.0')
-    await manager.create('web', { task, update: update() })
-    await behave(manager, { b: 'hang', c: 'hang' })
-    await manager.updateSpec('web', toImage('b'))
-    assert.equal(images(manager), '')
-    await behave(manager, { c: 'hang' })
-    await runRelease('0.2.0')
-    await manager.updateSpec('web', toImage('c'))
-    assert.equal(images(manager), 'b')
-    assertNoOverlap(manager)
-  })
-
   it('run on when an update that cannot start is tried again, and are replaced once it can', async () => {
     await using manager = await TestManager.lead(2)
     await manager.create('web', { mode: { kind: 'replicated', replicas: 3 }, task, update: update() })

@@ -70,7 +70,6 @@ class SteppedRollout {
       isStopping: (one) => !isWanted(one) && one.status.state <= TaskState.running,
       withoutNode: () => 0,
       mustWait: () => false,
-      hasOldManager: () => false,
       make: (key) => {
         const letter = this.tasks.has(`b${key}`) ? 'c' : 'b'
         return task(`${letter}${key}`, { slot: Number(key), specVersion: 2, desiredState: TaskState.ready })
