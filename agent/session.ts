@@ -23,6 +23,7 @@ import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { NextAttempt, type SessionConnections } from './next-attempt.js'
+import { outdatedManagersError } from './outdated-managers.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
@@ -363,11 +364,33 @@ export class Session {
         throw restoredSwarmError(address)
       }
       this.sessionId = first.value.sessionId
+      // Managers before 0.3.0 do not send this field.
+      if (first.value.cleanup === undefined) {
+        timer.cancel()
+        await this.waitForUpgrade(address, dispatcher, signal)
+      }
       await this.take(first.value)
       return stream
     } finally {
       timer.cancel()
     }
+  }
+
+  /**
+   * Takes nothing from a manager that is too old, and rejects when its session ends. The heartbeats say goodbye, so that
+   * the manager neither replaces this node's tasks nor assigns new ones.
+   */
+  private async waitForUpgrade(
+    address: string,
+    dispatcher: Client<DispatcherMethods>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { message } = outdatedManagersError(address)
+    this.deps.log.error(`this node cannot take part in its swarm: ${message}`)
+    this.lostAtMs = undefined
+    this.current = { connected: false, error: message }
+    await this.heartbeat(dispatcher, signal, { goodbye: true })
+    signal.throwIfAborted()
   }
 
   /**
@@ -428,14 +451,18 @@ export class Session {
     }
   }
 
-  private async heartbeat(dispatcher: Client<DispatcherMethods>, signal: AbortSignal): Promise<void> {
+  private async heartbeat(
+    dispatcher: Client<DispatcherMethods>,
+    signal: AbortSignal,
+    fields?: { goodbye: true },
+  ): Promise<void> {
     const { clock, rng, log, contact } = this.deps
     let periodMs = firstHeartbeatMs
     const timeoutMs = (): number => periodMs + this.next.pace.patienceMs
     while (!signal.aborted) {
       const sentMs = clock.monotonicMs()
       const findingsDigest = this.deps.findingsDigest?.()
-      const request = { sessionId: this.sessionId, ...(findingsDigest !== undefined && { findingsDigest }) }
+      const request = { sessionId: this.sessionId, ...fields, ...(findingsDigest !== undefined && { findingsDigest }) }
       const answer = await dispatcher.heartbeat(request, { signal, timeoutMs: timeoutMs() })
       const nextMs = answer.periodMs > 0 ? answer.periodMs : firstHeartbeatMs
       // Smaller differences are the managers' jitter.

@@ -9,19 +9,19 @@
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- stack --peer docker                20 services on three hosts: the first deployment, and an update of all
-#   npm run bench -- http-cpu                           CPU per request of the HTTP proxy with each HAProxy, beside 0.2.0, HAProxy by hand and Traefik
+#   npm run bench -- http-cpu                           CPU per request of the HTTP proxy with each HAProxy, beside 0.3.0, HAProxy by hand and Traefik
 #   npm run bench -- http-routes http-changes           a new route beside 1,000 names; requests lost while the swarm changes
 #   npm run bench -- wake --peer docker                 from a sleeping service to its first answer, beside a scale from 0 to 1
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules
-#   npm run bench -- at-rest --peer 0.2.0               the leader's writes, CPU and memory with 200 healthy services
+#   npm run bench -- at-rest --peer 0.3.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
 #   npm run bench -- migrate                            the pause of a stack that moves from Docker, beside its three parts
 #   npm run bench -- hosts                              node add over ssh: three hosts beside one
-#   npm run bench -- standby --peer 0.2.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
+#   npm run bench -- standby --peer 0.3.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
-#   npm run bench -- thousand scale --peer 0.2.0        compared with that release, built from the git history
+#   npm run bench -- thousand scale --peer 0.3.0        compared with that release, built from the git history
 #   npm run bench -- build pull --peer buildah          compared with buildah, if it is installed
 #   npm run bench -- writes --peer etcd                 replicated writes beside etcd's
 #   npm run bench -- run --peer podman                  compared with podman, if it is installed

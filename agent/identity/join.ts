@@ -11,6 +11,7 @@ import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire
 import { joiningConnection, unverifiedConnection } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
+import { outdatedManagersError } from '../outdated-managers.js'
 import type { NodeFiles } from './identity-files.js'
 
 /** The parameters for a node's first certificate. */
@@ -99,6 +100,8 @@ async function inTurn<T>(
 
 async function joinThrough(manager: string, expected: string, options: JoinOptions): Promise<IssuedIdentity> {
   const swarm = await inTurn(() => fetchRoot(manager, expected, options), options)
+  // Managers before 0.3.0 send no port.
+  if (!swarm.dataPathPort) throw outdatedManagersError(manager)
   options.onSwarm?.(swarm)
   const rootsPem = swarm.certificatePem
   using connection = joiningConnection(manager, rootsPem, options.clock)

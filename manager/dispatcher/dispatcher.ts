@@ -7,6 +7,8 @@ import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { Node } from '#model/node.js'
 import { isUnreachable, type ProbeHost } from '#model/hosts/unreachable-host.js'
+import { questions } from '#model/questions/questions.js'
+import { isOutdated } from '#model/release.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type {
   AcknowledgeNetworksRequest,
@@ -180,7 +182,8 @@ export class Dispatcher {
     try {
       return await this.questions.ask(nodeId, kind, body, () => stream.notify(), signal)
     } catch (thrown) {
-      throw explainFailure(thrown, this.deps.store.view().get('node', nodeId), kind)
+      const question = Object.values(questions).find((one) => one.kind === kind)
+      throw explainFailure(thrown, this.deps.store.view().get('node', nodeId), question)
     }
   }
 
@@ -222,6 +225,7 @@ export class Dispatcher {
       // The node may have been removed meanwhile, or this manager may no longer lead.
       this.nodeOf(call)
     }
+    if (isOutdated(request)) throw await this.liveness.refuseOutdated(nodeId, request.description)
     const session = this.sessions.open(nodeId, request.sessionId)
     this.copies.onSessionOpened(session, request.sessionId)
     using stream = this.sessions.stream(session, 'session', call.signal)

@@ -1,9 +1,11 @@
 import type { Timer } from '#base/clock.js'
-import { notFound } from '#base/errors.js'
+import { notFound, StatusError } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import { Semaphore } from '#base/semaphore.js'
 import { defaults } from '#model/defaults.js'
 import { reconnectSpreadMsOf } from '#model/hosts/reconnect-spread.js'
+import type { NodeDescription } from '#model/node.js'
+import { explainOutdated, outdatedRemedy } from '#model/release.js'
 import type { CallContext } from '#wire/service-table.js'
 import type { SessionRequest } from '#wire/services/dispatcher-service.js'
 import type { ReadTx, Store } from '../store/store.js'
@@ -24,6 +26,9 @@ const reconnectGraceMaxMs = 5_000
 
 /** The time that a new node has for its first session. It needs its certificate first, perhaps from an external CA. */
 const firstSessionMs = 120_000
+
+/** A refused node asks again within some seconds, whatever the heartbeat period is. */
+const refusedRetryMaxMs = 60_000
 
 /**
  * New sessions whose writes may be under way at once. A node asks for its tasks and tables only after that write, and a
@@ -122,6 +127,25 @@ export class NodeLiveness {
       this.deps.sessions.get(nodeId, id)
       return this.deps.updates.ready(nodeId, description, advertiseAddress || call.remoteAddress, call.caller?.role)
     }, call.signal)
+  }
+
+  /**
+   * Records that a node is too old for a session, and returns the error for it. Its containers run on, so it keeps its
+   * tasks and is not down as long as it keeps asking.
+   */
+  async refuseOutdated(nodeId: string, description: NodeDescription): Promise<StatusError> {
+    const { store, sessions, updates, log } = this.deps
+    const reason = `${explainOutdated('the node', description.engineVersion)}: ${outdatedRemedy}`
+    // Not `conflict`: a node of 0.2.0 would conclude that it is a copy of another host, and remove its tasks.
+    const refusal = new StatusError('forbidden', reason)
+    if (store.view().get('node', nodeId)?.status.message !== reason)
+      log.error(`cannot accept a node: ${reason}`, { node: nodeId })
+    sessions.end(nodeId, refusal)
+    this.forget(nodeId)
+    this.heartbeats.expect(nodeId, refusedRetryMaxMs)
+    this.deps.onGone(nodeId)
+    await updates.markRefused(nodeId, description, reason)
+    return refusal
   }
 
   /** Returns when the next heartbeat is due: see `HeartbeatResponse`. */

@@ -4,7 +4,6 @@ import { ErrorKind, StatusError, unavailable, kindOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { nodeName, type Node } from '#model/node.js'
 import { answerWaitMaxMs, lateAnswerError } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import { runsAtLeast } from '#model/release.js'
 import type { AnswerQuestionRequest, NodeQuestion } from '#wire/services/dispatcher-service.js'
 
@@ -105,8 +104,12 @@ export class NodeQuestions {
 }
 
 /** The error to report for a question that failed. If the node is too old for it, it says what to upgrade. */
-export function explainFailure(thrown: unknown, node: Node | undefined, kind: string): unknown {
-  const since = Object.values(questions).find((question) => question.kind === kind)?.since
+export function explainFailure(
+  thrown: unknown,
+  node: Node | undefined,
+  question: { kind: string; since?: string } | undefined,
+): unknown {
+  const { kind, since } = question ?? {}
   if (kindOf(thrown) !== 'unsupported' || !node?.description || since === undefined || runsAtLeast(node, since))
     return thrown
   const runs = `node ${nodeName(node)} runs skep ${node.description.engineVersion}`

@@ -60,6 +60,11 @@ export class NodeUpdates {
     return this.writer.add(nodeId, { status: { state: 'disconnected', message } })
   }
 
+  /** The node runs, but gets no session. */
+  markRefused(nodeId: string, description: NodeDescription, message: string): Promise<void> {
+    return this.writer.add(nodeId, { status: { state: 'disconnected', message }, description })
+  }
+
   /** The node missed its heartbeats. */
   down(nodeId: string, message: string): Promise<void> {
     return this.writer.add(nodeId, { status: { state: 'down', message } })

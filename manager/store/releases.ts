@@ -1,6 +1,6 @@
 import { conflict } from '#base/errors.js'
 import { NodeRole, nodeName, type Node } from '#model/node.js'
-import { isAtLeast, oldestRelease, runsAtLeast } from '#model/release.js'
+import { explainOutdated, isAtLeast, oldestRelease, outdatedRemedy, runsAtLeast } from '#model/release.js'
 import type { ReadTx, WriteTx } from './store.js'
 
 /*
@@ -52,8 +52,14 @@ export function recordOldestRelease(tx: WriteTx): void {
   if (cluster && cluster.managerReleaseMin !== wanted) tx.update('cluster', { ...cluster, managerReleaseMin: wanted })
 }
 
+/** Throws `conflict` if a node of this release may not run in the swarm. `who` is the node, for the message. */
+export function checkMayRun(release: string, who: string): void {
+  if (!isAtLeast(release, oldestRelease)) throw conflict(`${explainOutdated(who, release)}: ${outdatedRemedy}`)
+}
+
 /** Throws `conflict` if a node of this release is too old to be a manager. `who` is the node, for the message. */
 export function checkMayManage(tx: ReadTx, release: string, who: string): void {
+  checkMayRun(release, who)
   const wanted = managerReleaseMin(tx)
   if (isAtLeast(release, wanted)) return
   throw conflict(

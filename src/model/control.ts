@@ -77,8 +77,7 @@ export interface Control {
   /** Reports the effects that changes would have on the cluster now. Changes nothing. */
   plan(changes: ChangeRequest, actor?: Actor): Promise<ChangePlan>
   /**
-   * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. Throws `unsupported`
-   * only if the leader is too old for it.
+   * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan.
    */
   apply(changes: ChangeRequest, planId?: string, actor?: Actor): Promise<ApplyResult>
 
@@ -171,8 +170,7 @@ export interface Control {
   /** Logs of services and tasks, collected from their nodes. Returns as many messages at a time as there are. */
   serviceLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<LogMessage[]>
   /**
-   * As `serviceLogs`, but merged by time, and with `grep`. The first batch is empty and comes at once. A leader of 0.1.0
-   * throws `unsupported`.
+   * As `serviceLogs`, but merged by time, and with `grep`. The first batch is empty and comes at once.
    */
   mergedLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<MergedLogBatch>
 }

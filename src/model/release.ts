@@ -1,16 +1,16 @@
 import type { Node } from './node.js'
 
+/** The release of a node that names none when it joins. */
+export const firstRelease = '0.1.0'
+
 /** The number of this release. It equals the version in `package.json`. */
 export const currentRelease = '0.4.0'
 
 /**
- * The oldest release whose nodes may run beside this one: the one before it. Whoever raises it removes the gates for
- * the releases up to it. Stored data of every release stays readable.
+ * The oldest release whose nodes may run beside this one. Features up to it need no gate. Stored data of every release
+ * stays readable.
  */
-export const oldestRelease = '0.3.0'
-
-/** The release of a node that names none when it joins. */
-export const firstRelease = '0.1.0'
+export const oldestRelease = releaseBefore(currentRelease)
 
 /**
  * Whether a version such as `0.10.2` is `wanted` or a later one. Text without such a number, like `dev` of a run from
@@ -26,6 +26,25 @@ export function isAtLeast(version: string, wanted: string): boolean {
 export function runsAtLeast({ description }: Pick<Node, 'description'>, wanted: string): boolean {
   return description !== undefined && isAtLeast(description.engineVersion, wanted)
 }
+
+/** `0.3.0` for `0.4.2`: an upgrade of running nodes may not skip it. */
+export function releaseBefore(version: string): string {
+  const [major = 0, minor = 0] = numbersOf(version)
+  return minor > 0 ? `${major}.${minor - 1}.0` : firstRelease
+}
+
+/** Whether the node has reported a release that may not run beside this one. */
+export function isOutdated({ description }: Pick<Node, 'description'>): boolean {
+  return description !== undefined && !isAtLeast(description.engineVersion, oldestRelease)
+}
+
+/** Why a node is refused. `who` is the node, for the message. */
+export function explainOutdated(who: string, release: string): string {
+  return `${who} runs skep ${release}, but this swarm needs ${oldestRelease} or later`
+}
+
+/** The steps for a node that is refused. A manager checks the other nodes by its own log, which may be as old as it is. */
+export const outdatedRemedy = `install skep ${oldestRelease} there, and then ${currentRelease}`
 
 function numbersOf(version: string): number[] {
   return (/^\d+\.\d+\.\d+/.exec(version)?.[0] ?? currentRelease).split('.').map(Number)

@@ -44,6 +44,8 @@ export interface ManagerRoleDeps {
   probeHost?: ManagerOptions['probeHost']
   /** Takes over the connection of a node that opens a stream between nodes. */
   onPeer?: ManagerOptions['onPeer']
+  /** Throws if the manager may not start beside the other nodes. */
+  checkRelease?: () => Promise<void>
   /** Has the cluster port while this node is a worker. */
   workerPort?: { open(): void; close(): void }
   /** The host's own network, disk and cryptography, unless a test passes others. */
@@ -141,6 +143,7 @@ export class ManagerRole implements AsyncDisposable {
 
   private async startManager(start: ManagerStart | undefined, signal: AbortSignal): Promise<Manager> {
     const { log } = this.deps
+    await this.deps.checkRelease?.()
     this.deps.workerPort?.close()
     const manager = await Manager.start({
       ...(await managerOptions(this.deps, start)),

@@ -34,6 +34,7 @@ import { callAbsentNodes } from './manager-calls.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
 import { createPeerManager } from './peer-manager.js'
+import { checkNoReleaseIsSkipped } from './release-check.js'
 import { sendUsage } from './send-usage.js'
 import type { SwarmState } from './state-file.js'
 
@@ -168,6 +169,7 @@ export class SwarmMembership {
       probeNode: (peer, signal) => probeOnce(peer, rng, signal),
       probeHost,
       onPeer: (nodeId, socket) => this.peers.server.accept(nodeId, socket),
+      checkRelease: () => checkNoReleaseIsSkipped(deps, identity.nodeId),
       workerPort: this.peers.workerPort,
       signal: this.scope.signal,
       onManager: (manager, ended) => {

@@ -51,7 +51,7 @@ const loads = [
 
 /**
  * The CPU time for a request on 16 kept connections to nginx, with each HAProxy: of skep's proxy and skepd together, of
- * release 0.2.0, of an HAProxy with a short configuration that writes the same log, and of Traefik with its access log.
+ * release 0.3.0, of an HAProxy with a short configuration that writes the same log, and of Traefik with its access log.
  */
 export async function benchHttpCpu(context: BenchContext, daemon: string): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'skep-haproxy-'))
@@ -109,7 +109,7 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
       return () => [child.pid ?? -1]
     }
     const others: Proxy[] = [
-      ...(isInHistory('0.2.0') ? [await startSkep('0.2.0', await earlierDaemon('0.2.0'))] : []),
+      ...(isInHistory('0.3.0') ? [await startSkep('0.3.0', await earlierDaemon('0.3.0'))] : []),
       {
         name: 'HAProxy by hand',
         lab,
@@ -174,7 +174,7 @@ async function waitForProxy({ name: title, lab, ports }: Proxy): Promise<void> {
   try {
     await wait()
   } catch (cause) {
-    if (title !== '0.2.0') throw new Error(`${title} does not serve: ${String(cause)}`, { cause })
+    if (title !== '0.3.0') throw new Error(`${title} does not serve: ${String(cause)}`, { cause })
     // That release can miss a reload of HAProxy 3.2, which a new daemon makes up for.
     await host.restart()
     await wait()

@@ -274,7 +274,6 @@ describe('images between the nodes of a swarm', function () {
       assert.deepEqual(streamsOf(web.large), [])
       small.host.assertEmpty()
     })
-
   })
 
   describe('are refused to a worker', () => {

@@ -1,5 +1,4 @@
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
-import type { ReadTx } from '../../store/store.js'
 
 type RecordedBackups = Pick<BackupRecord, 'last' | 'others'>
 

@@ -56,7 +56,7 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[]): void {
     new Map(
       faults.filter((fault) => codes.includes(fault.code) && !fault.isPassing).map((fault) => [fault.nodeId, fault]),
     )
-  const [dead, cutOff] = [byNode('node-down', 'node-away'), byNode('manager-unreachable')]
+  const [dead, cutOff] = [byNode('node-down', 'node-away', 'node-outdated'), byNode('manager-unreachable')]
   for (const fault of faults) {
     const cause = dead.get(fault.nodeId) ?? (fault.code === 'quorum-at-risk' ? cutOff.get(fault.nodeId) : undefined)
     if (cause && cause !== fault && problemKindOf(fault.code).section !== 'host') link(fault, cause)

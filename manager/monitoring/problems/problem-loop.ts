@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
-import { problemsFeature, problemsSince, swarmSubject, type Fault } from '#model/monitoring/problem.js'
+import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { runSteps } from '../../store/steps.js'

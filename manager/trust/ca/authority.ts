@@ -15,7 +15,7 @@ import type {
   NodeCertificateStatusResponse,
 } from '#wire/services/ca-service.js'
 import { trustedRoots } from './trust.js'
-import { checkMayManage } from '../../store/releases.js'
+import { checkMayManage, checkMayRun } from '../../store/releases.js'
 import type { Store } from '../../store/store.js'
 
 /** How long a request for a certificate's status is held open. */
@@ -99,6 +99,7 @@ export class Authority {
       const cluster = tx.list('cluster')[0]
       if (!cluster || roleOfToken(cluster, token) !== role) throw staleToken()
       if (role === NodeRole.manager) checkMayManage(tx, release, 'this node')
+      else checkMayRun(release, 'this node')
       tx.create('node', {
         id,
         spec: { name: '', labels: {}, role, availability: availability || Availability.active },

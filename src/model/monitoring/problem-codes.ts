@@ -23,6 +23,12 @@ export const problemCodes = {
     meaning: 'The daemon of a node was stopped, and its tasks still run.',
     remedy: 'Start skepd there.',
   },
+  'node-outdated': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'A node is refused because its release is too old. Its containers keep running.',
+    remedy: 'Upgrade skep there, one release at a time.',
+  },
   'node-silent': {
     section: 'between',
     check: 'nodes',

@@ -6,6 +6,7 @@ import { Manager } from '#manager/manager.js'
 import { NodeRole } from '#model/node.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { managerOptions } from '../manager-role.js'
+import { markManagerRelease } from '../release-check.js'
 import type { SwarmState } from '../state-file.js'
 import type { SwarmNodeDeps } from './deps.js'
 import type { Participation } from './participation.js'
@@ -58,6 +59,7 @@ export async function forceNewCluster(
     await alone[Symbol.asyncDispose]()
     await node.files.save(state)
     await node.files.forgetRefusal()
+    await markManagerRelease({ disk: node.disk, log })
     await node.startMembership(state, identity, undefined)
     node.failure = ''
   } catch (thrown) {

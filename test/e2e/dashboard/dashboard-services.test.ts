@@ -1,9 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { Locator, Page } from 'playwright-core'
 import { connect } from '#library/connect.js'
-import { useRelease } from '#manager/store/releases.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { problemsFeature, problemsSince } from '#model/monitoring/problem.js'
 import { startSwarm } from '../../lab/swarm.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
@@ -197,20 +195,6 @@ describe("the dashboard's services on three hosts", function () {
     await page.goto('/services/web')
     await section('Last update').getByText('Variable TOKEN').waitFor()
     assert.equal(await page.getByRole('button', { name: /Scale|Restart|Update image|Roll back/ }).count(), 0)
-  })
-})
-
-describe('the overview of a swarm whose leader keeps no problems', function () {
-  this.timeout(300_000)
-
-  it('does not say that all is well until it does', async () => {
-    await using daemon = await startManagerDaemon(1)
-    await using session = await openDashboard(daemon.host)
-    const allWell = session.page.getByText('Everything runs as it should')
-    await session.page.getByText('too old to keep track of problems').waitFor({ timeout: timeoutMs })
-    assert.equal(await allWell.count(), 0)
-    await daemon.manager.store.update((tx) => useRelease(tx, problemsSince, problemsFeature))
-    await allWell.waitFor({ timeout: timeoutMs })
   })
 })
 

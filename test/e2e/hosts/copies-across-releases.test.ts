@@ -12,16 +12,16 @@ import { skipBecause } from '../../support/skip.js'
 import { runShell } from '../../support/data/tree-facts.js'
 import { allWell } from '../../lab/faults.js'
 
-describe('copies of a volume on btrfs, while its nodes are upgraded from 0.2.0', function () {
+describe('copies of a volume on btrfs, while its nodes are upgraded from 0.3.0', function () {
   this.timeout(300_000)
   let lab: Lab
   let writes = 0
 
   before(async function () {
-    if (!isInHistory('0.2.0')) skipBecause(this, 'the upgrade from 0.2.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.3.0')) skipBecause(this, 'the upgrade from 0.3.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
     const disk = { fileSystem: 'btrfs' } as const
-    lab = await startSwarm({ hosts: 2, managers: 1, disks: [disk, disk], daemon: await earlierDaemon('0.2.0') })
+    lab = await startSwarm({ hosts: 2, managers: 1, disks: [disk, disk], daemon: await earlierDaemon('0.3.0') })
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
@@ -31,10 +31,9 @@ describe('copies of a volume on btrfs, while its nodes are upgraded from 0.2.0',
   const folderOn = (host: LabHost): string => join(host.dataRoot, 'volumes/data/_data')
   const write = (host: LabHost): void => writeFileSync(join(folderOn(host), 'file'), `write ${++writes}\n`)
 
-  /** `place` is a pattern for the directory of the copy. */
-  async function assertCopies(primary: LabHost, standby: LabHost, place = '[ab]/data/_data'): Promise<void> {
+  async function assertCopies(primary: LabHost, standby: LabHost): Promise<void> {
     const hasArrived = (): boolean =>
-      runShell(standby.dataRoot, `cat volumes/.standby/*/${place}/file 2>&1`).includes(`write ${writes}\n`)
+      runShell(standby.dataRoot, `cat volumes/.standby/*/received/data/*/file 2>&1`).includes(`write ${writes}\n`)
     for (let round = 0; round < 2; round++) {
       write(primary)
       await eventually(`${standby.name} has write ${writes}`, hasArrived, { timeoutMs: 90_000 })
@@ -45,7 +44,7 @@ describe('copies of a volume on btrfs, while its nodes are upgraded from 0.2.0',
     assert.equal(readFileSync(join(folderOn(host), 'file'), 'utf8'), `write ${writes}\n`)
   }
 
-  it('go both ways with the older node, and then use snapshots, also after a restore', async () => {
+  it('use snapshots both ways with the older node, and after its upgrade and a restore', async () => {
     const [manager, worker] = [lab.host(1), lab.host(2)]
     const moveTo = async (host: LabHost): Promise<void> => {
       await manager.skep('volume', 'move', 'data', host.name)
@@ -62,7 +61,7 @@ describe('copies of a volume on btrfs, while its nodes are upgraded from 0.2.0',
 
     await worker.upgrade()
     await allWell(manager, 60_000)
-    await assertCopies(manager, worker, 'received/data/*')
+    await assertCopies(manager, worker)
     const large = randomBytes(32 * 2 ** 20)
     writeFileSync(join(folderOn(manager), 'large'), large)
     const countRead = (): number => Number(/\d+/.exec(readFileSync(`/proc/${manager.daemon?.pid}/io`, 'utf8'))?.[0])

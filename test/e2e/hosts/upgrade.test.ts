@@ -10,16 +10,16 @@ import { eventually } from '../../support/eventually.js'
 import { skipBecause } from '../../support/skip.js'
 
 /** Each test goes on with the swarm of the one before. */
-describe('a stack on two managers and a worker that are upgraded from 0.2.0', function () {
+describe('a stack on two managers and a worker that are upgraded from 0.3.0', function () {
   this.timeout(180_000)
   let lab: Lab
   let first: LabHost
   let second: LabHost
 
   before(async function () {
-    if (!isInHistory('0.2.0')) skipBecause(this, 'the upgrade from 0.2.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.3.0')) skipBecause(this, 'the upgrade from 0.3.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 2, daemon: await earlierDaemon('0.2.0') })
+    lab = await startSwarm({ hosts: 3, managers: 2, daemon: await earlierDaemon('0.3.0') })
     first = await leaderOf(lab, lab.host(1))
     second = lab.host(first === lab.host(1) ? 2 : 1)
     writeFileSync(
@@ -59,64 +59,54 @@ secrets: {key: {file: ./key}}
   const events = (host: LabHost, filter: string): Promise<string> =>
     host.skep('events', '--since', '1h', '--until', '0s', '--filter', filter)
 
-  it('is deployed by the new client', async () => {
-    await deploy(first, 'old')
-    assert.match((await first.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0/)
-  })
+  it('is deployed by the new client', () => deploy(first, 'old'))
 
-  it('is deployed through either manager while only one is upgraded, and says why it has no history', async () => {
+  it('is deployed through either manager while only one is upgraded', async () => {
     await second.upgrade()
     await allWell(second, 60_000)
     await deploy(second, 'through the new')
     await deploy(first, 'through the old')
-    // The reason depends on which manager has won the election after the restart.
-    assert.match((await second.trySkep('stack', 'history', 'shop')).stderr, /0\.3\.0|leader .* runs an older release/)
   })
 
-  it('gets no users while a manager would ignore them, and says which nodes keep no audit log', async () => {
-    for (const host of [first, second])
-      for (const line of ['user create ada --role admin', 'swarm update --api-port 2378'])
-        await assert.rejects(host.skep(...line.split(' ')), /upgrade the managers|needs skep 0\.3\.0 on all managers/)
-    await assert.rejects(second.skep('audit'), /user create +ada +failed.*node h3 keeps no audit log/s)
-  })
-
-  it('has events and a doctor under a new leader, which stores nothing that rules out its downgrade', async () => {
+  it('is deployed under a new leader, which stores nothing that rules out its downgrade', async () => {
     // Either manager may win the election after a restart.
     while ((await leaderOf(lab, second)) !== second) {
       await first.restart()
       await allWell(second, 60_000)
     }
+    await deploy(first, 'under the new')
     await second.skep('service', 'create', '-d', '--name', 'stuck', '--constraint', 'node.labels.a==b', 'busybox')
-    await eventually('doctor names it', async () => (await second.trySkep('doctor')).stdout.includes('stuck'))
+    await eventually('doctor names it', async () => (await first.trySkep('doctor')).stdout.includes('stuck'))
     await second.skep('service', 'rm', 'stuck')
     for (const host of [first, second])
       await eventually('it has the events', async () => /create.*remove/s.test(await events(host, 'service=stuck')))
-    await second.downgrade(await earlierDaemon('0.2.0'))
+    await second.downgrade(await earlierDaemon('0.3.0'))
     await allWell(second, 60_000)
     await second.upgrade()
     await allWell(second, 60_000)
   })
 
-  it('keeps its tasks, and gets a history that begins with what 0.2.0 stored', async () => {
-    const before = await taskIds()
+  it('keeps its tasks and its history when the last manager is upgraded', async () => {
+    const before = [await taskIds(), await causes()]
     await first.upgrade()
     await allWell(second, 60_000)
-    await eventually('the stack has a history', async () => (await causes()) === 'found')
-    assert.deepEqual(await taskIds(), before)
+    assert.deepEqual([await taskIds(), await causes()], before)
+    assert.match(await events(second, 'type=node'), /version.old=0\.3\.0/)
   })
 
-  it('is rolled back to that revision after a restart of the managers, also on the old worker', async () => {
-    await deploy(first, 'new')
-    await Promise.all([first.restart(), second.restart()])
-    await allWell(second, 60_000)
+  it('is rolled back, also on the old worker', async () => {
     await second.skep('stack', 'rollback', '-q', '--detach=false', 'shop')
     await waitForKey('through the old')
-    assert.equal(await causes(), 'found\ndeploy\nrollback')
+    assert.match(await causes(), /deploy\nrollback$/)
   })
 
-  it('has kept its events since the upgrade, and takes no older manager any more', async () => {
-    assert.match(await events(second, 'type=node'), /version.new=0\.3\.0\S*, version.old=0\.2\.0/)
-    assert.match(await events(second, 'event=deploy'), /actor=socket, cause=deploy, .*outcome=running, revision=2/)
-    assert.match((await second.trySkep('node', 'promote', 'h3')).stderr, /runs skep 0\.2\.0.* cannot be a manager/)
+  it('lets the old worker become a manager of a swarm that the new release has created', async () => {
+    const old = lab.host(3)
+    for (const host of [old, first]) await host.skep('swarm', 'leave', '--force')
+    await first.skep('swarm', 'init', '--advertise-addr', first.ipv4)
+    const token = await first.skep('swarm', 'join-token', '-q', 'manager')
+    await old.skep('swarm', 'join', '--token', token, `${first.ipv4}:2377`)
+    await old.skep('config', 'create', 'by-the-old', join(lab.folder, 'key'))
+    assert.equal(await first.skep('config', 'ls', '--format', '{{.Name}}'), 'by-the-old')
   })
 })

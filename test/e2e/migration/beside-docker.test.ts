@@ -9,9 +9,8 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
 import { backupToolOrSkip } from '../../support/data/backup-tools.js'
 import { dockerSideOf } from '../../support/hosts/docker-swarm.js'
-import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
 import { eventually } from '../../support/eventually.js'
-import { skipBecause, skipWithout } from '../../support/skip.js'
+import { skipWithout } from '../../support/skip.js'
 
 const waiting = { timeoutMs: 90_000, everyMs: 500 }
 const notice = /Open these between the hosts: 2378\/tcp, 4790\/udp, 7947\/udp/
@@ -119,17 +118,6 @@ describe("a swarm beside Docker's, which has two of three hosts", function () {
     await h1.skep(...words('service create -d --name web -p 80 --constraint node.hostname==h1 web:2'))
     await converged(h1, 'web', 1)
     await waitForBothOverlays()
-  })
-
-  it("works with a node of 0.2.0, which gives up Docker's port when it is upgraded", async function () {
-    if (!isInHistory('0.2.0')) skipBecause(this, 'the upgrade from 0.2.0 needs the git history: git fetch --unshallow')
-    await h2.skep('swarm', 'leave')
-    await h2.downgrade(await earlierDaemon('0.2.0'))
-    await h2.skep(...joinCommand)
-    assert.equal(await portsOf(h2), '2377')
-    await waitForBothOverlays()
-    await h2.upgrade()
-    await eventually('the ports have changed', async () => (await portsOf(h2)) === '2378 7947')
   })
 
   it('leaves Docker its ports when skepd starts first', async () => {

@@ -32,11 +32,9 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
   let other: LabHost
 
   before(async () => {
-    const daemon = isInHistory('0.1.0') ? await earlierDaemon('0.1.0') : undefined
+    const daemon = isInHistory('0.3.0') ? await earlierDaemon('0.3.0') : undefined
     lab = await startSwarm({ hosts: 3, managers: 3, daemon })
     const first = lab.host(1)
-    // 0.1.0 says no goodbye, so its upgrade has to fit between heartbeats.
-    await first.docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     const archive = join(lab.folder, 'postgres.tar')
     writeFileSync(archive, await busyboxArchive([postgresImage('postgres')]))
     await Promise.all(lab.hosts.map((host) => host.docker('load', '-q', '-i', archive)))
@@ -110,30 +108,12 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
       { timeoutMs: 60_000 },
     )
 
-  it('keeps running through an upgrade from 0.1.0, host by host', async function () {
-    if (!isInHistory('0.1.0')) skipBecause(this, 'the upgrade from 0.1.0 needs the git history: git fetch --unshallow')
+  it('keeps running through an upgrade from 0.3.0, host by host', async function () {
+    if (!isInHistory('0.3.0')) skipBecause(this, 'the upgrade from 0.3.0 needs the git history: git fetch --unshallow')
     const before = await database()
     const leader = await leaderOf(lab, home)
-    let checks = 0
-    // A leader of 0.1.0 may go on showing a restarted manager as unreachable until a node changes.
-    const waitUnderOldLeader = (host: LabHost): Promise<boolean> =>
-      eventually(
-        `the swarm is well after the restart of ${host.name}`,
-        async () => {
-          await host.docker('node', 'update', '--label-add', `checks=${checks++}`, host.name)
-          await allWell(host, 3_000)
-          return true
-        },
-        { timeoutMs: 60_000 },
-      )
     for (const host of [...lab.hosts.filter((one) => one !== leader), leader]) {
       await host.upgrade()
-      if (host !== leader) {
-        await waitUnderOldLeader(host)
-        // This goodbye goes to a leader of 0.1.0, which does not know it.
-        await host.restart()
-        await waitUnderOldLeader(host)
-      }
       await allWell(host, 60_000)
       await moreRows(lab.hosts)
     }

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { notFound, StatusError, unavailable } from '#base/errors.js'
+import { notFound, unavailable } from '#base/errors.js'
 import type { ServiceId } from '#model/ids.js'
 import type { LogMessage, LogOptions } from '#model/control.js'
 import { FakeDaemon } from '#test/support/api/fake-backends.js'

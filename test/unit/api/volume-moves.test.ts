@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { conflict, StatusError } from '#base/errors.js'
+import { conflict } from '#base/errors.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { Control } from '#model/control.js'

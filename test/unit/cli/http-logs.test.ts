@@ -114,9 +114,7 @@ describe('http logs', () => {
   it('prints a line with the service and the gaps, and refuses what it cannot select', async () => {
     await using daemon = await FakeDaemon.start({
       'GET /info': { Swarm: { NodeID: 'n1' } },
-      'GET /nodes': [
-        { ID: 'n1', Description: { Hostname: 'h1' } },
-      ],
+      'GET /nodes': [{ ID: 'n1', Description: { Hostname: 'h1' } }],
       'GET /skep/v1/http/routes': [
         { Name: 'a.test', Path: '', URL: 'https://a.test:8443', ServiceID: 's1', ServiceName: 'web' },
       ],

@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { proxyProblems } from '#manager/http/status.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 

@@ -319,7 +319,7 @@ describe('a deployment that the managers apply', () => {
     }
   })
 
-  it('prints the same as one that is sent object by object to an older leader', async () => {
+  it('prints the same as one that is sent object by object to an older daemon', async () => {
     const transcript = async (): Promise<string[]> => {
       const lines: string[] = []
       const job = '  job: {image: "j:1", deploy: {mode: replicated-job}}'
@@ -340,7 +340,7 @@ describe('a deployment that the managers apply', () => {
     assert.match(whole.join(), /Service shop_c is unchanged\nUpdating service shop_job .*Updating config shop_site\n/s)
   })
 
-  it('holds to the id of a plan with an older leader too', async () => {
+  it('holds to the id of a plan with an older daemon too', async () => {
     before = asOldLeader
     const id = /^Plan (\w+):/m.exec((await deploy(file(1), '--resolve-image never --plan')).stdout)?.[1] ?? ''
     assert.equal((await deploy(file(2), `--resolve-image never --if-plan ${id}`)).code, 1)

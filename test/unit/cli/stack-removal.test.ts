@@ -20,17 +20,17 @@ describe('a stack', () => {
   let before: (method: string) => Promise<unknown> = async () => undefined
 
   /** Such a leader gets the objects of a deployment one by one. */
-  let isLeaderOld = false
+  let isDaemonOld = false
 
   beforeEach(async () => {
-    isLeaderOld = false
+    isDaemonOld = false
     before = async () => undefined
     const around = (control: Control): Control =>
       new Proxy(control, {
         get:
           (target, name) =>
           async (...given: unknown[]) => {
-            if (isLeaderOld && name === 'apply') throw new StatusError('unsupported', 'no such method')
+            if (isDaemonOld && name === 'apply') throw new StatusError('unsupported', 'no such method')
             await before(String(name))
             return Reflect.apply(Reflect.get(target, name) as () => unknown, target, given)
           },
@@ -50,8 +50,8 @@ describe('a stack', () => {
   }
   const whole = ['shop_db', 'shop_default', 'shop_front', 'shop_key', 'shop_site', 'shop_web']
 
-  it('is removed whole, whenever that happens during its deployment to an older leader', async () => {
-    isLeaderOld = true
+  it('is removed whole, whenever that happens during its deployment to an older daemon', async () => {
+    isDaemonOld = true
     for (const again of [false, true]) {
       for (let at = 1; ; at++) {
         if (again) assert.equal((await run(deploy, file)).code, 0)
@@ -75,8 +75,8 @@ describe('a stack', () => {
     }
   }).timeout(60_000)
 
-  it('is removed whole by a command that runs at the same time as its deployment to an older leader', async () => {
-    isLeaderOld = true
+  it('is removed whole by a command that runs at the same time as its deployment to an older daemon', async () => {
+    isDaemonOld = true
     for (let at = 2; at <= whole.length; at++) {
       let writes = 0
       let removal: ReturnType<typeof run> | undefined
@@ -123,8 +123,8 @@ describe('a stack', () => {
     assert.deepEqual(await names(), ['shop_site'])
   })
 
-  it('says what a failed deployment to an older leader did, and goes on from there', async () => {
-    isLeaderOld = true
+  it('says what a failed deployment to an older daemon did, and goes on from there', async () => {
+    isDaemonOld = true
     // With `gone`, the daemon answers nothing any more.
     for (const gone of [false, true]) {
       let failed = false

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { decodeNetworkSpec } from '#api/networks/encode.js'
 import { withFeatureChecks } from '#manager/control/features.js'
-import type { Control } from '#model/control.js'
-import { httpConfig } from '#model/http/http-settings.js'
 import type { NodeRole } from '#model/node.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
+import { currentRelease, oldestRelease } from '#model/release.js'
+import { findSetting } from '#model/settings/settings.js'
+import { recordOldestRelease } from '#manager/store/releases.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './control/fixture.js'
 
@@ -25,7 +25,10 @@ async function swarmOf(...nodes: [role: NodeRole, release: string][]) {
   const upgrade = (id: string): Promise<void> =>
     fixture.store.update((tx) => {
       const node = must(tx.get('node', id), 'the node exists')
-      tx.update('node', { ...node, description: { ...must(node.description, 'described'), engineVersion: '0.2.0' } })
+      tx.update('node', {
+        ...node,
+        description: { ...must(node.description, 'described'), engineVersion: currentRelease },
+      })
     })
   const promote = async (id: string): Promise<unknown> => {
     const { meta, spec } = await fixture.control.getNode(id)
@@ -35,20 +38,58 @@ async function swarmOf(...nodes: [role: NodeRole, release: string][]) {
 }
 
 describe('a swarm with nodes of several releases', () => {
+  // These settings stand for features of the current release.
+  const settings = ['skep.volume-policy', 'skep.stop-on-disconnect', 'skep.dns.starting-tasks'].map((label) =>
+    must(findSetting(label), 'it is declared'),
+  )
+  const releases = settings.map(({ since }) => since)
+  before(() => settings.forEach((setting) => (setting.since = currentRelease)))
+  after(() => settings.forEach((setting, at) => Object.assign(setting, { since: releases[at] })))
+
+  it('gives a task with a new feature for agents only to nodes that have it', async () => {
+    await using manager = await TestManager.lead(1)
+    const setRelease = (engineVersion: string): Promise<void> =>
+      manager.setNode('n1', (node) => ({
+        ...node,
+        description: { ...must(node.description, 'it is described'), engineVersion },
+      }))
+    await setRelease(oldestRelease)
+    await manager.create('db', { labels: { 'skep.dns.starting-tasks': 'true' } })
+    assert.match(manager.tasks('db')[0]?.status.err ?? '', /does not know --dns-starting-tasks/)
+    await setRelease(currentRelease)
+    await manager.pass(1_000)
+    assert.equal(manager.running('db').length, 1)
+  })
+
+  it('needs no upgrade of an outdated manager for features of the oldest release, and never promotes its like', async () => {
+    const { control, promote } = await swarmOf(['manager', currentRelease], ['manager', '0.1.0'], ['worker', '0.2.0'])
+    await control.createService(serviceSpec('web', { labels: { 'skep.http': 'a.test=80' } }))
+    await refused('conflict', 'node n3 runs skep 0.2.0, but this swarm needs 0.3.0 or later', promote('n3'))
+  })
+
+  it('records the oldest release for its managers, and never lowers the record', async () => {
+    const { control, store } = await swarmOf(['manager', currentRelease])
+    await store.update(recordOldestRelease)
+    assert.equal((await control.getCluster()).managerReleaseMin, oldestRelease)
+    await control.createService(withFeature)
+    await store.update(recordOldestRelease)
+    assert.equal((await control.getCluster()).managerReleaseMin, currentRelease)
+  })
+
   it('refuses a new feature until all managers have it, and names those that lack it', async () => {
     const { control, upgrade } = await swarmOf(
-      ['manager', '0.2.0'],
-      ['manager', '0.1.0'],
-      ['manager', '0.1.0'],
-      ['worker', '0.1.0'],
+      ['manager', currentRelease],
+      ['manager', oldestRelease],
+      ['manager', oldestRelease],
+      ['worker', oldestRelease],
     )
-    const message = '--volume-policy stay needs skep 0.2.0 on all managers: first upgrade n2 (0.1.0), n3 (0.1.0)'
+    const message = '--volume-policy stay needs skep 0.4.0 on all managers: first upgrade n2 (0.3.0), n3 (0.3.0)'
     await refused('conflict', message, control.createService(withFeature))
     const { id, meta } = await control.createService(serviceSpec('db'))
     await upgrade('n2')
     await refused(
       'conflict',
-      /first upgrade n3 \(0.1.0\)$/,
+      /first upgrade n3 \(0.3.0\)$/,
       control.updateService(id, meta.version, withFeature, false),
     )
     await upgrade('n3')
@@ -56,7 +97,7 @@ describe('a swarm with nodes of several releases', () => {
   })
 
   it('holds for --stop-on-disconnect and --dns-starting-tasks, whose labels are checked', async () => {
-    const { control, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
+    const { control, upgrade } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
     const stopAfter = (text: string) =>
       control.createService(
         serviceSpec('a', {
@@ -65,8 +106,8 @@ describe('a swarm with nodes of several releases', () => {
       )
     const labelled = (label: string, value: string) =>
       control.createService(serviceSpec('b', { labels: { [label]: value } }))
-    await refused('conflict', /^--stop-on-disconnect needs skep 0.2.0/, stopAfter('30s'))
-    await refused('conflict', /^--dns-starting-tasks needs skep 0.2.0/, labelled('skep.dns.starting-tasks', 'true'))
+    await refused('conflict', /^--stop-on-disconnect needs skep 0.4.0/, stopAfter('30s'))
+    await refused('conflict', /^--dns-starting-tasks needs skep 0.4.0/, labelled('skep.dns.starting-tasks', 'true'))
     await upgrade('n2')
     for (const text of ['30', '-1s', '', '999h'])
       await refused('invalid', /use a duration such as 30s/, stopAfter(text))
@@ -76,51 +117,23 @@ describe('a swarm with nodes of several releases', () => {
     await labelled('skep.dns.starting-tasks', 'true')
   })
 
-  it('takes log options without a driver once all managers know them', async () => {
-    const { control, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
-    const spec = serviceSpec('a', { task: taskSpec({ logDriver: { name: '', options: { 'max-size': '1m' } } }) })
-    await refused('conflict', /^--log-opt without --log-driver needs skep 0.2.0/, control.createService(spec))
-    await upgrade('n2')
-    assert.deepEqual((await control.createService(spec)).spec.task.logDriver, spec.task.logDriver)
-  })
-
   it('refuses the feature before an older leader can accept and ignore it', async () => {
-    const { control, store } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
+    const { control, store } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
     const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }
     await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
   })
 
-  it('holds for HTTP routes and their settings', async () => {
-    const { control, store, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
-    const routed = serviceSpec('web', { labels: { 'skep.http': 'a.test=80' } })
-    await refused('conflict', 'an HTTP route needs skep 0.2.0', control.createService(routed))
-    const { meta, spec } = await control.getCluster()
-    const rotate = { workerToken: false, managerToken: false, managerUnlockKey: false }
-    const configure = (leader: Control) =>
-      leader.updateCluster(meta.version, { ...spec, http: httpConfig.zero() }, rotate)
-    const oldLeader = { ...control, updateCluster: () => assert.fail('the leader was asked') }
-    for (const leader of [control, withFeatureChecks(oldLeader, store)])
-      await refused('conflict', 'first upgrade n2', configure(leader))
-    await upgrade('n2')
-    assert.equal((await configure(control)).managerReleaseMin, '0.2.0')
-  })
-
-  it('refuses a subnet that only names a size while an older manager would take it literally', async () => {
-    const { control, store, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
-    const spec = decodeNetworkSpec({ Name: 'sized', IPAM: { Config: [{ Subnet: '0.0.0.0/24' }] } })
-    await refused('conflict', 'first upgrade n2', withFeatureChecks(control, store).createNetwork(spec))
-    await upgrade('n2')
-    await withFeatureChecks(control, store).createNetwork(spec)
-    await withFeatureChecks(control, store).createNetwork({ ...spec, name: 'another' })
-  })
-
   it('promotes an older node only while the swarm uses nothing that it lacks', async () => {
-    const { control, promote, upgrade } = await swarmOf(['manager', '0.2.0'], ['worker', '0.1.0'], ['worker', '0.1.0'])
+    const { control, promote, upgrade } = await swarmOf(
+      ['manager', currentRelease],
+      ['worker', oldestRelease],
+      ['worker', oldestRelease],
+    )
     await promote('n2')
     await refused('conflict', 'first upgrade n2', control.createService(withFeature))
     await upgrade('n2')
     await control.createService(withFeature)
-    await refused('conflict', 'node n3 runs skep 0.1.0 and cannot be a manager', promote('n3'))
+    await refused('conflict', 'node n3 runs skep 0.3.0 and cannot be a manager', promote('n3'))
     await upgrade('n3')
     await promote('n3')
   })

@@ -152,12 +152,20 @@ describe('a question to a node', () => {
   })
 
   it('says what to upgrade if the node is too old for it', () => {
-    const old = { ...node('n1'), description: { hostname: 'n1', engineVersion: '0.1.0' } } as Node
-    const explain = (thrown: Error, kind: string): string => messageOf(explainFailure(thrown, old, kind))
+    const old = { ...node('n1'), description: { hostname: 'n1', engineVersion: '0.3.0' } } as Node
+    const known = [{ kind: 'volume-move', since: '0.4.0' }, { kind: 'csi' }]
+    const explain = (thrown: Error, kind: string): string =>
+      messageOf(
+        explainFailure(
+          thrown,
+          old,
+          known.find((one) => one.kind === kind),
+        ),
+      )
     const refusal = new StatusError('unsupported', 'refused')
     assert.equal(
       explain(refusal, 'volume-move'),
-      'node n1 runs skep 0.1.0, and the question volume-move needs 0.2.0: upgrade it',
+      'node n1 runs skep 0.3.0, and the question volume-move needs 0.4.0: upgrade it',
     )
     assert.equal(explain(refusal, 'csi'), 'refused')
     assert.equal(explain(notFound('gone'), 'volume-move'), 'gone')

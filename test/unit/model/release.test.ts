@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { readFileSync } from 'node:fs'
-import { currentRelease, isAtLeast } from '#model/release.js'
+import { currentRelease, isAtLeast, releaseBefore } from '#model/release.js'
 
 describe('release numbers', () => {
   it('has the version of package.json as the current release', () => {
@@ -21,4 +21,8 @@ describe('release numbers', () => {
     it(`says that ${version} is ${expected ? 'at least' : 'before'} ${wanted}`, () =>
       assert.equal(isAtLeast(version, wanted), expected))
   }
+
+  it('runs beside the minor release before it', () => {
+    assert.deepEqual(['0.4.0', '0.4.7', '0.10.0-rc.1'].map(releaseBefore), ['0.3.0', '0.3.0', '0.9.0'])
+  })
 })

@@ -17,7 +17,7 @@ import { findNamedImage } from '#node/named-image.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
-import { containerSpec, network, networkSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
 const [a, b, c] = [digest('a'), digest('b'), digest('c')]

@@ -3,8 +3,7 @@ import { StatusError, unavailable } from '#base/errors.js'
 import { RepeatedWrite } from '#wire/forwarding/repeated-write.js'
 
 describe('a write whose sender is demoted', () => {
-  const begin = () =>
-    new RepeatedWrite({ newId: () => 'w', appliedIndex: () => 1 })
+  const begin = () => new RepeatedWrite({ newId: () => 'w', appliedIndex: () => 1 })
   const forbidden = new StatusError('forbidden', 'node n2 was made a worker')
 
   it('is refused at its first attempt', () => {

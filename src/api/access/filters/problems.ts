@@ -9,6 +9,7 @@ import { filterMessages, filterTexts } from './values.js'
 const publicCodes: readonly string[] = [
   'node-down',
   'node-away',
+  'node-outdated',
   'node-silent',
   'node-impaired',
   'manager-unreachable',

@@ -5,7 +5,7 @@ import { withTimeout } from '#base/clock.js'
 import { invalid, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { configFolder } from '#client/config/contexts/endpoint.js'
-import { isAtLeast } from '#model/release.js'
+import { isAtLeast, releaseBefore } from '#model/release.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { Faults, warn } from '../../hosts/faults.js'
@@ -104,6 +104,7 @@ async function checkSwarm(
   const examined = await Promise.all((await reachNodes(context, ready, faults)).map(examine))
   const targets = examined.filter((one) => one !== undefined)
   const packages = await Packages.read(packagePaths, targets, faults)
+  const previous = releaseBefore(packages.version)
   for (const target of targets) {
     const { name, facts } = target
     const release = releaseOf(target)
@@ -111,6 +112,11 @@ async function checkSwarm(
     else if (!isAtLeast(packages.version, release))
       faults.add(name, `it runs skep ${release}, which is newer than ${packages.version}: name a newer --package`)
     else if (!isAtLeast(release, releaseMin)) faults.add(name, `it runs skep ${release}: ${byHand}`)
+    else if (nodes.length > 1 && !isAtLeast(release, previous))
+      faults.add(
+        name,
+        `it runs skep ${release}, which does not work with ${packages.version}: first upgrade the swarm to ${previous} with --package`,
+      )
     else if (isPackaged(target)) packages.check(target, faults)
     else if (release !== packages.version) faults.add(name, `its skep is not from the Debian package: ${byHand}`)
     else warn(context, name, `its skep ${release} is not from the Debian package, and stays as it is`)

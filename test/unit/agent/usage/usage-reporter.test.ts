@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { StatusError, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { TaskState } from '#model/task-state.js'
 import type { TaskUsage } from '#model/monitoring/usage.js'
@@ -7,9 +7,7 @@ import { createHostMeter } from '#agent/usage/host-meter.js'
 import { UsageReporter, type MeasurableTask } from '#agent/usage/usage-reporter.js'
 import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
 import { readUsage } from '#engine/runtime/cgroup/usage.js'
-import { sendUsage } from '#node/send-usage.js'
-import { usageService, type UsageReport } from '#wire/services/usage-service.js'
-import type { Transport } from '#wire/transport.js'
+import type { UsageReport } from '#wire/services/usage-service.js'
 import { ManualClock } from '../../../support/clocks/manual-clock.js'
 import { task } from '../../../support/cluster/objects.js'
 
@@ -114,7 +112,6 @@ describe('the usage reports of a node', () => {
     reporter[Symbol.dispose]()
     assert.equal(clock.pendingTimers, 0)
   })
-
 })
 
 describe('the usage of a host', () => {

@@ -9,7 +9,7 @@ import type { EventMessage } from '#model/engine-api/system.js'
 import { historyAgeMaxMs } from '#model/monitoring/history.js'
 import type { TestStore } from '#test/support/cluster/memory-cluster.js'
 import { service, serviceSpec } from '#test/support/cluster/objects.js'
-import { createHistoryStore, setManagerRelease } from '../../manager/history/fixture.js'
+import { createHistoryStore } from '../../manager/history/fixture.js'
 
 describe('the events of engine and cluster', () => {
   let leader: TestStore
@@ -112,5 +112,4 @@ describe('the events of engine and cluster', () => {
     assert.deepEqual(await withPast(), ['yesterday', 'a', 'b'])
     assert.deepEqual(await onlyNew(), ['a', 'b'])
   })
-
 })

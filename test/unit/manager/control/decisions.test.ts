@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { recordDecision } from '#manager/activities/rules/decisions.js'
 import type { Store } from '#manager/store/store.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { serviceSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
@@ -41,5 +40,4 @@ describe('a decision about a service', () => {
       if (seen.push(`${action} ${attributes['decision']} ${attributes['reason']}`) === 3) break
     assert.deepEqual(seen, ['update scale first', 'update scale second', 'update scale third'])
   })
-
 })

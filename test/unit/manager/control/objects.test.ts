@@ -145,8 +145,6 @@ describe('the control API for networks', () => {
         const description = { ...must(node.description, 'it has one'), plugins: drivers }
         tx.update('node', { ...node, managerStatus, description })
       })
-    await managerWith()
-    await refused('unavailable', 'manager n7 has an older skepd, which cannot ask IPAM plugins', withIpam())
     await managerWith('default')
     await refused('invalid', 'error during lookup of plugin infoblox: no manager has an IPAM driver', withIpam())
     await managerWith('default', 'infoblox:latest')

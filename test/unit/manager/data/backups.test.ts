@@ -42,12 +42,6 @@ describe("the scheduled backups of a service's volume", () => {
   const record = (id = 'data/db'): BackupRecord | undefined => swarm.manager.store.view().get('volumeBackup', id)
   const counts = (): number[] => [...hosts.values()].map(({ calls }) => calls.splice(0).length)
   const pass = (periods: number): Promise<void> => swarm.manager.pass(periods * periodMs, 1_000)
-  const setRelease = (id: string, engineVersion: string, role: 'manager' | 'worker'): Promise<void> =>
-    swarm.manager.setNode(id, (node) => ({
-      ...node,
-      spec: { ...node.spec, role },
-      description: { ...must(node.description, 'it is described'), engineVersion },
-    }))
 
   function startLoop(): void {
     const askNode = nodesAnswering(questions.backupSchedules, (nodeId, orders) => {

@@ -92,11 +92,6 @@ describe('a service with a local volume', () => {
     await manager.agent.poke()
     await settle()
   }
-  const setManagerRelease = (engineVersion: string): Promise<void> =>
-    change('n3', ({ spec, description }) => ({
-      spec: { ...spec, role: 'manager' },
-      description: { ...must(description, 'n3 is described'), engineVersion },
-    }))
   /** Makes the node the last that the scheduler would choose. */
   const crowd = async (id: string): Promise<void> => {
     const placement = { constraints: [`node.id==${id}`], preferences: [], maxReplicas: 0, platforms: [] }

@@ -271,7 +271,6 @@ describe('cluster volumes', () => {
       await moveLabel('n3')
       assert.match(reasons('db').join(), /data is attached for writing to node n2, which is down: make sure that/)
     })
-
   })
 
   it('volumes of a group stand in for one another, where their topology allows it', async () => {
@@ -406,13 +405,5 @@ describe('cluster volumes', () => {
     await refused({}, /volume data already exists/)
     const { id, meta, spec } = control.get('data')
     await assert.rejects(control.update(id, meta.version, { ...spec, group: 'other' }), /Group cannot be updated/)
-    await manager.setNode('n1', (node) => {
-      const { csi: _, ...description } = node.description!
-      return { ...node, description }
-    })
-    await refused(
-      { name: 'other' },
-      /manager n1 has an older skepd, which does not know cluster volumes: upgrade it first/,
-    )
   })
 })

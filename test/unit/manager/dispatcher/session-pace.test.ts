@@ -1,8 +1,7 @@
 import { strict as assert } from 'node:assert'
-import { must } from '#base/assert.js'
 import { kindOf } from '#base/errors.js'
 import { eventually } from '#test/support/eventually.js'
-import { description, dispatcherFixture, type FakeAgent } from './fixture.js'
+import { dispatcherFixture, type FakeAgent } from './fixture.js'
 
 const ids = Array.from({ length: 300 }, (_, at) => `n${at}`)
 

@@ -6,11 +6,11 @@ import { must } from '#base/assert.js'
 import { errnoOf, messageOf } from '#base/errors.js'
 import { wantedCertificates } from '#manager/http/wanted-certificates.js'
 import { httpAuthorityId } from '#model/http/http-certificate.js'
-import { httpLabel, parseHttpRoutes } from '#model/http/http-route.js'
+import { parseHttpRoutes } from '#model/http/http-route.js'
 import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
 import { extraDomainsIn, issueHttpCertificate } from '#pki/http-authority.js'
 import { eventually } from '#test/support/eventually.js'
-import { service, serviceSpec } from '#test/support/cluster/objects.js'
+import { service } from '#test/support/cluster/objects.js'
 import { CertificateFixture, dayMs, fromAcme, ownPem } from './fixture.js'
 
 /** `accepted`, or why a client that trusts only this root refuses the certificate for the name. */

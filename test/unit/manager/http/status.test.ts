@@ -143,11 +143,11 @@ describe('the state of routes and certificates', () => {
       'problem certificate: b.com has no certificate from ACME yet. Away.',
     ])
     assert.match(
-      lines.slice(5).join('\n'),
+      lines.slice(4).join('\n'),
       /^problem certificate: The certificate of c.com from ACME expires on [\d-]+\. Away\.$/,
     )
     await swarm.passDays(2)
-    assert.match((await examine())[5] ?? '', /^problem certificate: The certificate of c.com from ACME expired/)
+    assert.match((await examine())[4] ?? '', /^problem certificate: The certificate of c.com from ACME expired/)
   })
 
   it('has doctor name the names that do not lead to the swarm, but not those behind NAT', async () => {

@@ -2,12 +2,10 @@ import { strict as assert } from 'node:assert'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { roleManagerLoop, roleStep, type RaftMember, type RaftMembership } from '#manager/membership/role-manager.js'
-import type { WriteTx } from '#manager/store/store.js'
 import type { Node } from '#model/node.js'
 import { settle } from '../../../support/clocks/manual-clock.js'
 import { createTestStore } from '../../../support/cluster/memory-cluster.js'
-import { cluster, node } from '../../../support/cluster/objects.js'
-import { description } from '../dispatcher/fixture.js'
+import { node } from '../../../support/cluster/objects.js'
 
 class FakeRaft implements RaftMembership {
   selfRaftId = 1

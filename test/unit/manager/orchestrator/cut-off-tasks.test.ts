@@ -82,7 +82,6 @@ describe('tasks of a node that is cut off', () => {
         await report(manager.running('db')[0] as Task, { state: TaskState.failed, err: stoppedOnDisconnect })
       assert.equal(manager.running('db').length, 1)
     })
-
   })
 
   it('share their restart attempts with the node, also under a new leader', async () => {

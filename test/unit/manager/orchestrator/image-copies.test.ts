@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert'
 import { StatusError } from '#base/errors.js'
-import type { NodeDescription } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import type { TaskSpec } from '#model/service.js'
 import { imageCopiesLoop } from '#manager/orchestrator/image-copies.js'

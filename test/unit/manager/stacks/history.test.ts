@@ -5,7 +5,6 @@ import { defaultUpdateConfig } from '#model/defaults.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { scaleService } from '#manager/specs/scale-service.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { networkSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from '../control/fixture.js'
@@ -193,7 +192,6 @@ describe('the history of a stack', () => {
     assert.deepEqual([view.count('stack'), view.count('stackEntry'), view.count('secret')], [0, 0, 0])
     assert.deepEqual(await shop.control.listStacks(), [])
   })
-
 })
 
 describe('stacks whose names make the same volume', () => {

@@ -1,10 +1,9 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import { withFeatureChecks } from '#manager/control/features.js'
 import { parseInvitation } from '#model/access/invitation.js'
 import { coversStack, keepsRights, matchesStack, rightsLeaseMs, type Rights } from '#model/access/user.js'
 import { settle } from '#test/support/clocks/manual-clock.js'
-import { cluster, node, serviceSpec } from '#test/support/cluster/objects.js'
+import { serviceSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from '../control/fixture.js'
 import { hourMs, newUser, socket, usersFixture, type UsersFixture } from './fixture.js'
 

@@ -125,7 +125,6 @@ class Swarm implements AsyncDisposable {
     return this.manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state } }))
   }
 
-
   async changeLeader(): Promise<void> {
     await this.manager.stop()
     this.manager.start()

@@ -423,7 +423,6 @@ describe('a job with a schedule', () => {
     await swarm.create({ mode: once })
     await refused('invalid', 'service job has no schedule', swarm.control.runService('job'))
   })
-
 })
 
 describe('a service with the labels of swarm-cronjob', () => {

@@ -20,12 +20,6 @@ describe('a move of a volume', () => {
   afterEach(() => swarm[Symbol.asyncDispose]())
 
   const request = (target = 'n2', volume = 'data') => swarm.control.moveVolume({ volume, target })
-  const setRelease = (id: string, engineVersion: string, role: 'manager' | 'worker'): Promise<void> =>
-    swarm.manager.setNode(id, (node) => ({
-      ...node,
-      spec: { ...node.spec, role },
-      description: { ...must(node.description, 'it is described'), engineVersion },
-    }))
 
   it('copies while the task runs, pauses it for the last pass, and starts it on the target', async () => {
     await swarm.deploy('db')

@@ -259,5 +259,4 @@ describe('the loop for standby copies', () => {
     await refuses({ ...withLabels(twoCopies), mode: { kind: 'replicated', replicas: 2 } }, /no single volume to copy/)
     await refuses({ ...withLabels(twoCopies), labels: { 'skep.volume-policy': 'fresh' } }, /use stay/)
   })
-
 })

@@ -1,9 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { X509Certificate } from 'node:crypto'
-import { must } from '#base/assert.js'
 import { routeWarnings } from '#manager/specs/http-routes.js'
 import { eventually } from '#test/support/eventually.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { NameServer } from '#test/support/networks/name-server.js'
 import { service, serviceSpec } from '#test/support/cluster/objects.js'
 import { AcmeSwarm, nodeAddress } from './acme-swarm.js'
@@ -109,5 +107,4 @@ describe('the order of a wildcard from pebble', () => {
     await swarm.waitForError('*.other.test', /add the DNS record/)
     assert.equal(swarm.orders.length, 1)
   })
-
 })

@@ -17,20 +17,11 @@ import { settle } from '#test/support/clocks/manual-clock.js'
 import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { node, task } from '#test/support/cluster/objects.js'
 import type { CallContext } from '#wire/service-table.js'
-import type { SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import { Reader } from '../../dispatcher/fixture.js'
 
 const selector = { serviceIds: ['web-id'], taskIds: [], nodeIds: [] }
 const description = { engineVersion: '0.3.0', hostname: '' } as NodeDescription
 const timeOf = (number: number): string => `2024-05-06T07:08:09.${String(number).padStart(9, '0')}Z`
-
-/** What an agent of 0.1.0 understands of a subscription. */
-async function* withoutNewFields(messages: AsyncIterable<SubscriptionMessage>): AsyncGenerator<SubscriptionMessage> {
-  for await (const { id, selector, options, close } of messages) {
-    const { grep: _grep, ...known } = options
-    yield { id, selector, options: known, close }
-  }
-}
 
 describe('merged logs, from the agents to the reader', () => {
   let test: ReturnType<typeof createTestStore>
@@ -58,12 +49,7 @@ describe('merged logs, from the agents to the reader', () => {
   const addNode = async (
     nodeId: string,
     logs: string[][],
-    {
-      isOld = false,
-      disk,
-      network,
-      kept,
-    }: { kept?: KeptLogs; isOld?: boolean; disk?: Promise<void>; network?: Promise<void> } = {},
+    { disk, network, kept }: { kept?: KeptLogs; disk?: Promise<void>; network?: Promise<void> } = {},
   ): Promise<void> => {
     const engine = new FakeEngine()
     const tasks: Task[] = logs.map((_, at) => taskOf(`${nodeId}t${at}`))
@@ -100,7 +86,7 @@ describe('merged logs, from the agents to the reader', () => {
     const announced = broker.agentHandlers.listenSubscriptions({}, call)
     const run = publisher.run(
       {
-        listenSubscriptions: () => (isOld ? withoutNewFields(announced) : announced),
+        listenSubscriptions: () => announced,
         publishLogs: async (messages) => {
           await network
           return broker.agentHandlers.publishLogs(messages, call)
@@ -231,7 +217,6 @@ describe('merged logs, from the agents to the reader', () => {
     }
     assert.equal(count, 6000)
   })
-
 
   it('are refused for a bad pattern before the first batch', async () => {
     await assert.rejects(request({ grep: 'a(' })[Symbol.asyncIterator]().next(), /invalid pattern: .*missing closing/)

@@ -10,7 +10,7 @@ import type { Reachability } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { cluster, taskSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from './fixture.js'
 
@@ -346,7 +346,6 @@ describe('the set of problems', function () {
     await swarm.pass(15)
     assert.deepEqual(swarm.open(), [])
   })
-
 })
 
 describe('a crash loop', () => {

@@ -186,7 +186,7 @@ describe('the usage of a swarm', () => {
     assert.deepEqual([web?.Tasks, web?.MeasuredTasks, web?.Usage.CPUs], [2, 1, 1])
 
     await changeNode('w2', { status: { state: 'down', message: '', address: '' } })
-    await changeNode('m2', { description: describeNode('m2', '0.1.0') })
+    await changeNode('m2', { status: { state: 'unknown', message: '', address: '' } })
     const { Items, MissingNodes } = await read('nodes')
     assert.deepEqual(
       Items.map(({ Usage }) => Usage.CPUs),
@@ -194,7 +194,7 @@ describe('the usage of a swarm', () => {
     )
     assert.deepEqual(
       MissingNodes.map(({ Name, Reason }) => `${Name} ${Reason}`),
-      ['m2 runs skep 0.1.0, and nodes send figures since 0.2.0', 'w1 has sent no recent metrics', 'w2 is down'],
+      ['m2 is not connected', 'w1 has sent no recent metrics', 'w2 is down'],
     )
     const metrics = await usageMetrics(manager('m1'))
     assert.deepEqual(metrics.match(/^swarm_\w+_cpu_usage_cores.*/gm), [

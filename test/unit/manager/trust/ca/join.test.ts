@@ -168,18 +168,28 @@ describe('a node that joins a swarm', () => {
     assert.equal(authority.store.view().list('node').length, 3)
   })
 
-  it('is refused as a manager, but not as a worker, with a release that is too old for the swarm', async () => {
-    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.2.0' }))
+  it('is refused with an outdated release, and as a manager with one that lacks a feature in use', async () => {
     const connection = scope.use(joiningConnection(authority.address, authority.cluster.rootCa.certPem, systemClock))
     const { csrPem } = await createCsr()
-    const joinWithoutRelease = (token: string): Promise<unknown> =>
-      clientOf(caService, connection).issueNodeCertificate({ csrPem, token, availability: '' })
-    await assert.rejects(joinWithoutRelease(authority.tokens.manager), {
-      kind: 'conflict',
-      message: /this node runs skep 0.1.0 and cannot be a manager, because the swarm uses features of 0.2.0/,
-    })
+    const joinAs = (token: string, release?: string): Promise<unknown> =>
+      clientOf(caService, connection).issueNodeCertificate({
+        csrPem,
+        token,
+        availability: '',
+        ...(release && { release }),
+      })
+    for (const token of [authority.tokens.manager, authority.tokens.worker]) {
+      await assert.rejects(joinAs(token), { kind: 'conflict', message: /^this node runs skep 0.1.0, but/ })
+      await assert.rejects(joinAs(token, '0.2.0'), { message: /runs skep 0.2.0, but .*: install skep 0.3.0 there/ })
+    }
     assert.equal(authority.store.view().count('node'), 1)
-    await joinWithoutRelease(authority.tokens.worker)
+    await joinAs(authority.tokens.manager, '0.3.0')
+    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.4.0' }))
+    await assert.rejects(joinAs(authority.tokens.manager, '0.3.0'), {
+      kind: 'conflict',
+      message: /this node runs skep 0.3.0 and cannot be a manager, because the swarm uses features of 0.4.0/,
+    })
+    await joinAs(authority.tokens.worker, '0.3.0')
     await authority.join(authority.tokens.manager)
   })
 

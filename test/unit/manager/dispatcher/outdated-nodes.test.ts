@@ -1,0 +1,30 @@
+import { strict as assert } from 'node:assert'
+import { kindOf, messageOf } from '#base/errors.js'
+import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
+import { description, dispatcherFixture, Reader } from './fixture.js'
+
+describe('a node that is too old for the swarm', () => {
+  it('gets no session, is a problem, and is down only once it stops asking', async () => {
+    const { dispatcher, agent, store, clock } = await dispatcherFixture(['n1'])
+    const request = { description: { ...description, engineVersion: '0.2.0' }, sessionId: '', advertiseAddress: '' }
+    const readState = (): string | undefined => store.view().get('node', 'n1')?.status.state
+    for (let attempt = 0; attempt < 4; attempt++) {
+      const session = new Reader(dispatcher.handlers.session(request, agent('n1').call()))
+      assert.deepEqual(await session.takeAll(), [])
+      assert.equal(kindOf(session.failure), 'forbidden')
+      assert.match(messageOf(session.failure), /runs skep 0.2.0, but .*: install skep 0.3.0 there, and then/)
+      await clock.advance(30_000)
+      assert.equal(readState(), 'disconnected')
+    }
+    const faults = faultsBetweenHosts(store.view().list('node'), new Map())
+    assert.deepEqual(
+      faults.map(({ code, level }) => `${level} ${code}`),
+      ['problem node-outdated'],
+    )
+    await clock.advance(35_000)
+    assert.equal(readState(), 'down')
+    await agent('n1').register()
+    assert.equal(readState(), 'ready')
+    await dispatcher.stop()
+  })
+})
