@@ -380,7 +380,7 @@ export const problemCodes = {
   'host-fault': {
     section: 'host',
     check: 'host',
-    meaning: 'A node of an older release reports a fault, which has no code there.',
+    meaning: 'A node reports a fault whose code the leader does not know.',
     remedy: 'Run "skep doctor" there.',
   },
 } satisfies Record<string, ProblemKind>
