@@ -32,6 +32,9 @@ export class FakeDispatcher {
   heartbeatFailure: Error | undefined
   hang = false
   isBusy = false
+  /** Answers like a manager before 0.3.0. */
+  isOutdated = false
+  goodbyes = 0
   updates: TaskStatusUpdate[][] = []
   updateFailure: Error | undefined
   assignmentCalls = 0
@@ -54,11 +57,13 @@ export class FakeDispatcher {
           managers: [],
           questions: [],
           node: nodeObject(),
+          ...(!this.isOutdated && { cleanup: false }),
         })
         return queue
       },
-      heartbeat: async (_request, call) => {
+      heartbeat: async ({ goodbye }, call) => {
         this.heartbeats++
+        if (goodbye) this.goodbyes++
         if (this.hang)
           await new Promise((_, reject) => call.signal.addEventListener('abort', () => reject(new Error('aborted'))))
         if (this.heartbeatFailure) throw this.heartbeatFailure

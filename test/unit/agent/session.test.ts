@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import type { Assignments, AssignmentConsumer } from '#agent/assignments.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
@@ -135,6 +136,21 @@ describe('the session of a node', () => {
   }
 
   const eventuallyTaken = (count: number) => eventually(`${count} assignments`, () => taken.length === count)
+
+  it('takes nothing from an outdated manager, and keeps saying goodbye until that is upgraded', async () => {
+    must(dispatchers['m1:2377'], 'it is there').isOutdated = true
+    const dispatcher = await start()
+    await clock.advance(30_000)
+    assert.match(session.state.connected ? '' : session.state.error, /runs a release before skep 0\.3\.0/)
+    assert.deepEqual([dispatcher.sessions.length, dispatcher.assignmentCalls], [1, 0])
+    assert.ok(dispatcher.goodbyes >= 30 && dispatcher.goodbyes === dispatcher.heartbeats)
+    dispatcher.isOutdated = false
+    dispatcher.heartbeatFailure = unavailable('the manager restarts')
+    await clock.advance(1_000)
+    dispatcher.heartbeatFailure = undefined
+    await clock.advance(10_000)
+    assert.equal(session.state.connected, true)
+  })
 
   it('registers, sends heartbeats within the given period, and passes on assignments', async () => {
     const dispatcher = await start()
