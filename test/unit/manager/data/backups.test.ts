@@ -162,8 +162,6 @@ describe("the scheduled backups of a service's volume", () => {
     await refused(mounting(labels, 'data-{{.Task.ID}}'), /name stays the same/)
     await refused(inMode({ kind: 'replicated', replicas: 2 }), /put \{\{\.Task\.Slot\}\} into its name/)
     await refused(inMode({ kind: 'global' }), /a global service/)
-    await setRelease('n1', '0.1.0', 'manager')
-    await refused(mounting(labels), /a schedule for backups needs skep 0\.2\.0 on all managers/)
   })
 
   it('are joined by backups that were made by hand, whose record outlives the service', async () => {

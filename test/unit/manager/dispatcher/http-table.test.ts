@@ -15,7 +15,7 @@ describe("the table of the HTTP proxies' network", () => {
   const network = httpNetworkRow()
 
   beforeEach(async () => {
-    fixture = await dispatcherFixture(['n1', 'n2', 'n3'])
+    fixture = await dispatcherFixture(['n1', 'n2'])
     await fixture.store.update((tx) => tx.create('service', service('web')))
   })
   afterEach(() => fixture.dispatcher.stop())
@@ -42,10 +42,6 @@ describe("the table of the HTTP proxies' network", () => {
   const follow = async (id: string) => {
     const agent = fixture.agent(id)
     await agent.register()
-    await fixture.store.update((tx) => {
-      const node = must(tx.get('node', id), 'the node is there')
-      tx.update('node', { ...node, description: { ...must(node.description, 'it has registered') } })
-    })
     const { sessionId } = agent
     const { handlers } = fixture.dispatcher
     const reader = new Reader(handlers.networks({ sessionId, neededPeersOnly: true }, agent.call()))
