@@ -207,22 +207,18 @@ describe('calls to the leader', () => {
     await write
   })
 
-  it('are not repeated if a write failed at the leader', async () => {
+  it('are repeated if the leader could not commit a write', async () => {
     let attempts = 0
     const leading = await manager('m1', {
       removeService: async () => {
-        attempts++
-        throw new StatusError('unavailable', 'leadership was lost')
+        if (++attempts === 1) throw new StatusError('unavailable', 'leadership was lost')
       },
     })
     const follower = await manager('m2', {})
     leading.leadership.set({ self: true })
     follower.leadership.set(leading.leader())
-    await assert.rejects(follower.own.removeService('web'), {
-      kind: 'unavailable',
-      message: /^leadership was lost: the outcome of this call is not known/,
-    })
-    assert.equal(attempts, 1)
+    await follower.own.removeService('web')
+    assert.equal(attempts, 2)
   })
 
   it('are refused in any term but the one in which they were sent', async () => {
