@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
@@ -44,7 +45,7 @@ export class DisconnectStop extends ForwardingController {
     const { contact, log } = this.deps
     if (!this.isStopping) {
       const over = new AbortController()
-      const either = AbortSignal.any([signal, over.signal])
+      using either = anySignal(signal, over.signal)
       contact.whenCutOffFor(this.afterMs, either).then(
         () => {
           log.warn('stopping a task, because no manager has answered for too long', { task: this.task.id })

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { onAbort } from '#base/abort.js'
+import { anySignal } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
@@ -84,10 +84,8 @@ export class ManagerContact {
 
   private async sleep(forMs: number, wake: AbortController, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()
-    const either = new AbortController()
-    using _woken = onAbort(wake.signal, () => either.abort())
-    using _aborted = onAbort(signal, () => either.abort())
-    await delay(this.deps.clock, Math.ceil(forMs), either.signal).catch(() => signal.throwIfAborted())
+    using either = anySignal(wake.signal, signal)
+    await delay(this.deps.clock, Math.ceil(forMs), either).catch(() => signal.throwIfAborted())
   }
 
   /** If the write is lost, the next daemon stops tasks sooner, never later. */

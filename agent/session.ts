@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { onAbort, unlessAborted } from '#base/abort.js'
+import { anySignal, onAbort, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { delay, TimeLimit, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
@@ -302,7 +302,7 @@ export class Session {
   /** One session with one manager. Rejects with its first failure. */
   private async once(address: string, outer: AbortSignal[], begun: () => void): Promise<void> {
     const ended = new AbortController()
-    const signal = AbortSignal.any([...outer, ended.signal])
+    using signal = anySignal(...outer, ended.signal)
     // Every call of the session listens, and many acknowledgements may wait for a leader.
     setMaxListeners(0, signal)
     const dispatcher = clientOf(dispatcherService, this.deps.connections.to(address))
@@ -353,7 +353,7 @@ export class Session {
     const stream = dispatcher
       .session(
         { description, sessionId: this.sessionId, advertiseAddress: this.deps.advertiseAddress },
-        { signal: AbortSignal.any([signal, late.signal]) },
+        { signal: anySignal(signal, late.signal) },
       )
       [Symbol.asyncIterator]()
     try {

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
@@ -179,7 +180,8 @@ export class TaskManager {
     const early = new AbortController()
     this.wake = () => early.abort(new Error('something changed'))
     try {
-      await delay(this.deps.clock, this.backoff.nextMs(), AbortSignal.any([early.signal, this.closing.signal]))
+      using either = anySignal(early.signal, this.closing.signal)
+      await delay(this.deps.clock, this.backoff.nextMs(), either)
     } catch {
       // Woken early, as intended.
     } finally {

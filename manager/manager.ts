@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls'
-import { unlessAborted } from '#base/abort.js'
+import { anySignal, unlessAborted } from '#base/abort.js'
 import type { IdSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import type { Control } from '#model/control.js'
@@ -142,7 +142,7 @@ export class Manager implements AsyncDisposable {
     // It ends before the server, which would wait for its connections.
     scope.use(tunnels)
 
-    const wanted = options.signal ? AbortSignal.any([scope.signal, options.signal]) : scope.signal
+    using wanted = anySignal(scope.signal, options.signal)
     const node = scope.use(await openRaft({ ...options, store, released, connections }, wanted))
     raft.node = node
     services.health.set('raft', 'serving')

@@ -1,4 +1,4 @@
-import { unlessAborted, timeoutSignal } from '#base/abort.js'
+import { anySignal, unlessAborted } from '#base/abort.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
@@ -187,7 +187,7 @@ export class ContainerController implements Controller {
     if (reported && reported.imageVolume === undefined) changed()
     else if (reported && !reported.data) void this.data.examine(this.task, container).then((data) => data && changed())
     const ended = new AbortController()
-    const either = AbortSignal.any([signal, ended.signal])
+    using either = anySignal(signal, ended.signal)
     using events = hasHealthCheck(container) ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
     const sick = events && this.whenUnhealthy(id, events, either)
     sick?.catch(() => undefined)
@@ -308,9 +308,11 @@ export class ContainerController implements Controller {
     if (preStop.length === 0) return
     const running = await this.find().catch(() => undefined)
     if (!running?.State?.Running) return
-    const timeout = timeoutSignal(this.graceMs)
+    // A timeout takes only whole milliseconds in this range, and the grace period is any number of nanoseconds.
+    const timeout = AbortSignal.timeout(Math.min(2 ** 31 - 1, Math.max(0, Math.ceil(this.graceMs))))
     try {
-      await runHooks(this.deps.execs, running.Id ?? this.name, 'pre_stop', preStop, AbortSignal.any([signal, timeout]))
+      using either = anySignal(signal, timeout)
+      await runHooks(this.deps.execs, running.Id ?? this.name, 'pre_stop', preStop, either)
     } catch (thrown) {
       signal.throwIfAborted()
       this.deps.log.warn('a pre_stop hook failed', { task: this.task.id, err: thrown })

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, rfc3339, type Clock } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
@@ -218,7 +219,8 @@ export class NodeIdentity implements IdentitySource {
     this.wake = () => {
       if (over()) woken.abort(new Error('woken'))
     }
-    await delay(this.deps.clock, ms, AbortSignal.any([signal, woken.signal])).catch(() => undefined)
+    using either = anySignal(signal, woken.signal)
+    await delay(this.deps.clock, ms, either).catch(() => undefined)
     this.wake = undefined
   }
 

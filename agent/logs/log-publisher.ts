@@ -1,4 +1,4 @@
-import { onAbort } from '#base/abort.js'
+import { anySignal, onAbort } from '#base/abort.js'
 import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Subscription } from '#base/watch-queue.js'
@@ -54,7 +54,7 @@ export class LogPublisher {
   async run(broker: Client<LogBrokerMethods>, signal: AbortSignal): Promise<void> {
     const open = new Map<string, AbortController>()
     const ended = new AbortController()
-    const either = AbortSignal.any([signal, ended.signal])
+    using either = anySignal(signal, ended.signal)
     const serving = new Set<Promise<void>>()
     try {
       for await (const message of broker.listenSubscriptions({}, { signal })) {
@@ -63,7 +63,9 @@ export class LogPublisher {
         if (message.close) continue
         const closed = new AbortController()
         open.set(message.id, closed)
-        const done = this.serve(broker, message, AbortSignal.any([either, closed.signal])).finally(() => {
+        const until = anySignal(either, closed.signal)
+        const done = this.serve(broker, message, until).finally(() => {
+          until[Symbol.dispose]()
           serving.delete(done)
           if (open.get(message.id) === closed) open.delete(message.id)
         })
@@ -82,8 +84,9 @@ export class LogPublisher {
   ): Promise<void> {
     // Stops the reading of logs also when the stream ends early, after a refusal or a failed search.
     const ended = new AbortController()
+    using either = anySignal(signal, ended.signal)
     try {
-      await broker.publishLogs(this.messages(subscription, AbortSignal.any([signal, ended.signal])), { signal })
+      await broker.publishLogs(this.messages(subscription, either), { signal })
     } catch (thrown) {
       if (!signal.aborted) this.deps.log.warn('cannot publish logs', { err: thrown, subscription: subscription.id })
     } finally {
@@ -244,7 +247,8 @@ export async function keepPublishing(
     try {
       const { transport, left } = await connect(signal)
       begunMs = clock.monotonicMs()
-      await publisher.run(clientOf(logBrokerService, transport), AbortSignal.any([signal, left]))
+      using either = anySignal(signal, left)
+      await publisher.run(clientOf(logBrokerService, transport), either)
     } catch (thrown) {
       if (signal.aborted) return
       log.debug('lost the connection for logs', { err: thrown })

@@ -1,4 +1,4 @@
-import { onAbort } from '#base/abort.js'
+import { anySignal, onAbort } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { NodeState } from '#model/node.js'
@@ -31,8 +31,7 @@ export class DrainWatch {
   private readonly waiting = new Set<() => void>()
   /** The shared wait that has not begun yet. */
   private shared: { nodeIds: Set<string>; done: Promise<void> } | undefined
-  /** Each ends one of the waits that are under way. */
-  private readonly running = new Set<AbortController>()
+  private stopped = new AbortController()
 
   constructor(private readonly deps: DrainWatchDeps) {}
 
@@ -56,7 +55,8 @@ export class DrainWatch {
   clear(): void {
     this.lastContactMs.clear()
     this.shared = undefined
-    for (const stop of this.running) stop.abort(unavailable('this manager is no longer the leader'))
+    this.stopped.abort(unavailable('this manager is no longer the leader'))
+    this.stopped = new AbortController()
   }
 
   /**
@@ -86,17 +86,15 @@ export class DrainWatch {
 
   private async runWithLimit(wait: (ended: AbortSignal) => Promise<void>, signal?: AbortSignal): Promise<void> {
     const over = new AbortController()
-    const stop = new AbortController()
-    this.running.add(stop)
-    const ended = AbortSignal.any([over.signal, stop.signal, ...(signal ? [signal] : [])])
+    const stopped = this.stopped.signal
+    using ended = anySignal(over.signal, stopped, signal)
     const bound = delay(this.deps.clock, drainMaxMs, ended).catch(() => undefined)
     try {
       await Promise.race([bound, wait(ended)])
     } finally {
-      this.running.delete(stop)
       over.abort(new Error('the wait is over'))
     }
-    stop.signal.throwIfAborted()
+    stopped.throwIfAborted()
   }
 
   private async waitForNodes(nodeIds: readonly string[], ended: AbortSignal): Promise<void> {
@@ -105,7 +103,7 @@ export class DrainWatch {
 
   private async nodeDone(nodeId: string, outer: AbortSignal): Promise<void> {
     const over = new AbortController()
-    const ended = AbortSignal.any([outer, over.signal])
+    using ended = anySignal(outer, over.signal)
     try {
       await Promise.race([this.waitForSilence(nodeId, ended), this.caughtUp(nodeId, ended)])
     } finally {

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { NetworkPeer } from '#model/networks/network-table.js'
@@ -61,7 +62,8 @@ export class RestartingNodes {
     const late = new AbortController()
     const timer = clock.setTimer(2 * periodMs(), () => late.abort())
     try {
-      if ((await probe(peer, AbortSignal.any([ended, late.signal]))) && !ended.aborted) onAnswer(peer.nodeId)
+      using either = anySignal(ended, late.signal)
+      if ((await probe(peer, either)) && !ended.aborted) onAnswer(peer.nodeId)
     } catch (err) {
       log.debug('cannot probe a node whose daemon restarts', { node: peer.nodeId, err })
     } finally {

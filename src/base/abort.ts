@@ -5,11 +5,54 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
   return { [Symbol.dispose]: () => signal?.removeEventListener('abort', listener) }
 }
 
-/** Like `AbortSignal.timeout`, which Node.js 20 collects as garbage if only `AbortSignal.any` refers to it. */
-export function timeoutSignal(ms: number): AbortSignal {
-  const late = new AbortController()
-  setTimeout(() => late.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')), ms).unref()
-  return late.signal
+/** The combined signals that follow one source. They share a listener, because Node.js warns of more than ten. */
+interface Followers {
+  aborts: Set<(reason: unknown) => void>
+  listener: Disposable
+}
+
+const followersBySource = new WeakMap<AbortSignal, Followers>()
+
+/**
+ * A signal that is aborted with the reason of the first source that is. It replaces `AbortSignal.any`, of which Node.js 20
+ * keeps an entry for as long as a source lives.
+ *
+ * The sources forget it once it is aborted or disposed of, and after disposal it is never aborted. So declare it with
+ * `using`, unless work outlives the block and a source is sure to be aborted, or all sources are short-lived.
+ */
+export function anySignal(...sources: (AbortSignal | undefined)[]): AbortSignal & Disposable {
+  const combined = new AbortController()
+  const links: Disposable[] = []
+  const unlink = (): void => {
+    for (const link of links.splice(0)) link[Symbol.dispose]()
+  }
+  const abort = (reason: unknown): void => {
+    unlink()
+    combined.abort(reason)
+  }
+  const aborted = sources.find((source) => source?.aborted)
+  if (aborted) abort(aborted.reason)
+  else for (const source of sources) if (source) links.push(follow(source, abort))
+  return Object.assign(combined.signal, { [Symbol.dispose]: unlink })
+}
+
+function follow(source: AbortSignal, abort: (reason: unknown) => void): Disposable {
+  const followers = followersBySource.get(source) ?? listenTo(source)
+  followersBySource.set(source, followers)
+  const { aborts, listener } = followers
+  aborts.add(abort)
+  return {
+    [Symbol.dispose]: () => {
+      if (!aborts.delete(abort) || aborts.size > 0) return
+      listener[Symbol.dispose]()
+      followersBySource.delete(source)
+    },
+  }
+}
+
+function listenTo(source: AbortSignal): Followers {
+  const aborts: Followers['aborts'] = new Set()
+  return { aborts, listener: onAbort(source, () => aborts.forEach((abort) => abort(source.reason))) }
 }
 
 /**

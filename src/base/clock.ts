@@ -1,4 +1,4 @@
-import { onAbort } from './abort.js'
+import { anySignal, onAbort } from './abort.js'
 
 /** Time as an argument, for everything that waits or records times. */
 export interface Clock {
@@ -65,16 +65,17 @@ export const zeroTime = '0001-01-01T00:00:00Z'
  * A signal that is aborted with `onTimeout()` after a time, or earlier with `outer`'s reason. Dispose of it after use.
  */
 export class TimeLimit implements Disposable {
-  readonly signal: AbortSignal
+  readonly signal: AbortSignal & Disposable
   private readonly timer: Timer
 
   constructor(clock: Clock, limitMs: number, onTimeout: () => Error, outer?: AbortSignal) {
     const late = new AbortController()
     this.timer = clock.setTimer(limitMs, () => late.abort(onTimeout()))
-    this.signal = outer ? AbortSignal.any([outer, late.signal]) : late.signal
+    this.signal = anySignal(outer, late.signal)
   }
 
   [Symbol.dispose](): void {
     this.timer.cancel()
+    this.signal[Symbol.dispose]()
   }
 }

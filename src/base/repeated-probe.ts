@@ -1,3 +1,4 @@
+import { anySignal } from './abort.js'
 import { delay, type Clock } from './clock.js'
 
 export const probeIntervalMs = 200
@@ -17,7 +18,7 @@ export async function probeRepeatedly(
 ): Promise<boolean> {
   const open: AbortController[] = []
   const ended = new AbortController()
-  const stop = signal ? AbortSignal.any([signal, ended.signal]) : ended.signal
+  using stop = anySignal(signal, ended.signal)
   let failure: { thrown: unknown } | undefined
   try {
     for (let sent = 0; sent === 0 || goesOn(sent); sent++) {

@@ -1,4 +1,4 @@
-import { onAbort } from './abort.js'
+import { anySignal, onAbort } from './abort.js'
 
 /** Limits how many actions run at once. The others wait in order. */
 export class Semaphore {
@@ -34,14 +34,16 @@ export class Semaphore {
       this.running++
       return Promise.resolve()
     }
+    // Any number of actions may wait with one signal, and Node.js warns of more than ten listeners.
+    const own = anySignal(signal)
     return new Promise((resolve, reject) => {
       const grant = (): void => {
-        aborted[Symbol.dispose]()
+        own[Symbol.dispose]()
         this.running++
         resolve()
       }
       this.waiting.push(grant)
-      const aborted = onAbort(signal, () => {
+      onAbort(own, () => {
         this.waiting.splice(this.waiting.indexOf(grant), 1)
         reject(signal.reason as Error)
       })

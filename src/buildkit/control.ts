@@ -1,4 +1,5 @@
 import { isIPv4 } from 'node:net'
+import { anySignal } from '#base/abort.js'
 import { rfc3339, type Clock } from '#base/clock.js'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { ownId } from '#model/engine-api/build.js'
@@ -60,7 +61,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
           ? await job.waitForOutcome(call.signal)
           : await solver.solve(job, frontend, frontendAttrs, await contexts(), call.signal)
       if (image === undefined) return { response: {}, statements: [] }
-      const until = AbortSignal.any([call.signal, job.ended.signal])
+      const until = anySignal(call.signal, job.ended.signal)
       const result = await backend.variant(image, { inlineCache: wantsInlineCache(caches, {}) }, until)
       const exported = await exportImage(backend, job, wanted, result, until)
       const credentials = (domain: string) => clientCredentials(backend, session, domain, until)

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { RecentMap } from '#base/recent-map.js'
@@ -145,7 +146,7 @@ export class Solver {
     const files = remoteFiles(definition.def)
     if (files) return await job.turns.run(() => this.fetch(job, files, signal))
     const graph = readGraph(definition)
-    const until = AbortSignal.any([signal, job.ended.signal])
+    const until = anySignal(signal, job.ended.signal)
     const client: GraphClient = {
       source: (step, emit, signal) => this.source(job, step, emit, signal),
       decode: (data) => readGraph(buildkit.control.Definition.decode(data)),
@@ -231,7 +232,7 @@ export class Solver {
     work: Work<T>,
   ): Promise<T> {
     const over = new AbortController()
-    const until = AbortSignal.any([signal, job.ended.signal, over.signal])
+    using until = anySignal(signal, job.ended.signal, over.signal)
     try {
       const { archive, options } = await contextOf(until)
       const namedContexts = { ...plan.options.namedContexts, ...(await this.layouts(job, plan, until)) }

@@ -74,10 +74,7 @@ export async function askMembers<T>(
   ask: (member: SwarmMember) => Promise<T>,
 ): Promise<{ answers: NodeAnswer<T>[]; errors: string[] }> {
   const limit = limitRequests(context)
-  // Each waiting request listens to a signal of its own, because Node.js warns of more than 10 listeners.
-  const outcomes = await Promise.allSettled(
-    members.map((member) => limit.run(() => ask(member), AbortSignal.any([context.signal]))),
-  )
+  const outcomes = await Promise.allSettled(members.map((member) => limit.run(() => ask(member), context.signal)))
   const answers: NodeAnswer<T>[] = []
   const failures: { node: string; reason: unknown }[] = []
   for (const [at, outcome] of outcomes.entries()) {

@@ -1,4 +1,4 @@
-import { timeoutSignal, unlessAborted } from '#base/abort.js'
+import { unlessAborted } from '#base/abort.js'
 import { listSome } from '#base/list-some.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -36,7 +36,7 @@ export async function printServiceHints(context: Context, errors: string): Promi
   if (!isForContainers && !command.startsWith('service ')) return
   const matches = [...errors.matchAll(isForContainers ? missingContainer : missingService)]
   if (matches.length === 0) return
-  const services = await unlessAborted(context.api.services.list(), timeoutSignal(listTimeoutMs)).catch(() => [])
+  const services = await unlessAborted(context.api.services.list(), AbortSignal.timeout(listTimeoutMs)).catch(() => [])
   const hints = [...new Set(matches.map(([, first, second]) => first ?? second ?? ''))].flatMap((ref) => {
     const names = namesMeantBy(ref, services)
     if (names.length === 0) return []

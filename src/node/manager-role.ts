@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { Backoff, retry } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
@@ -111,7 +112,7 @@ export class ManagerRole implements AsyncDisposable {
     this.wish.abort(new StatusError('cancelled', 'another role was requested'))
     this.wish = new AbortController()
     // Becoming a worker always finishes, because it removes a manager's files.
-    const signal = role === NodeRole.worker ? this.deps.signal : AbortSignal.any([this.deps.signal, this.wish.signal])
+    const signal = role === NodeRole.worker ? this.deps.signal : anySignal(this.deps.signal, this.wish.signal)
     const backoff = new Backoff(rng, roleRetryFirstMs, roleRetryMaxMs)
     void this.work.run(async () => {
       if (afterMs > 0) await delay(clock, afterMs, signal).catch(() => undefined)

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync } from 'node:fs'
-import { timeoutSignal } from '#base/abort.js'
+import { anySignal } from '#base/abort.js'
 import { internal, invalid, StatusError } from '#base/errors.js'
 import { isWindows } from './portable-files.js'
 import { exec } from './exec.js'
@@ -169,8 +169,8 @@ async function git(
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<string> {
-  const timeout = timeoutSignal(timeoutMs)
-  const limit = AbortSignal.any([signal, timeout])
+  const timeout = AbortSignal.timeout(timeoutMs)
+  using limit = anySignal(signal, timeout)
   let result
   try {
     // In blocks of 512 bytes. Larger files are not written.

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { anySignal } from '#base/abort.js'
 import { imagesBackend } from '#daemon/backends/images.js'
 import { hostPlatform } from '#engine/image/descriptor.js'
 import { ImageTrust, type Proof } from '#engine/image/trust/image-trust.js'
@@ -103,7 +104,7 @@ describe('signing an image', function () {
     const skep = (line: string) => runLine(line, { host: daemon.host, environment: env })
     const pushed = async (path: string): Promise<string> => {
       await host.images.tag(`${registry.host}/team/app:1`, `${registry.host}/${path}`, '1')
-      await host.registries.push({ domain: registry.host, path, tag: '1' }, {}, () => undefined, AbortSignal.any([]))
+      await host.registries.push({ domain: registry.host, path, tag: '1' }, {}, () => undefined, anySignal())
       return `${registry.host}/${path}:1`
     }
     const ours = await pushed('ours')

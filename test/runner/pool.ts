@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { anySignal } from '#base/abort.js'
 import { skipPrefix } from '../support/skip.js'
 import { emptyResult, type Result } from './result.js'
 import { runsAlone, type Job, type Suite } from './suites.js'
@@ -90,7 +91,7 @@ export class Pool {
     const reportHang = (seconds: number): void =>
       limit.abort(`not over after ${Math.round(seconds)} s, in: ${worker.current}`)
     const timer = setTimeout(() => reportHang(limitMs / 1000), limitMs)
-    const counts = await worker.run(job, AbortSignal.any([stop, limit.signal]))
+    const counts = await worker.run(job, anySignal(stop, limit.signal))
     clearTimeout(timer)
     this.running.delete(job)
 

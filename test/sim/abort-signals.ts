@@ -38,28 +38,9 @@ class Controller {
   }
 }
 
-function any(sources: Iterable<AbortSignal>): Signal {
-  const combined = new Signal()
-  for (const source of sources) {
-    if (source.aborted) combined.abort(source.reason)
-    else source.addEventListener('abort', () => combined.abort(source.reason))
-  }
-  return combined
-}
-
-/**
- * Takes the place of `AbortController` and `AbortSignal.any` while a simulation runs. Node's own take a tenth of its time.
- * And Node.js 20 aborts a combined signal after the listeners of its source were called, and later versions before, so a
- * seed would have other events there.
- */
+/** Takes the place of `AbortController` while a simulation runs. Node's own takes a tenth of its time. */
 export function replaceAbortSignals(): Disposable {
-  const [originalController, originalAny] = [AbortController, Object.getOwnPropertyDescriptor(AbortSignal, 'any')]
+  const original = AbortController
   globalThis.AbortController = Controller as unknown as typeof AbortController
-  AbortSignal.any = any as unknown as typeof AbortSignal.any
-  return {
-    [Symbol.dispose]: () => {
-      globalThis.AbortController = originalController
-      Object.defineProperty(AbortSignal, 'any', originalAny as PropertyDescriptor)
-    },
-  }
+  return { [Symbol.dispose]: () => void (globalThis.AbortController = original) }
 }

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import type { Rng } from '#base/rng.js'
 import type { InstallSnapshot, Message } from '#manager/raft/core/message.js'
 import type { Member, Roster } from '#manager/raft/membership.js'
@@ -49,7 +50,7 @@ export class SimNetwork {
       dial: (peer) => {
         const closed = new AbortController()
         return {
-          send: (batches, signal) => this.pump(self, peer, batches, AbortSignal.any([signal, closed.signal])),
+          send: (batches, signal) => this.pump(self, peer, batches, anySignal(signal, closed.signal)),
           sendSnapshot: (message, roster, chunks, signal) =>
             this.carrySnapshot(self, peer, message, roster, chunks, signal),
           close: () => closed.abort(),

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readdir, readFile, realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { anySignal } from '#base/abort.js'
 import { delay, TimeLimit } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { parseCredentials, parseRepository, type Credentials, type Repository } from '#model/data/backup-repository.js'
@@ -67,8 +68,9 @@ export class ResticRepository {
     const tooSlow = (): Error =>
       new StatusError('deadline', `the repository ${this.name} does not answer: check its address and the network`)
     using limit = new TimeLimit(this.deps.clock, openTimeoutMs, tooSlow)
+    using signal = anySignal(this.signal, limit.signal)
     const end = await this.attempt(['cat', 'config', '--no-lock'], {
-      signal: AbortSignal.any([this.signal, limit.signal]),
+      signal,
       stopAt: finalAnswerPattern,
     })
     if (end.code === 0) return true

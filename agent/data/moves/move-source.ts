@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { delay } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { wantedCopy } from '#engine/volume/capture/send-copy.js'
@@ -80,7 +81,7 @@ export class MoveSource {
     this.checkMovable(volume)
     if (isLast && !this.isQuiet(moveId, volume)) throw unavailable(`the source does not hold volume ${volume} yet`)
     const wanted = wantedCopy(call.request, 'request')
-    const signal = AbortSignal.any([call.signal, offer.revoked.signal])
+    using signal = anySignal(call.signal, offer.revoked.signal)
     // The empty directory under a disk that was unmounted must not arrive as the volume.
     await this.deps.volumes.contents.checkPresent(volume)
     await offer.passes.send(volume, isLast, { wanted, accept: () => call.accept(), signal })

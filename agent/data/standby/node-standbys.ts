@@ -1,6 +1,5 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { timeoutSignal } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
@@ -82,7 +81,7 @@ export class NodeStandbys {
     ])
       if (!/^\w[\w-]{0,63}$/.test(id)) throw invalid(`invalid id in a step of a standby copy: ${JSON.stringify(id)}`)
     if (step.step === 'inspect')
-      return { ...(await this.source.inspect(step.volumes, timeoutSignal(answerWaitMaxMs))), isDone: true }
+      return { ...(await this.source.inspect(step.volumes, AbortSignal.timeout(answerWaitMaxMs))), isDone: true }
     if (step.step === 'describe') return { copy: this.copiesOf(step.standbyId).describe(), isDone: true }
     // It may arrive late, and must not end a step of this node as a standby.
     if (step.step === 'forget') return this.source.forget(step.standbyId).then(() => ({ isDone: true }))

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { anySignal } from '#base/abort.js'
 import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
 import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolumes.js'
 import { checkRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
@@ -168,7 +169,8 @@ export class StandbyCopies {
   private async fillSpare(signal: AbortSignal, fill: (guarded: AbortSignal) => Promise<void>): Promise<void> {
     using room = await watchRoom(this.pathOf(), this.deps.clock)
     try {
-      await fill(AbortSignal.any([signal, room.signal]))
+      using guarded = anySignal(signal, room.signal)
+      await fill(guarded)
     } catch (thrown) {
       const cause: unknown = room.signal.aborted ? room.signal.reason : thrown
       if (cause instanceof NoRoomError) for (const folder of [this.spare, receivedFolder]) await this.remove(folder)

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import type { Timer } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { wantedCopy } from '#engine/volume/capture/send-copy.js'
@@ -110,7 +111,7 @@ export class StandbySource {
       throw new StatusError('forbidden', 'the volume was not offered to this node')
     const { moment, revoked } = offer
     moment.signal.throwIfAborted()
-    const signal = AbortSignal.any([call.signal, revoked.signal, moment.signal])
+    using signal = anySignal(call.signal, revoked.signal, moment.signal)
     offer.idleTimer?.cancel()
     try {
       await moment.send(volume, { wanted, accept: () => call.accept(), signal })

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import type { BuildMessage, StepEvent } from '#model/engine-api/build.js'
 import { solveMessageOf } from '#model/builds/dockerfile-error.js'
 import { join } from 'node:path'
@@ -112,7 +113,7 @@ export class BuildRun {
       new RemoteCaches(deps.store, remoteCaches, (text) => emit({ stream: `[Warning] ${text}\n` })),
     )
     this.limit = new Semaphore(deps.stagesAtOnce)
-    this.signal = AbortSignal.any([signal, this.failed.signal])
+    this.signal = anySignal(signal, this.failed.signal)
   }
 
   /** Builds the stages that the target needs, and returns its image. Throws `invalid` with the line of a mistake. */

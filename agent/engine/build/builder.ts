@@ -1,6 +1,5 @@
 import { mkdir, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { timeoutSignal } from '#base/abort.js'
 import type { KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import type { BuildGraph, GraphClient } from '#model/builds/build-graph.js'
@@ -226,7 +225,7 @@ export class Builder implements Disposable {
       ...(variant && { variant }),
     }
     const image = { parent, platform, config: config ?? {}, names: [], ...(author && { author }) }
-    return (await makeImage(store, image, timeoutSignal(configureMaxMs))).id
+    return (await makeImage(store, image, AbortSignal.timeout(configureMaxMs))).id
   }
 
   /** A directory for one build, removed when it is disposed of. */

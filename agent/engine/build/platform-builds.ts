@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import { formatPlatform, parsePlatform } from '../image/descriptor.js'
@@ -40,7 +41,7 @@ export async function runForPlatforms<T>(
   const [only, ...more] = platforms
   if (more.length === 0) return [await build(only, emit, signal)]
   const failed = new AbortController()
-  const either = AbortSignal.any([signal, failed.signal])
+  using either = anySignal(signal, failed.signal)
   const output = steps ? undefined : new OrderedOutput(emit, platforms.length)
   const builds = platforms.map(async (platform = '', n) => {
     const channel = output?.channel(n)

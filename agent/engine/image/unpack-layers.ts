@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import type { DraftToCommit, Snapshotter } from '../snapshot/snapshotter.js'
 import { TarError } from '#base/tar/header.js'
@@ -32,7 +33,7 @@ export async function unpackLayers(
   const chain = chainIds(layers.map((layer) => layer.diffId))
   const drafts = new Map<number, DraftToCommit>()
   const failed = new AbortController()
-  const either = AbortSignal.any([signal, failed.signal])
+  using either = anySignal(signal, failed.signal)
   let next = 0
   const work = async (): Promise<void> => {
     while (next < layers.length) {

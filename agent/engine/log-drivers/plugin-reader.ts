@@ -1,4 +1,5 @@
 import protobuf from 'protobufjs/minimal.js'
+import { anySignal } from '#base/abort.js'
 import { rfc3339, zeroTime, type Clock, type Timer } from '#base/clock.js'
 import { internal, unavailable } from '#base/errors.js'
 import { UnknownMethodError, type PluginClient } from '../plugin-protocol/plugin-client.js'
@@ -63,7 +64,7 @@ export async function* readPluginLog(
   let rest: Buffer = Buffer.alloc(0)
   try {
     wait(true)
-    const ends = AbortSignal.any([signal, stop.signal])
+    using ends = anySignal(signal, stop.signal)
     for await (const chunk of client.stream('LogDriver.ReadLogs', { Info: info, Config: config }, ends)) {
       wait(false)
       rest = Buffer.concat([rest, chunk])

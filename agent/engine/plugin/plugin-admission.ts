@@ -1,4 +1,4 @@
-import { timeoutSignal } from '#base/abort.js'
+import { anySignal } from '#base/abort.js'
 import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import type { Digest } from '../image/descriptor.js'
 import type { ImageGate } from '../image/image-gate.js'
@@ -50,7 +50,7 @@ export async function admitPlugin(deps: PluginAdmissionDeps, record: PluginRecor
   } catch (thrown) {
     if (!(thrown instanceof MissingProofError)) withName(thrown)
   }
-  const until = AbortSignal.any([signal, timeoutSignal(fetchTimeoutMs)])
+  using until = anySignal(signal, AbortSignal.timeout(fetchTimeoutMs))
   try {
     await registries.receive(name, anonymous, until, (client, { attemptsMax }) =>
       verifyPlugin(trust, { client, attemptsMax, signal: until }, name, [content.manifest.digest]),

@@ -2,7 +2,7 @@ import { closeSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { onAbort } from '#base/abort.js'
+import { anySignal, onAbort } from '#base/abort.js'
 import { internal } from '#base/errors.js'
 import { execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
@@ -86,12 +86,13 @@ export async function sendTree(stream: Duplex, pass: Pass): Promise<void> {
   const framesWritten = writeFrames(output.readEnd, stream)
   // If rsync cannot be started, nothing waits for the frames.
   framesWritten.catch(() => undefined)
+  using either = anySignal(signal, failed.signal)
   let rsync: ReturnType<typeof startProgram>
   try {
     rsync = startProgram(['rsync', ...args], {
       descriptors: ['ignore', 'ignore', 'output', output.writeEnd, 'input'],
       env: programEnvironment(environment),
-      signal: AbortSignal.any([signal, failed.signal]),
+      signal: either,
     })
   } finally {
     closeSync(output.writeEnd)
@@ -154,10 +155,11 @@ async function runReceiver(
   onBytes: (count: number) => void,
 ): Promise<void> {
   const failed = new AbortController()
+  using either = anySignal(signal, failed.signal)
   const { child, ended } = startProgram(['rsync', '--server', '--daemon', `--config=${config}`, '.'], {
     descriptors: ['input', 'output', 'output'],
     env: { ...programEnvironment(environment), SKEP_COPY: folder },
-    signal: AbortSignal.any([signal, failed.signal]),
+    signal: either,
   })
   const [input, output] = [child.writer(0), child.reader(1)]
   output.pipe(stream)

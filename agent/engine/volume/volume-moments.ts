@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { unlessAborted } from '#base/abort.js'
+import { anySignal, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
@@ -128,21 +128,23 @@ export class VolumeMoments {
     const { series } = lease
     using locks = this.watchLocks(names)
     let room: Awaited<ReturnType<typeof watchRoom>> | undefined
+    let signal: ReturnType<typeof anySignal> | undefined
     let ended: Promise<void> | undefined
     const end = (isIntact: boolean): Promise<void> => {
       room?.[Symbol.dispose]()
+      signal?.[Symbol.dispose]()
       return (ended ??= lease.end(isIntact && !room?.signal.aborted))
     }
     try {
       const isFull = await series.begin(names)
       room = await watchRoom(series.folder, clock)
-      const signal = AbortSignal.any([callerSignal, room.signal])
+      signal = anySignal(callerSignal, room.signal)
       const capture = { names, version, series, holder: holderOf(version), pauseMaxMs, pauseMs: 0 }
-      const taken = await this.take({ ...capture, signal: AbortSignal.any([signal, locks.signal]) }, isFull)
+      const taken = await this.take({ ...capture, signal: anySignal(signal, locks.signal) }, isFull)
       return { ...taken, signal, [Symbol.asyncDispose]: () => end(true) }
     } catch (thrown) {
       await end(false)
-      for (const signal of [callerSignal, room?.signal, locks.signal]) signal?.throwIfAborted()
+      for (const source of [callerSignal, room?.signal, locks.signal]) source?.throwIfAborted()
       throw thrown
     }
   }
@@ -261,7 +263,7 @@ export class VolumeMoments {
           ),
         )
       const timer = frozenCount > 0 ? clock.setTimer(pauseMaxMs, giveUp) : undefined
-      const signal = AbortSignal.any([capture.signal, late.signal])
+      const signal = anySignal(capture.signal, late.signal)
       try {
         // The containers go on even if the copy hangs in the kernel.
         copied = this.copyAll(capture, copy, signal)

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { timeoutSignal } from '#base/abort.js'
 import { rfc3339, type Clock } from '#base/clock.js'
 import {
   conflict,
@@ -458,7 +457,7 @@ export class VolumeStore {
     const record = { driver: localDriver, options: {}, labels, createdMs }
     await this.changes.run(name, () => this.renames.run(name, { from, record }))
     // If it were emptied before its first measurement, its next backups would replace the good ones.
-    if (backupSeriesLabel in labels) await this.contents.refresh(name, timeoutSignal(firstMeasurementMaxMs))
+    if (backupSeriesLabel in labels) await this.contents.refresh(name, AbortSignal.timeout(firstMeasurementMaxMs))
   }
 
   /**

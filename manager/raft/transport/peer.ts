@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -133,7 +134,7 @@ export class Peer {
     try {
       const source = await open()
       try {
-        const signal = AbortSignal.any([this.stopping.signal, stalled.signal])
+        using signal = anySignal(this.stopping.signal, stalled.signal)
         await this.channel.sendSnapshot(message, source.roster, watched(this.clock, source.chunks), signal)
       } finally {
         await source.close()

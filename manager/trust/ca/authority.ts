@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { CallLimit } from '#base/call-limit.js'
 import { delay, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
@@ -162,7 +163,8 @@ export class Authority {
   private async waitForAnswer(nodeId: string, signal: AbortSignal): Promise<Node> {
     const { tx, events } = this.deps.store.viewAndWatch((event) => event.table === 'node' && event.object.id === nodeId)
     const ended = new AbortController()
-    const timeout = delay(this.deps.clock, statusWaitMs, AbortSignal.any([signal, ended.signal])).then(
+    using either = anySignal(signal, ended.signal)
+    const timeout = delay(this.deps.clock, statusWaitMs, either).then(
       () => events.close(),
       () => events.close(),
     )

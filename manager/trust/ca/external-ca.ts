@@ -1,4 +1,5 @@
 import { request, type RequestOptions } from 'node:https'
+import { anySignal } from '#base/abort.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { Cluster } from '#model/cluster.js'
@@ -93,13 +94,14 @@ async function postRequest(
   { identity, clock, signal }: Means,
 ): Promise<string> {
   const late = new AbortController()
+  using either = anySignal(signal, late.signal)
   const options: RequestOptions = {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) },
     ca: rootsPem,
     cert: identity.certPem,
     key: identity.keyPem,
-    signal: AbortSignal.any([signal, late.signal]),
+    signal: either,
     // Requests are rare, so no connection is kept open.
     agent: false,
   }

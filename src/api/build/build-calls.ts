@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import { unlessAborted } from '#base/abort.js'
+import { anySignal, unlessAborted } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 
@@ -41,7 +41,7 @@ export class BuildCalls {
       return
     }
     const call = this.find(id)
-    const until = AbortSignal.any([signal, call.cancelled.signal])
+    using until = anySignal(signal, call.cancelled.signal)
     try {
       await work(until, () => this.contextOf(call, until))
     } finally {

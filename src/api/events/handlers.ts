@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import type { Clock } from '#base/clock.js'
 import type { EventMessage } from '#model/engine-api/system.js'
@@ -38,10 +39,8 @@ function eventHandlers(events: EventsBackend, clock: Clock) {
     // As in Docker, an end without a start includes past events.
     const wantsPast = sinceMs !== undefined || untilMs !== undefined
     const past = wantsPast ? events.listSince(sinceMs ?? 0) : []
-    const live =
-      leftMs !== undefined && leftMs <= 0
-        ? []
-        : events.live(AbortSignal.any([exchange.signal, enough.signal]), wantsPast)
+    using until = anySignal(exchange.signal, enough.signal)
+    const live = leftMs !== undefined && leftMs <= 0 ? [] : events.live(until, wantsPast)
     exchange.startStream(format.mediaType)
     const timer = leftMs === undefined || leftMs <= 0 ? undefined : clock.setTimer(leftMs, () => enough.abort())
     try {

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { StatusError } from '#base/errors.js'
 import type { Context } from '../context.js'
 import { isDryRun } from './root-flags.js'
@@ -16,10 +17,8 @@ export async function waitForCondition(
   const { api, signal } = context
   const ended = new AbortController()
   // Listen first, so that no change between the look and the wait is missed.
-  const events = await api.system.events(
-    { filters: { container: [container.id], type: ['container'] } },
-    AbortSignal.any([signal, ended.signal]),
-  )
+  using until = anySignal(signal, ended.signal)
+  const events = await api.system.events({ filters: { container: [container.id], type: ['container'] } }, until)
   try {
     if (isFulfilled(await api.containers.inspect(container.id), container, condition)) return
     for await (const _ of events)

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
@@ -172,7 +173,7 @@ async function withTimeout(
   if (!seconds) return wait(context)
   const limit = AbortSignal.timeout(seconds * 1000)
   try {
-    await wait(Object.create(context, { signal: { value: AbortSignal.any([context.signal, limit]) } }) as Context)
+    await wait(Object.create(context, { signal: { value: anySignal(context.signal, limit) } }) as Context)
   } catch (thrown) {
     throw limit.aborted ? new ExitError(1, message) : thrown
   }

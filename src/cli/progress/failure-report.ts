@@ -1,4 +1,4 @@
-import { timeoutSignal } from '#base/abort.js'
+import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
@@ -45,7 +45,7 @@ export async function reportOfRollback(
 }
 
 async function lastLines(context: Context, task: SwarmTask): Promise<string[]> {
-  const signal = AbortSignal.any([context.signal, timeoutSignal(logTimeoutMs)])
+  using signal = anySignal(context.signal, AbortSignal.timeout(logTimeoutMs))
   const tty = task.Spec?.ContainerSpec?.TTY ?? false
   let text = Buffer.alloc(0)
   try {

@@ -1,4 +1,3 @@
-import { timeoutSignal } from '#base/abort.js'
 import { kindOf } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { Client } from '#client/client.js'
@@ -46,7 +45,7 @@ export class LocalDocker {
   async listRunningServices(nodeId: string): Promise<string[]> {
     const containers = await this.client.http.json<ContainerSummary[]>('GET', '/containers/json', {
       query: { filters: filterText({ label: [`com.docker.swarm.node.id=${nodeId}`] }) },
-      signal: timeoutSignal(checkTimeoutMs),
+      signal: AbortSignal.timeout(checkTimeoutMs),
     })
     return containers.flatMap(({ Labels }) => Labels?.[serviceNameLabel] ?? [])
   }

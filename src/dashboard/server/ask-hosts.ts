@@ -33,6 +33,5 @@ export function askHosts<Answer extends object>(
       return { nodeId, error: messageOf(thrown) }
     }
   }
-  // Each waiting request listens to a signal of its own, because Node.js warns of more than 10 listeners.
-  return Promise.all([ownId, ...otherIds].map((id) => turns.run(() => askHost(id), AbortSignal.any([signal]))))
+  return Promise.all([ownId, ...otherIds].map((id) => turns.run(() => askHost(id), signal)))
 }

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
@@ -74,9 +75,10 @@ export async function ask<Body, Answer>(
   const { kind, timeoutMs } = question
   const send = (until: AbortSignal | undefined): Promise<Uint8Array> =>
     deps.askNode(nodeId, kind, question.body.encode(body), until)
-  const sendWithin = (limitMs: number): Promise<Uint8Array> => {
+  const sendWithin = async (limitMs: number): Promise<Uint8Array> => {
     const late = new AbortController()
-    return withTimeout(deps.clock, limitMs, send(signal ? AbortSignal.any([signal, late.signal]) : late.signal), () => {
+    using until = anySignal(signal, late.signal)
+    return await withTimeout(deps.clock, limitMs, send(until), () => {
       late.abort()
       return lateAnswerError(nodeId, limitMs)
     })

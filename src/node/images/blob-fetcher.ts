@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
@@ -141,7 +142,7 @@ export class BlobFetcher {
   private async transfer(blob: BlobToFetch, source: BlobSource, pace: Pace, outer: AbortSignal): Promise<Ingested> {
     const { clock } = this.deps
     const stopped = new AbortController()
-    const signal = AbortSignal.any([outer, stopped.signal])
+    using signal = anySignal(outer, stopped.signal)
     let receivedBytes = 0
     const report = (state: TransferReport['state']): Promise<boolean> =>
       this.report({ ...wantedOf(blob), source: source.nodeId, state, receivedBytes, sizeBytes: blob.bytesMax })

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { delay, type Clock, type Timer } from '#base/clock.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Peers } from '#wire/peer/peers.js'
@@ -46,7 +47,7 @@ export async function* downloadFromPeer(
   outer: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   using watch = new PaceWatch(clock, pace)
-  const signal = AbortSignal.any([outer, watch.signal])
+  using signal = anySignal(outer, watch.signal)
   let offset = 0
   for (let emptyAttempts = 0; ; ) {
     try {

@@ -1,4 +1,4 @@
-import { onAbort } from '#base/abort.js'
+import { anySignal } from '#base/abort.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
@@ -220,7 +220,7 @@ export class LeaderRouter {
   private async changeOrDelay(ms: number, outer: AbortSignal | undefined): Promise<void> {
     const woken = new AbortController()
     const stop = this.options.leadership.onChange(() => woken.abort())
-    const signal = outer ? AbortSignal.any([outer, woken.signal]) : woken.signal
+    using signal = anySignal(outer, woken.signal)
     await delay(this.options.clock, ms, signal).catch(() => undefined)
     stop()
     await new Promise<void>((resolve) => this.wakeQueue.add(resolve))
@@ -234,13 +234,12 @@ export class LeaderRouter {
 class LeaderTerm {
   private readonly controller = new AbortController()
   private readonly stop: () => void
-  private readonly outer: Disposable
+  readonly signal: AbortSignal & Disposable
   /** Whether another leader took over. */
   over = false
 
   constructor(leadership: Leadership, leader: Leader, outer: AbortSignal | undefined, wakeQueue: WakeQueue) {
-    // `AbortSignal.any` would take several times as long, and every heartbeat of a node passes here.
-    this.outer = onAbort(outer, () => this.controller.abort(outer?.reason))
+    this.signal = anySignal(outer, this.controller.signal)
     this.stop = leadership.onChange(() => {
       const now = leadership.current()
       // After a moment without a leader, it may be the same one again.
@@ -250,13 +249,9 @@ class LeaderTerm {
     })
   }
 
-  get signal(): AbortSignal {
-    return this.controller.signal
-  }
-
   end(): void {
     this.stop()
-    this.outer[Symbol.dispose]()
+    this.signal[Symbol.dispose]()
   }
 }
 

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { notFound, unavailable, StatusError } from '#base/errors.js'
 import { Queue } from '#base/queue.js'
 import type { Node } from '#model/node.js'
@@ -120,7 +121,7 @@ export function transportTo(handlers: Handlers<DispatcherMethods>, clock: Manual
         timeoutMs === undefined
           ? undefined
           : clock.setTimer(timeoutMs, () => ended.abort(new StatusError('deadline', 'no answer in time')))
-      const both = signal ? AbortSignal.any([signal, ended.signal]) : ended.signal
+      const both = anySignal(signal, ended.signal)
       const aborted = new Promise<never>((_, reject) =>
         both.addEventListener('abort', () => reject(both.reason as Error), { once: true }),
       )

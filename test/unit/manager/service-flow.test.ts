@@ -8,6 +8,7 @@ import { NodeIdentity } from '#agent/identity/node-identity.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session } from '#agent/session.js'
+import { anySignal } from '#base/abort.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
@@ -69,7 +70,7 @@ describe('a service between the control API and the agents', () => {
   /** Starts a worker that reports each task in its desired state, and logs one line for each. */
   async function startWorker(control: Control, address: string, hostname: string) {
     const dead = new AbortController()
-    const signal = AbortSignal.any([scope.signal, dead.signal])
+    const signal = anySignal(scope.signal, dead.signal)
     const { rootCa } = await control.getCluster()
     const joined = await joinCluster({
       token: rootCa.joinTokens.worker,

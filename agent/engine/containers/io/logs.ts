@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import type { LogsOptions, OutputChunk } from '#model/engine-api/attach.js'
 import { readAhead } from '#base/streams.js'
 import { LogDecoder, logTimeMs, logTimeUtc, type LogLine } from '../../log-drivers/log-line.js'
@@ -70,7 +71,8 @@ export async function* readLogFrames(
     ...(joinLines && { joinLines }),
   })
   const stopping = new AbortController()
-  const raw = chunksOf(source, options, AbortSignal.any([signal, stopping.signal]))
+  using either = anySignal(signal, stopping.signal)
+  const raw = chunksOf(source, options, either)
   for await (const { data } of readAhead(raw, () => stopping.abort())) {
     const frames = data.length === 0 ? data : framer.encode(data)
     if (frames.length > 0) yield frames

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events'
+import { anySignal } from '#base/abort.js'
 import { internal, invalid } from '#base/errors.js'
 import {
   chainIds,
@@ -85,12 +86,13 @@ export async function pullImage(
   ]
   const release = (): void => pins.splice(0).forEach((pin) => pin[Symbol.dispose]())
   const failed = new AbortController()
+  using either = anySignal(signal, failed.signal)
   const attesting = pullAttestations(
     deps,
     source,
     index ? missingAttestations(store, index, resolved.descriptor.digest) : [],
     (digests) => pins.push(store.pin(digests)),
-    AbortSignal.any([signal, failed.signal]),
+    either,
   )
   attesting.catch(() => undefined)
   try {
@@ -174,7 +176,7 @@ async function pullLayers(
 ): Promise<ImageLayer[]> {
   const { store } = deps
   const failed = new AbortController()
-  const either = AbortSignal.any([signal, failed.signal])
+  using either = anySignal(signal, failed.signal)
   // Each layer listens while it waits for its turn, and Node.js would warn of a leak from the eleventh.
   setMaxListeners(0, either)
   const lines = new Map(

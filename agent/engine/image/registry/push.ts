@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { MediaType, type Descriptor, type Digest } from '../descriptor.js'
@@ -113,7 +114,7 @@ async function sendImages(
 ): Promise<Map<Digest, Document>> {
   const { store } = deps
   const failed = new AbortController()
-  const either = AbortSignal.any([signal, failed.signal])
+  using either = anySignal(signal, failed.signal)
   const distinct = new Map(images.flatMap(({ layers }) => layers).map((layer) => [layer.diffId, layer]))
   const lines = new Map(
     [...distinct.values()].map((layer) => [

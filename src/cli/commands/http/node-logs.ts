@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { anySignal } from '#base/abort.js'
 import { delay, withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { Heap } from '#base/heap.js'
@@ -83,8 +84,6 @@ async function keepLast<T>(items: AsyncIterable<T>, count: number): Promise<T[]>
 class NodeLogReader {
   isMissing = false
   private position: number | undefined
-  /** Each reader listens to a signal of its own, because Node.js warns of more than 10 listeners. */
-  private readonly signal: AbortSignal
 
   constructor(
     private readonly deps: {
@@ -94,9 +93,7 @@ class NodeLogReader {
       query: HttpLogQuery
       isAdmin: boolean
     },
-  ) {
-    this.signal = AbortSignal.any([deps.context.signal])
-  }
+  ) {}
 
   get nodeId(): string {
     return this.deps.member.id
@@ -132,20 +129,17 @@ class NodeLogReader {
   private async fetch(query: HttpLogQuery): Promise<HttpLogPage> {
     const { context, limit, member, isAdmin } = this.deps
     const ended = new AbortController()
+    using signal = anySignal(context.signal, ended.signal)
     const read = (): Promise<HttpLogPage> =>
       isAdmin || member.isOwn
-        ? member.api.http.readLog(query, ended.signal)
-        : context.api.http.readLog({ ...query, node: member.id }, ended.signal)
-    const abort = (): void => ended.abort()
-    this.signal.addEventListener('abort', abort)
+        ? member.api.http.readLog(query, signal)
+        : context.api.http.readLog({ ...query, node: member.id }, signal)
     const timeout = (): Error => unavailable(`no answer within ${answerTimeoutMs / 1000} s`)
     try {
-      return await limit.run(() => withTimeout(context.clock, answerTimeoutMs, read(), timeout), ended.signal)
+      return await limit.run(() => withTimeout(context.clock, answerTimeoutMs, read(), timeout), signal)
     } catch (thrown) {
-      abort()
+      ended.abort()
       throw thrown
-    } finally {
-      this.signal.removeEventListener('abort', abort)
     }
   }
 

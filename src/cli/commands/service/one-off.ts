@@ -1,5 +1,5 @@
 import { constants } from 'node:os'
-import { onAbort, unlessAborted } from '#base/abort.js'
+import { anySignal, onAbort, unlessAborted } from '#base/abort.js'
 import { delay } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
@@ -30,7 +30,7 @@ export async function runOneOff(context: Context, ref: string, request: OneOffCr
   const created = await context.api.services.createOneOff(ref, request)
   for (const warning of created.Warnings) context.stderr.write(`WARNING: ${escapeControls(warning)}\n`)
   const ended = new AbortController()
-  const signal = AbortSignal.any([context.signal, ended.signal])
+  using signal = anySignal(context.signal, ended.signal)
   const oneOff = new OneOff({ context, signal, created })
   try {
     const end = (name: NodeJS.Signals): void => {

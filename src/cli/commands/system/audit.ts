@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
 import { invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
@@ -76,7 +77,7 @@ async function readOtherNodes(
   await Promise.all(
     others.map((member) =>
       limit
-        .run(() => readMember(context, member, query, report), AbortSignal.any([context.signal]))
+        .run(() => readMember(context, member, query, report), context.signal)
         .catch((thrown: unknown) => report.missing.push(nodeErrorText(member.name, thrown))),
     ),
   )
@@ -87,7 +88,8 @@ async function readMember(context: Context, { name, api }: Member, query: AuditQ
   const inTime = <T>(work: Promise<T>): Promise<T> =>
     withTimeout(context.clock, silenceMaxMs, work, () => unavailable(`no answer within ${silenceMaxMs / 1000} s`))
   try {
-    const answer = await inTime(api.system.audit(query, AbortSignal.any([context.signal, ended.signal])))
+    using signal = anySignal(context.signal, ended.signal)
+    const answer = await inTime(api.system.audit(query, signal))
     const lines = answer[Symbol.asyncIterator]()
     for (let count = 0; count < linesMax; count++) {
       const next = await inTime(lines.next())

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { anySignal } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { GlobalFlagValues } from '#client/config/contexts/endpoint.js'
@@ -42,7 +43,7 @@ export const dashboard = verb({
       },
     })
     stdout.write(`The dashboard of ${context.host} is at\n\n  ${server.signInUrl}\n\nPress Ctrl-C to stop it.\n`)
-    openBrowser(server.signInUrl, environment, AbortSignal.any([signal, signedIn.signal]))
+    openBrowser(server.signInUrl, environment, anySignal(signal, signedIn.signal))
     if (!signal.aborted) await once(signal, 'abort')
   },
 })

@@ -1,3 +1,4 @@
+import { anySignal } from '#base/abort.js'
 import { delay } from '#base/clock.js'
 import { invalid } from '#base/errors.js'
 import type { Semaphore } from '#base/semaphore.js'
@@ -120,7 +121,10 @@ class NodeEvents {
       const open = (): Promise<AsyncIterable<EventMessage>> =>
         member.api.system.events({ ...this.query, ...(from && { since: from }) }, signal)
       const opening = this.limit.run(open, signal)
-      follower.reading = this.read(member.name, follower, opening).finally(() => (follower.reading = undefined))
+      follower.reading = this.read(member.name, follower, opening).finally(() => {
+        signal[Symbol.dispose]()
+        follower.reading = undefined
+      })
       this.followers.set(member.id, follower)
       openings.push(opening)
     }
@@ -160,8 +164,8 @@ class NodeEvents {
     for (const { event } of this.held.splice(0, count)) this.print(event)
   }
 
-  private newSignal(): AbortSignal {
-    return AbortSignal.any([this.context.signal, this.ended.signal])
+  private newSignal(): AbortSignal & Disposable {
+    return anySignal(this.context.signal, this.ended.signal)
   }
 }
 

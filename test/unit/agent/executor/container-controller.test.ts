@@ -265,6 +265,13 @@ describe('the container controller', () => {
     assert.equal(engine.find(name).retired, true)
   })
 
+  it('runs a pre_stop hook with a grace period that is no whole number of milliseconds', async () => {
+    const preStop = [{ command: ['leave'], user: '', dir: '', env: [], privileged: false }]
+    const controller = await running(taskOf('t', {}, { preStop, stopGracePeriodNs: 1_000_000_001 }))
+    await controller.shutdown(never)
+    assert.ok(engine.calls.includes(`exec ${name} leave`))
+  })
+
   it('takes over the container that it created before', async () => {
     await controllerOf().prepare(never)
     await controllerOf().prepare(never)
