@@ -1,5 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
+import { nextTurn } from '#base/time-slice.js'
 import { deepEqual, reportsEqual } from '#model/schema/equality.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
@@ -82,7 +83,7 @@ export class Reporter {
         await new Promise<void>((resolve) => (this.wake = resolve))
         this.wake = undefined
         // Wait one turn of the event loop, to include changes that happen at the same time.
-        await new Promise<void>((resolve) => setImmediate(resolve))
+        await nextTurn()
         continue
       }
       await this.sendSome(send)

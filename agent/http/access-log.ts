@@ -2,9 +2,9 @@ import { appendFileSync, closeSync, openSync, readSync, statfsSync, statSync } f
 import { join } from 'node:path'
 import { rfc3339 } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { freeRange } from '#engine/kernel/files.js'
 import type { HttpLogEntry, HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { completeEntry, gapLine, parseGap, parseRequest } from './access-log-format.js'
 
 /** Relative to the proxy's directory. */

@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.js'
+import { nextTurn } from '#base/time-slice.js'
 import { lineTimeoutMs, type LinePattern } from '#sys/line-pattern.js'
 
 /** How long a search may match before the daemon's other work gets a turn. */
@@ -49,7 +50,7 @@ export class LineSearch {
   }
 
   private async waitForNextTurn(): Promise<void> {
-    await new Promise<void>((resolve) => setImmediate(resolve))
+    await nextTurn()
     this.sliceSpentMs = 0
     this.pause = undefined
   }

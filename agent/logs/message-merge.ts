@@ -1,3 +1,5 @@
+import { nextTurn } from '#base/time-slice.js'
+
 /**
  * Reads several streams as one, in batches. Each stream is at most one batch ahead, so a slow reader slows them all
  * down instead of filling memory.
@@ -33,7 +35,7 @@ export class MessageMerge<T> implements Disposable {
         for (const one of taken) one.onTaken()
         yield taken.map(({ message }) => message)
         // Wait one turn of the event loop, so that streams can fill the next batch.
-        await new Promise<void>((resolve) => setImmediate(resolve))
+        await nextTurn()
       } else if (this.open === 0) {
         return
       } else {

@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
+import { nextTurn } from '#base/time-slice.js'
 import { compileLinePattern } from '#sys/line-pattern.js'
 import type { LogMessage } from '#model/control.js'
 import { LogMerge } from '#model/monitoring/log-merge.js'
@@ -58,7 +59,7 @@ export class SortedUpload implements Upload {
         await merge.waitForChange(leftMs)
       }
       // Wait one turn of the event loop, so that the logs can fill the next message.
-      await new Promise<void>((resolve) => setImmediate(resolve))
+      await nextTurn()
     }
     yield { messages: [], close: true, progress: 'live', ...(this.failure !== undefined && { failure: this.failure }) }
   }

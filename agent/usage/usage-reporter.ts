@@ -1,5 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { TimeSlice } from '#base/time-slice.js'
 import type { ProxyReport } from '#model/monitoring/request-figures.js'
 import { isPlaced, type Task } from '#model/task.js'
 import {
@@ -9,7 +10,6 @@ import {
   type HostUsage,
   type TaskUsage,
 } from '#model/monitoring/usage.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageReport, UsageReportResponse } from '#wire/services/usage-service.js'
 import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
 

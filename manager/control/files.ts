@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid } from '#base/errors.js'
-import { HeavyTurns } from '#base/heavy-turns.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { NewContent } from '#model/control.js'
 import { describeKeptSecret } from '#model/data/volume-backup.js'
@@ -40,9 +40,10 @@ import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 /** Data from this size on is written in a turn of the event loop of its own. */
 const heavyBytesMin = 64 * 1024
-const heavyTurns = new HeavyTurns()
+/** Each large request gets a turn of the event loop of its own. */
+const heavySlice = new TimeSlice(0)
 const turnFor = (data: Uint8Array): Promise<void> =>
-  data.length < heavyBytesMin ? Promise.resolve() : heavyTurns.next()
+  data.length < heavyBytesMin ? Promise.resolve() : heavySlice.nextTurn()
 
 /** The control API's methods for secrets. Results never contain the data. */
 export class SecretControl {

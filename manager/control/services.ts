@@ -15,7 +15,7 @@ import { createService, removeService, rollBackService, updateService } from '..
 import type { Written } from '../specs/write-spec.js'
 import { updateAndRecord } from '../stacks/record.js'
 import { madeFrom, resolve } from '../store/resolve.js'
-import { stepForAWhile, type Steps } from '../store/steps.js'
+import { runSteps, type Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** How often an update waits for other writes to the same service before it competes with them. */
@@ -95,7 +95,7 @@ export class ServiceControl {
         yield
       }
     })()
-    while (!stepForAWhile(steps, clock)) await store.nextTurn()
+    await runSteps(steps, clock, () => store.nextTurn())
     return counts
   }
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '#base/clock.js'
-import { TurnBudget } from '#base/turn-budget.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { tasksEqualStable } from '#model/schema/equality.js'
 import { TaskState } from '#model/task-state.js'
 import type { Assignment, AssignmentsMessage } from '#wire/services/dispatcher-service.js'
@@ -33,11 +33,11 @@ export class AssignmentStreams {
   private readonly byNode = new Map<string, AssignmentStream>()
   private readonly pace: AssignmentPace
   /** Paces complete assignment sets after an election. It is not the store's budget, or they would delay the loops. */
-  private readonly completeSets: TurnBudget
+  private readonly completeSets: TimeSlice
 
   constructor(private readonly deps: AssignmentStreamsDeps) {
     this.pace = new AssignmentPace(deps.clock)
-    this.completeSets = new TurnBudget(deps.clock, completeSetsBudgetMs)
+    this.completeSets = new TimeSlice(completeSetsBudgetMs, deps.clock)
   }
 
   /** How long assignments wait after the assignments of some dozen nodes. */

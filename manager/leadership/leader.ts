@@ -1,6 +1,7 @@
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, withTimeout, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { nextTurn } from '#base/time-slice.js'
 import type { LoopFigures } from '../store/store-loop.js'
 
 /** Far more than the largest swarm needs, because a start that is given up begins again from nothing. */
@@ -99,7 +100,7 @@ export class Leader implements AsyncDisposable {
         term.starting = { loop, done: Promise.resolve(loop.start()) }
         await unlessAborted(term.starting.done, limit.signal)
         // Each reads the whole store. The other managers must hear from their leader in between.
-        await new Promise<void>((resolve) => setImmediate(resolve))
+        await nextTurn()
       }
     } catch (thrown) {
       if (signal.aborted) return

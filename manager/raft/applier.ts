@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { ConfChangeKind, decodeConfChange, type ConfChange } from './core/confchange.js'
 import { entryBytes, EntryKind, type Entry, type SnapshotMeta } from './core/message.js'
 import type { Raft } from './core/raft.js'
@@ -35,16 +36,14 @@ export class Applier {
   /** Applies the entries in order. Stops early if the member has ended. */
   async apply(entries: readonly Entry[]): Promise<void> {
     const { machine, snapshotter, proposals, clock, ended } = this.deps
-    let sliceStartMs = clock.monotonicMs()
+    const slice = new TimeSlice(applySliceMs, clock)
     for (const entry of entries) {
       if (entry.kind === EntryKind.confChange) this.applyConfChange(decodeConfChange(entry.data))
       else if (entry.data.length > 0) machine.apply(entry.index, entry.term, entry.data)
       snapshotter.onApplied(entryBytes(entry))
       proposals.onApplied(entry)
       if (ended()) return
-      if (clock.monotonicMs() - sliceStartMs < applySliceMs) continue
-      await new Promise<void>((resolve) => setImmediate(resolve))
-      sliceStartMs = clock.monotonicMs()
+      if (slice.isUsedUp) await slice.nextTurn()
     }
   }
 

@@ -1,5 +1,6 @@
 import type { Timer } from '#base/clock.js'
 import { StatusError, unavailable } from '#base/errors.js'
+import { nextTurn } from '#base/time-slice.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { Applier } from './applier.js'
@@ -521,7 +522,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 }
 
 /** Lets the streams write first, because other members wait for that, and encrypting or applying may take long. */
-const messagesSent = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+const messagesSent = (): Promise<void> => nextTurn()
 
 /**
  * Whether all that the turn has to save is that some changes of the store are committed. That a change of the members

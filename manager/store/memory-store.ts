@@ -1,7 +1,7 @@
 import { assert } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
-import { TurnBudget } from '#base/turn-budget.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { eventOf, idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
@@ -93,7 +93,7 @@ export class MemoryStore implements Store, StoreMachine {
   /** Counts how often the newest state has changed other than by a transaction that was decided here. */
   private interruptions = 0
   private readonly watchers: WatchQueue<StoreEvent>
-  private readonly turns: TurnBudget
+  private readonly slice: TimeSlice
 
   constructor(
     private readonly proposer: Proposer,
@@ -102,7 +102,7 @@ export class MemoryStore implements Store, StoreMachine {
     private readonly options: StoreOptions = {},
   ) {
     this.watchers = new WatchQueue<StoreEvent>(options.watchQueueLengthMax)
-    this.turns = new TurnBudget(clock, turnBudgetMs)
+    this.slice = new TimeSlice(turnBudgetMs, clock)
   }
 
   view(): ReadTx {
@@ -124,7 +124,7 @@ export class MemoryStore implements Store, StoreMachine {
   }
 
   nextTurn(): Promise<void> {
-    return this.turns.nextTurn()
+    return this.slice.nextTurn()
   }
 
   watch(accept?: (event: StoreEvent) => boolean): Subscription<StoreEvent> {

@@ -1,7 +1,11 @@
 import { types } from 'node:util'
 import type { Clock } from '#base/clock.js'
+import { TimeSlice } from '#base/time-slice.js'
 
-/** Long work that yields wherever it can pause, such as reading a million tasks. */
+/**
+ * Long work that marks where it can pause, such as reading a million tasks. Its caller decides whether to pause there,
+ * which a synchronous transaction cannot.
+ */
 export type Steps<T = void> = Generator<void, T, undefined>
 
 /** Several loops may work in one turn of the event loop, which Raft's heartbeats have to share. */
@@ -15,19 +19,19 @@ const sliceMaxMs = 100
 
 /** Does steps for some milliseconds. True if none are left. A new leader gives the number of tasks that it reads. */
 export function stepForAWhile(steps: Steps, clock: Clock, taskCount = 0): boolean {
-  const untilMs = clock.monotonicMs() + Math.max(sliceMinMs, Math.min(sliceMaxMs, taskCount / tasksPerSliceMs))
-  while (!steps.next().done) if (clock.monotonicMs() >= untilMs) return false
+  const slice = new TimeSlice(Math.max(sliceMinMs, Math.min(sliceMaxMs, taskCount / tasksPerSliceMs)), clock)
+  while (!steps.next().done) if (slice.isUsedUp) return false
   return true
 }
 
 /** Does all steps, and awaits `pause` after every few milliseconds. */
 export async function runSteps<T>(steps: Steps<T>, clock: Clock, pause: () => Promise<void>): Promise<T> {
-  for (let untilMs = clock.monotonicMs() + sliceMinMs; ; ) {
+  for (let slice = new TimeSlice(sliceMinMs, clock); ; ) {
     const step = steps.next()
     if (step.done) return step.value
-    if (clock.monotonicMs() < untilMs) continue
+    if (!slice.isUsedUp) continue
     await pause()
-    untilMs = clock.monotonicMs() + sliceMinMs
+    slice = new TimeSlice(sliceMinMs, clock)
   }
 }
 

@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { Readable } from 'node:stream'
 import { invalid, messageOf } from '#base/errors.js'
 import { requireShallow } from '#base/json-depth.js'
-import { HeavyTurns } from '#base/heavy-turns.js'
+import { TimeSlice } from '#base/time-slice.js'
 import type { Check } from '#model/schema/json-check.js'
 import { jsonFault } from './json-fault.js'
 import { checkReviewedJson } from './unambiguous-request.js'
@@ -18,7 +18,7 @@ export const discardedBytesMax = 64 * 1024 * 1024
 
 /** Larger bodies are parsed one in each turn of the event loop. */
 const heavyBytesMin = 64 * 1024
-const heavyTurns = new HeavyTurns()
+const heavySlice = new TimeSlice(0)
 
 export const isJsonType = (contentType = ''): boolean =>
   contentType.split(';')[0]?.trim().toLowerCase() === 'application/json'
@@ -57,7 +57,7 @@ export async function readJson<T>(
   if (!isJsonType(type)) {
     throw invalid(`unsupported Content-Type header (${type}): must be 'application/json'`)
   }
-  if (size >= heavyBytesMin) await heavyTurns.next()
+  if (size >= heavyBytesMin) await heavySlice.nextTurn()
   // Decoding ASCII as Latin-1 keeps a long text out of the garbage-collected heap.
   const content = data.toString(isAscii(data) ? 'latin1' : 'utf8')
   let parsed: unknown

@@ -1,4 +1,5 @@
 import type { Clock } from './clock.js'
+import { nextTurn } from './time-slice.js'
 
 /** Streams that are woken in one turn of the event loop. Each then encodes and sends a message. */
 export const messagesPerTurnMax = 50
@@ -35,18 +36,18 @@ export class WakeQueue {
     if (this.left === 0) return void this.waiting.add(wake)
     if (this.left-- === this.perTurnMax) {
       const startMs = this.clock.monotonicMs()
-      setImmediate(() => this.pauseAfterTurn(this.clock.monotonicMs() - startMs))
+      void nextTurn().then(() => this.pauseAfterTurn(this.clock.monotonicMs() - startMs))
     }
     wake()
   }
 
   private pauseAfterTurn(tookMs: number): void {
     const restMs = this.left === 0 ? Math.max(this.restMinMs(), Math.min(restMaxMs, tookMs * restFactor)) : 0
-    if (restMs >= 1) this.clock.setTimer(restMs, () => this.nextTurn())
-    else this.nextTurn()
+    if (restMs >= 1) this.clock.setTimer(restMs, () => this.wakeWaiting())
+    else this.wakeWaiting()
   }
 
-  private nextTurn(): void {
+  private wakeWaiting(): void {
     this.left = this.perTurnMax
     for (const wake of this.waiting) {
       if (this.left === 0) return

@@ -1,6 +1,6 @@
 import { createSecureContext, type SecureContext } from 'node:tls'
+import { TimeSlice } from '#base/time-slice.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import type { Trust } from './transport.js'
 
 /** Matches one certificate in a list of authorities, with the text before it. */

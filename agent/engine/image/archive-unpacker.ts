@@ -1,7 +1,7 @@
 import { createReadStream, type Stats } from 'node:fs'
 import { invalid } from '#base/errors.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { rootOwner, type IdMapping } from '#model/containers/id-mapping.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { entryOnHost } from '../snapshot/mapped-entries.js'
 import { textOf, type ByteString } from '../snapshot/paths.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'

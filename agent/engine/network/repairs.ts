@@ -3,7 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { internal, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 
 /** A current failure. */
 export interface Trouble {

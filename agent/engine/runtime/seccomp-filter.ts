@@ -1,4 +1,4 @@
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { knowsSyscall, SyscallFilter, type SyscallCondition } from '../kernel/seccomp.js'
 import type { OciSeccomp, OciSyscallRule } from './bundle/spec.js'
 import { decodeProgram, encodeProgram } from './classic-bpf.js'

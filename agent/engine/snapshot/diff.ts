@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, readlinkSync, type BigIntStats } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
 import { hasWhiteoutFile, hidesLower, isOpaque, isWhiteout, markedByFile } from './overlay-marks.js'
 import { ignoreVanished } from './pack-file.js'

@@ -1,5 +1,5 @@
 import { lstatSync } from 'node:fs'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
 import { ignoreVanished } from './pack-file.js'
 import { osPath, type ByteString } from './paths.js'

@@ -1,5 +1,5 @@
 import { chmodSync, lchownSync, lstatSync, utimesSync, type Stats } from 'node:fs'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { copyXattrs } from './entry-xattrs.js'
 import { hasWhiteoutFile, hidesLower } from './overlay-marks.js'
 import { byteString, osPath, type ByteString } from './paths.js'

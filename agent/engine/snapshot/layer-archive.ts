@@ -1,6 +1,6 @@
 import { closeSync, type BigIntStats } from 'node:fs'
 import type { TarEntry } from '#base/tar/header.js'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
 import { holdsMountPointsOnly, isMountPoint, noPaths } from './diff.js'
 import type { HashedFile } from './hashed-file.js'

@@ -1,6 +1,6 @@
 import { lstatSync, type BigIntStats } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { HeldFolder, type ResolvedPath, type Tree } from './held-folder.js'
 import { encodeExactHeader, packExactEntry } from './pack-exact.js'
 import { entryOf, openEntry, packEntry, ignoreVanished } from './pack-file.js'

@@ -23,6 +23,7 @@ import {
 import { promisify } from 'node:util'
 import { isMainThread } from 'node:worker_threads'
 import { errnoOf } from '#base/errors.js'
+import type { TimeSlice } from '#base/time-slice.js'
 import type { FileOwner } from '#model/containers/id-mapping.js'
 import { creatingFor } from '../kernel/file-owner.js'
 import { makeNode, NodeKind } from '../kernel/mknod.js'
@@ -37,7 +38,6 @@ import { removeTree } from '#sys/remove-tree.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
 import { quoteEntryName } from '#base/tar/reader.js'
 import { isHole } from '#base/tar/sparse.js'
-import type { TimeSlice } from '#sys/time-slice.js'
 
 /** Marks in a layer's archive (OCI image specification, "Whiteouts"). */
 export const whiteoutPrefix = '.wh.'

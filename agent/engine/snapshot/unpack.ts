@@ -1,7 +1,7 @@
+import { TimeSlice } from '#base/time-slice.js'
 import { DiskReserve } from './disk-reserve.js'
 import { TarReader, layerLimits, type TarLimits } from '#base/tar/reader.js'
 import { byteString, type ByteString } from './paths.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { TextAcls } from './text-acls.js'
 import { TreeWriter, type WhiteoutMode } from './tree-writer.js'
 

@@ -1,10 +1,10 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { acceptsConnection, listListeningPorts } from '#engine/kernel/tcp-sockets.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { parseHttpRoutes } from '#model/http/http-route.js'
 import { portOfTask } from '#model/http/task-routes.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import type { ClosedPort, ClusterTables } from '../tables/cluster-tables.js'
 
 interface ClosedPortsDeps {

@@ -1,6 +1,6 @@
+import { TimeSlice } from '#base/time-slice.js'
 import { NftElements } from '#engine/kernel/nft-elements.js'
 import type { ElementChange } from '#engine/kernel/nft-elements.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import {
   addIngressSize,

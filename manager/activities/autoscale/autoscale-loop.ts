@@ -14,7 +14,7 @@ import { scaleService } from '../../specs/scale-service.js'
 import { findFallback } from '../../specs/worked.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
-import { stepForAWhile, type Steps } from '../../store/steps.js'
+import { runSteps, type Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { recordDecision } from '../rules/decisions.js'
@@ -81,7 +81,7 @@ class Autoscaler implements LoopHandler {
     this.loop.wakeAfter('tick', usage.current.periodMs / 2)
     const changes: Change[] = []
     const steps = this.decideAll(changes)
-    while (!stepForAWhile(steps, clock)) await store.nextTurn()
+    await runSteps(steps, clock, () => store.nextTurn())
     await batch(store, changes, (tx, change) => this.apply(tx, change))
   }
 

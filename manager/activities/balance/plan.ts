@@ -13,7 +13,7 @@ import type { NodeInfo } from '../../scheduler/node-info.js'
 import { NodeSet } from '../../scheduler/node-set.js'
 import { Pipeline } from '../../scheduler/pipeline.js'
 import { confirm } from '../../scheduler/place.js'
-import { stepForAWhile, type Steps } from '../../store/steps.js'
+import { runSteps, type Steps } from '../../store/steps.js'
 import type { ReadTx, Store } from '../../store/store.js'
 
 /** The most moves of one plan. The swarm changes while they are made, so later ones would be out of date. */
@@ -55,7 +55,7 @@ export async function planInTurns(
 ): Promise<BalancePlan> {
   const plan: BalancePlan = { moves: [], skipped: [] }
   const steps = planTaskMoves(store.view(), scope, plan)
-  while (!stepForAWhile(steps, clock)) await store.nextTurn()
+  await runSteps(steps, clock, () => store.nextTurn())
   return plan
 }
 

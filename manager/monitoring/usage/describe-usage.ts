@@ -1,5 +1,6 @@
 import { rfc3339, type Clock } from '#base/clock.js'
 import { invalid } from '#base/errors.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import { nodeName } from '#model/node.js'
 import type { RequestsJson } from '#model/monitoring/request-figures.js'
@@ -12,7 +13,6 @@ import {
   type UsageJson,
   type UsageQuery,
 } from '#model/monitoring/usage.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import type { CurrentUsage, UsageSum } from './current-usage.js'
 import type { HostFigures } from './host-figures.js'
 import type { RequestFigures, Requests, RequestsView } from './request-figures.js'

@@ -1,4 +1,5 @@
 import { rfc3339, type Clock } from '#base/clock.js'
+import { TimeSlice } from '#base/time-slice.js'
 import type { Task } from '#model/task.js'
 import {
   usageFigureNames,
@@ -7,7 +8,6 @@ import {
   type UsageHistoryJson,
   type UsageScope,
 } from '#model/monitoring/usage.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageHistoryChunk, UsageSeries } from '#wire/services/usage-service.js'
 import {
   addTask,

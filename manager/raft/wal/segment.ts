@@ -1,4 +1,5 @@
 import { errnoOf, StatusError } from '#base/errors.js'
+import { nextTurn } from '#base/time-slice.js'
 import type { Disk, DiskFile } from './disk.js'
 import type { Sealer } from './encryption.js'
 import { decodeRecord, repairRecord, wasSynced, type FileRecord } from './record.js'
@@ -106,7 +107,7 @@ export async function readSegment(
     position = record.end
     if (sinceYield > yieldBytes) {
       sinceYield = 0
-      await new Promise<void>((resolve) => setImmediate(resolve))
+      await nextTurn()
     }
   }
   // A crash may cut only the zeros that end a record. The next one still starts behind them.

@@ -1,5 +1,6 @@
 import { readFileSync, readlinkSync, statfsSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import { nextTurn } from '#base/time-slice.js'
 import type { ContainerBlkioStats, ContainerNetworkStats, ContainerStatsResponse } from '#model/engine-api/stats.js'
 import { readCpuTicks } from '#sys/cpu-ticks.js'
 import type { Container } from '#engine/containers/container.js'
@@ -33,7 +34,7 @@ export async function containerMetrics(
     if (!container.isUp) continue
     if (++inTurn > turnMax) {
       inTurn = 1
-      await new Promise<void>((resolve) => setImmediate(resolve))
+      await nextTurn()
     }
     try {
       for await (const sample of engine.stats(container.id, { once: true, oneShot: true }, never)) {

@@ -1,6 +1,6 @@
 import { release } from 'node:os'
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { taskStateName, type TaskState } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'

@@ -1,8 +1,8 @@
+import { TimeSlice } from '#base/time-slice.js'
 import { countTasks } from '#manager/control/services.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { isOpenProblem } from '#model/monitoring/problem.js'
 import { isJobMode } from '#model/service.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'
 import { itemsMax } from './usage-metrics.js'
 

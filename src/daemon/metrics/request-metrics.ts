@@ -1,6 +1,6 @@
+import { TimeSlice } from '#base/time-slice.js'
 import type { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
 import { failuresOf, requestsOf, statusClasses } from '#model/monitoring/request-figures.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'
 
 export const helps = {

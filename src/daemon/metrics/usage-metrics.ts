@@ -1,6 +1,6 @@
+import { TimeSlice } from '#base/time-slice.js'
 import type { ClusterUsage } from '#manager/monitoring/usage/cluster-usage.js'
 import type { UsageItemJson } from '#model/monitoring/usage.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { MetricsWriter } from './metrics-writer.js'
 
 /** The most services, and the most nodes, that get series. Tasks get none, because their ids keep changing. */

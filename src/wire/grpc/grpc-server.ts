@@ -14,7 +14,7 @@ import {
 import { withTimeout, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { TimeSlices } from '#base/time-slices.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
 import { exchangePath, noBytes, type BatchedCall } from '../batch/batch-messages.js'
 import { serveBatches } from '../batch/batch-server.js'
@@ -65,6 +65,8 @@ const callerWentAway = new StatusError('cancelled', 'the caller went away')
 
 /** A heartbeat or an acknowledgement. */
 const shortRequestBytesMax = 48
+/** One message can bring a thousand calls. They begin in order, for this long in each turn of the event loop. */
+const callSliceMs = 10
 
 /** The most multiplexed streams of a connection. A manager forwards four for each of its nodes. */
 const multiplexedMax = { worker: 64, manager: 200_000 } as const
@@ -86,11 +88,11 @@ export class GrpcServer implements AsyncDisposable {
   private readonly methods = new Map<string, ServedMethod>()
   private readonly direct: DirectServer
   /** For the calls that share a stream. */
-  private readonly slices: TimeSlices
+  private readonly slice: TimeSlice
   private boundPort = 0
 
   private constructor(private readonly options: GrpcServerOptions) {
-    this.slices = new TimeSlices(options.clock)
+    this.slice = new TimeSlice(callSliceMs, options.clock)
     this.certificates = new ServerCertificates(options.identity)
     this.direct = new DirectServer({
       ...options,
@@ -233,7 +235,7 @@ export class GrpcServer implements AsyncDisposable {
     setMaxListeners(0, signal)
     const answer = async ({ path, request = noBytes, onBehalfOf }: ReceivedCall): Promise<Uint8Array> => {
       // A late heartbeat would end a session, whose successor brings more work.
-      if (request.length > shortRequestBytesMax) await this.slices.waitForTurn()
+      if (request.length > shortRequestBytesMax) await this.slice.nextTurn()
       try {
         const served = this.methods.get(path)
         if (!served?.answer) throw new StatusError('unsupported', `${path} cannot be called in a batch`)
@@ -259,7 +261,7 @@ export class GrpcServer implements AsyncDisposable {
     return new MultiplexServer(call, {
       clock: this.options.clock,
       streamsMax: multiplexedMax[identity?.role ?? 'worker'],
-      slices: this.slices,
+      slice: this.slice,
       open: begin,
       onFailure: (path, thrown) => this.logFailure(path, call, thrown),
     }).run(carried)

@@ -2,7 +2,7 @@ import type { ServerDuplexStream } from '@grpc/grpc-js'
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
-import type { TimeSlices } from '#base/time-slices.js'
+import type { TimeSlice } from '#base/time-slice.js'
 import { WakeQueue } from '#base/wake-queue.js'
 import type { BatchedCall } from '../batch/batch-messages.js'
 import { toFailure } from '../grpc/error-status.js'
@@ -18,7 +18,7 @@ import {
 
 export interface MultiplexServerDeps {
   clock: Clock
-  slices: TimeSlices
+  slice: TimeSlice
   /** The most streams at once. */
   streamsMax: number
   /** The messages of one stream. The signal is aborted when nobody reads them any more. */
@@ -106,14 +106,14 @@ export class MultiplexServer {
 
   private async serve(call: BatchedCall): Promise<void> {
     const { id } = call
-    const { streamsMax, slices, open } = this.deps
+    const { streamsMax, slice, open } = this.deps
     const stream: OpenStream = { controller: new AbortController(), unreadBytes: 0, wake: undefined }
     const isRead = (): boolean => this.streams.get(id) === stream
     this.streams.set(id, stream)
     try {
       if (this.streams.size > streamsMax)
         throw new StatusError('exhausted', `the connection has ${streamsMax} open streams: close some first`)
-      await slices.waitForTurn()
+      await slice.nextTurn()
       if (!isRead()) return
       for await (const message of open(call, stream.controller.signal)) {
         if (!isRead()) return

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 
 const State = { value: 0, firstItem: 1, key: 2, firstKey: 3, colon: 4, next: 5 } as const
 type State = (typeof State)[keyof typeof State]

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { invalid } from '#base/errors.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { byteString, textOf, type ByteString } from '../../snapshot/paths.js'
 import { linksMax } from '../../snapshot/resolve-in-root.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { EntryListBuilder, type EntryList } from '../copy/entry-list.js'
 import { isPattern, matchingPaths, mayMatchNothing } from '../copy/glob.js'
 
@@ -98,7 +98,7 @@ export class ContextIndex {
   async removeIgnored(ignores: (path: string) => boolean): Promise<ByteString[]> {
     const slice = new TimeSlice()
     // The archive was read until now.
-    await slice.giveWay()
+    await slice.nextTurn()
     const removed: ByteString[] = []
     const visit = async (node: Node, path: ByteString): Promise<void> => {
       for (const [name, child] of node.children ?? []) {
@@ -172,7 +172,7 @@ export class ContextIndex {
     if (known !== undefined) return known
     const hash = createHash('sha256')
     const slice = new TimeSlice()
-    await slice.giveWay()
+    await slice.nextTurn()
     for (const path of paths) {
       const found = this.resolve(path)
       if (!found) continue
@@ -196,7 +196,7 @@ export class ContextIndex {
       }
     }
     // The content follows directly.
-    await slice.giveWay()
+    await slice.nextTurn()
     const digest = hash.digest('hex')
     if (key !== undefined) this.digests.set(key, digest)
     return digest

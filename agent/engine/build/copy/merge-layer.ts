@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
+import { TimeSlice } from '#base/time-slice.js'
 import { removeTree } from '#sys/remove-tree.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { layerOf } from '../../snapshot/layer-archive.js'
 import { osPath } from '../../snapshot/paths.js'
 import { TarReader } from '#base/tar/reader.js'

@@ -1,7 +1,7 @@
 import { createReadStream, lstatSync } from 'node:fs'
 import { internal, invalid, kindOf } from '#base/errors.js'
+import { TimeSlice } from '#base/time-slice.js'
 import type { BuiltFile } from '#model/builds/built-file.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { entryOf } from '../../snapshot/pack-file.js'
 import { HeldFolder, resolveInTree, type Tree } from '../../snapshot/held-folder.js'
 import { packResolvedPath, setTime } from '../../snapshot/pack.js'

@@ -1,3 +1,4 @@
+import { TimeSlice } from '#base/time-slice.js'
 import { readIfPresent } from '#sys/files.js'
 import { httpNetworkName } from '#model/http/http-network.js'
 import { resolverAddress } from '../../network/dns/dns-listener.js'
@@ -5,7 +6,6 @@ import { planResolvConf, type HostResolvConf } from '../../network/dns/resolv-co
 import type { EndpointInfo } from '../../network/types.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { isKept, updateUnedited, writeGenerated } from './generated-file.js'
 
 /** The list of servers behind systemd-resolved's stub. */

@@ -1,5 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
+import { nextTurn } from '#base/time-slice.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
 import type { CgroupStats } from '../../runtime/cgroup/stats.js'
 import type { Container } from '../container.js'
@@ -103,7 +104,7 @@ export class StatsSampler {
     for (const one of [...this.watched.values()]) {
       if (++inTurn > turnMax) {
         inTurn = 1
-        await new Promise<void>((resolve) => setImmediate(resolve))
+        await nextTurn()
       }
       if (one.readers.size === 0) continue
       const sample = this.sample(one, moment)

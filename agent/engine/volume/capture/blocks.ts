@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { fstatSync, read, readSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { findDataStart } from '../../kernel/files.js'
 import type { BlockChange } from './changes.js'
 

@@ -1,6 +1,6 @@
 import { lstatSync, readlinkSync, type BigIntStats } from 'node:fs'
 import { errnoOf, messageOf } from '#base/errors.js'
-import { TimeSlice } from '#sys/time-slice.js'
+import { TimeSlice } from '#base/time-slice.js'
 import { getXattr, listXattrs, type RawPath } from '../../kernel/xattr.js'
 import { HeldFolder } from '../../snapshot/held-folder.js'
 import { ignoreVanished } from '../../snapshot/pack-file.js'

@@ -1,7 +1,7 @@
+import { TimeSlice } from '#base/time-slice.js'
 import { LinkBatch } from '../../../kernel/link.js'
 import type { Links } from '../../../kernel/link.js'
 import type { Neighbour } from '../../../kernel/netlink-route.js'
-import { TimeSlice } from '#sys/time-slice.js'
 import { change, missingEntries, wantedEntries } from './forwarding.js'
 import type { ForwardingDevices, Reachable } from './forwarding.js'
 
