@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { connect } from '#library/connect.js'
 import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
-import { node } from '#test/support/cluster/objects.js'
 import { AlertSwarm } from '../manager/monitoring/alerts/alert-swarm.js'
 import { runLine } from './support/run-line.js'
 

@@ -11,7 +11,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
-import { cluster, taskSpec } from '#test/support/cluster/objects.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from './fixture.js'
 
 const replicas = (count: number): Partial<ServiceSpec> => ({ mode: { kind: 'replicated', replicas: count } })
