@@ -11,13 +11,12 @@ interface Seconds {
   wall: number
   cpu: number
 }
-/** A file that takes more is long. Tests that need root have less, because the main paths cover the same ground. */
+/** A file that takes more is long. Of the suites without a limit, only the main paths are short. */
 const shortMax: Record<string, Seconds> = {
   unit: { wall: 30, cpu: 6 },
   sim: { wall: 60, cpu: 20 },
   conformance: { wall: 30, cpu: 6 },
 }
-const otherShortMax: Seconds = { wall: 10, cpu: 2 }
 const quickMax: Seconds = { wall: 8, cpu: 3 }
 
 const fits = (job: Job, max: Seconds): boolean => expectedSeconds(job) <= max.wall && expectedCpuSeconds(job) <= max.cpu
@@ -25,7 +24,8 @@ const fits = (job: Job, max: Seconds): boolean => expectedSeconds(job) <= max.wa
 function isShort(job: Job): boolean {
   if (!('suite' in job)) return everydayChecks.includes(job.name)
   if (job.files.some((file) => basename(file) === mainPathFile)) return true
-  return !job.suite.repeats && fits(job, shortMax[job.suite.name] ?? otherShortMax)
+  const max = shortMax[job.suite.name]
+  return max !== undefined && fits(job, max)
 }
 
 const isQuick = (job: Job): boolean =>

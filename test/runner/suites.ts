@@ -19,8 +19,6 @@ export interface Suite {
   /** The version of Node.js, if it is not the runner's. */
   nodeVersion?: string
   env?: NodeJS.ProcessEnv
-  /** It runs the files of other suites again, with another version of a program. */
-  repeats?: boolean
   /** All its files are one job, which runs alone and may take hours. */
   isOneJob?: boolean
 }
@@ -61,7 +59,6 @@ const suites: Suite[] = [
     usualSeconds: 0.2,
     computes: true,
     nodeVersion: '26.15.1',
-    repeats: true,
   },
   { name: 'sim', paths: ['test/sim'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'conformance', paths: ['test/conformance'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
@@ -72,7 +69,6 @@ const suites: Suite[] = [
     timeoutMs: 20_000,
     usualSeconds: 5,
     needsRoot: true,
-    repeats: true,
     env: { TEST_HAPROXY: name, PATH: [join(haproxyDirectory(name), 'bin'), process.env['PATH']].join(delimiter) },
   })),
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },

@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+
 /** The runner repeats the lines that begin with this in its summary. */
 export const skipPrefix = 'SKIPPED: '
 
@@ -19,3 +22,24 @@ export function skipWithout(context: Mocha.Context, program: string, remedy = 'r
 
 /** The remedy for programs that Debian lacks. */
 export const fromCondaForge = 'install micromamba and run scripts/setup.sh --long'
+
+type Define = Mocha.SuiteFunction | Mocha.TestFunction
+
+/** Defines one skipped test in place of a test or group, so that none of the group's hooks runs. */
+function skipping<T extends Define>(skip: (context: Mocha.Context) => never): T {
+  return ((title: string) =>
+    it(title, function () {
+      skip(this)
+    })) as T
+}
+
+/** `describe` or `it` for unit tests that need root: `asRoot(it)('mounts', …)`. */
+export const asRoot = <T extends Define>(define: T): T =>
+  process.getuid?.() === 0 ? define : skipping((context) => skipBecause(context, 'some of its tests need root'))
+
+/** `describe` or `it` for unit tests that start programs, which the set-up can install only as root. */
+export function withPrograms<T extends Define>(define: T, ...programs: string[]): T {
+  const directories = [...(process.env['PATH']?.split(delimiter) ?? []), '/usr/sbin']
+  const missing = programs.find((name) => !directories.some((directory) => existsSync(join(directory, name))))
+  return missing === undefined ? define : skipping((context) => skipWithout(context, missing))
+}

@@ -16,6 +16,7 @@ import type { ServiceId } from '#model/ids.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { asRoot } from '#test/support/skip.js'
 
 describe("the guard of a task's volumes", () => {
   const name = 'pg-wal'
@@ -101,7 +102,7 @@ describe("the guard of a task's volumes", () => {
     assert.match(await findObstacle(), /last seen with 2MB, has vanished/)
   })
 
-  it('lets a task start without a volume that a user has removed', async () => {
+  asRoot(it)('lets a task start without a volume that a user has removed', async () => {
     await volumes.remove(name, false)
     boot()
     assert.deepEqual([await findObstacle(), volumes.has(name)], ['', false])
@@ -113,7 +114,7 @@ describe("the guard of a task's volumes", () => {
     assert.match(await findObstacle(), /has vanished/)
   })
 
-  it('lets a cache start empty', async () => {
+  asRoot(it)('lets a cache start empty', async () => {
     await volumes.remove(name, false)
     await volumes.ensure({ name })
     takeAway()
@@ -136,7 +137,7 @@ describe("the guard of a task's volumes", () => {
     assert.match((await volumes.absent.warnOfEmptyStart(name)).join(), /starts empty/)
   })
 
-  it('notices the loss of a volume with backups that has only just arrived', async () => {
+  asRoot(it)('notices the loss of a volume with backups that has only just arrived', async () => {
     cpSync(join(volumes.root, name), join(volumes.root, '.new'), { recursive: true })
     await volumes.remove(name, false)
     await volumes.adopt(name, '.new', { [backupSeriesLabel]: 's1' })

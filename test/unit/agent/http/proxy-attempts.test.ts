@@ -7,8 +7,9 @@ import { WebSocket, WebSocketServer } from 'ws'
 import { AccessLog } from '#agent/http/access-log.js'
 import { eventually } from '#test/support/eventually.js'
 import { LoopbackProxy, type Echo } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
-describe("the proxy's attempts at tasks", () => {
+withPrograms(describe, 'haproxy')("the proxy's attempts at tasks", () => {
   let proxy: LoopbackProxy
   const route = 'a.test=PORT https=off'
   const dead = { id: 'dead', address: '127.0.3.200', isServing: true }

@@ -8,11 +8,12 @@ import { connect as connectTls } from 'node:tls'
 import { AccessLog } from '#agent/http/access-log.js'
 import { eventually } from '#test/support/eventually.js'
 import { LoopbackProxy, type RequestOptions } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
 const [balancer, tcpBalancer] = ['127.0.0.10', '127.0.0.20']
 const maxHeaderSize = 200_000
 
-describe('the proxy behind a load balancer', () => {
+withPrograms(describe, 'haproxy')('the proxy behind a load balancer', () => {
   let proxy: LoopbackProxy
 
   before(async () => {

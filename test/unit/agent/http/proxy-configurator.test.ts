@@ -9,8 +9,9 @@ import type { ProxyCertificate, ProxyKeyPair, ProxyTask } from '#agent/http/prox
 import { sendCommands } from '#agent/http/runtime-api.js'
 import { execOk } from '#sys/exec.js'
 import { keyPairFor, LoopbackProxy } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
-describe('the configurator of the proxy', () => {
+withPrograms(describe, 'haproxy')('the configurator of the proxy', () => {
   let proxy: LoopbackProxy
   let one: ProxyTask
   let two: ProxyTask

@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
 /** The password of ann is "secret". The hash of slow has the highest cost that is allowed. */
 const staff = `ann:$2y$05$abcdefghijklmnopqrstuuOQiyCxlgf/oeuTqixKmWdcYUh4Hjl0a\nslow:$2y$12$${'e'.repeat(53)}\n`
 
-describe('wrong passwords at the proxy', function () {
+withPrograms(describe, 'haproxy')('wrong passwords at the proxy', function () {
   // The hashes take seconds of CPU time.
   this.timeout(120_000)
   let proxy: LoopbackProxy

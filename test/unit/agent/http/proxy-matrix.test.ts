@@ -13,6 +13,7 @@ import { eventually } from '#test/support/eventually.js'
 import { FailingTasks, isInHeaders, sentBefore, type Failure } from '#test/support/http/failing-tasks.js'
 import { freePort } from '#test/support/free-port.js'
 import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
 /**
  * What a client can get, from the best to the worst. An error is a status from 500, or an answer that visibly breaks off.
@@ -136,7 +137,11 @@ async function play({ host, method, version, isKept }: Cell, port: number, tasks
   return connection.send(method, '/fail', () => tasks.onHeaders()).finally(() => connection.close())
 }
 
-describe('the proxy beside nginx', function () {
+withPrograms(
+  describe,
+  'haproxy',
+  'nginx',
+)('the proxy beside nginx', function () {
   this.timeout(120_000)
   let proxy: LoopbackProxy
 

@@ -7,12 +7,13 @@ import type { TLSSocket } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { keyPairFor, LoopbackProxy, type RequestOptions } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
 /** The password is "secret". */
 const users = new Map([['staff', 'ann:$2y$05$abcdefghijklmnopqrstuuOQiyCxlgf/oeuTqixKmWdcYUh4Hjl0a\n']])
 const pageText = 'a line of text\n'.repeat(10_000)
 
-describe('the options of a route at the proxy', () => {
+withPrograms(describe, 'haproxy')('the options of a route at the proxy', () => {
   let proxy: LoopbackProxy
   let echo: ProxyTask
   /** It answers with the content type that the path names. */

@@ -3,6 +3,7 @@ import { createConnection } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { LoopbackProxy, type Echo } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
 /** Both have the password "secret". */
 const users = new Map([
@@ -13,7 +14,7 @@ const users = new Map([
   ],
 ])
 
-describe('the rules of the proxy', () => {
+withPrograms(describe, 'haproxy')('the rules of the proxy', () => {
   let proxy: LoopbackProxy
   let one: ProxyTask
   let two: ProxyTask

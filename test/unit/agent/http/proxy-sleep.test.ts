@@ -7,8 +7,9 @@ import { heldForMs } from '#model/services/sleep.js'
 import { eventually } from '#test/support/eventually.js'
 import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { withPrograms } from '#test/support/skip.js'
 
-describe('requests for a sleeping service', () => {
+withPrograms(describe, 'haproxy')('requests for a sleeping service', () => {
   const label = [
     'a.test/api=PORT https=optional strip-prefix',
     'plain.test=PORT https=optional',

@@ -10,8 +10,9 @@ import { WebSocket, WebSocketServer } from 'ws'
 import { eventually } from '#test/support/eventually.js'
 import { issueCertificate } from '#test/support/http/issue-certificate.js'
 import { LoopbackProxy, type Echo } from '#test/support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
-describe('traffic through the proxy', () => {
+withPrograms(describe, 'haproxy')('traffic through the proxy', () => {
   let proxy: LoopbackProxy
   const route = 'a.test=PORT https=optional'
   const post = { method: 'POST', body: 'abc' }

@@ -12,8 +12,9 @@ import type { HttpLogEntry, HttpLogQuery } from '#model/http/http-log.js'
 import { attemptCounts } from '#model/monitoring/request-figures.js'
 import { eventually } from '../../../support/eventually.js'
 import { LoopbackProxy } from '../../../support/http/loopback-proxy.js'
+import { withPrograms } from '#test/support/skip.js'
 
-describe('the access log and the request figures of a proxy', function () {
+withPrograms(describe, 'haproxy')('the access log and the request figures of a proxy', function () {
   this.timeout(30_000)
   let proxy: LoopbackProxy
   let log: AccessLog

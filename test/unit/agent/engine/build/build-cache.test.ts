@@ -8,6 +8,7 @@ import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { asRoot } from '#test/support/skip.js'
 
 describe('the build cache', () => {
   const signal = new AbortController().signal
@@ -26,7 +27,7 @@ describe('the build cache', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('removes for the automatic cleanup only idle mounts that no build of a user has used', async () => {
+  asRoot(it)('removes for the automatic cleanup only idle mounts that no build of a user has used', async () => {
     const cleaned = await open()
     const take = (key: string) =>
       cleaned.acquire(key, 'shared', { uid: 0, gid: 0, mode: 0o755 }, new AbortController().signal)

@@ -8,8 +8,9 @@ import { BuildContext } from '#engine/build/context/build-context.js'
 import { filesHere, removeBelow } from '#engine/build/copy/file-work.js'
 import { ContextSource } from '#engine/build/copy/copy-source.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
+import { asRoot } from '#test/support/skip.js'
 
-describe('a build context', () => {
+asRoot(describe)('a build context', () => {
   let folder: string
   const signal = new AbortController().signal
   beforeEach(() => {

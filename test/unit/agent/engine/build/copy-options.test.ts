@@ -15,6 +15,7 @@ import { parseChmod } from '#engine/build/copy/chmod.js'
 import { filesHere, type CopyJob } from '#engine/build/copy/file-work.js'
 import { ownerIn } from '#engine/build/copy/owner.js'
 import { devicesFor, parseRunDevice } from '#engine/build/run/run-devices.js'
+import { asRoot } from '#test/support/skip.js'
 
 describe('COPY --chmod', () => {
   const mode = (text: string, from: number, isFolder = false): string => parseChmod(text)(from, isFolder).toString(8)
@@ -40,7 +41,7 @@ describe('COPY --chmod', () => {
   })
 })
 
-describe('files copied with COPY', () => {
+asRoot(describe)('files copied with COPY', () => {
   let folder: string
   let [from, root] = ['', '']
   beforeEach(() => {

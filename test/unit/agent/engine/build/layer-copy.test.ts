@@ -26,6 +26,7 @@ import { listXattrs, setXattr } from '#engine/kernel/xattr.js'
 import { layerOf } from '#engine/snapshot/layer-archive.js'
 import type { PresentLayer } from '#engine/snapshot/layer-tree.js'
 import { tarOf, type TarFile } from '#base/tar/writer.js'
+import { asRoot } from '#test/support/skip.js'
 
 const { directory, symlink, link, fifo } = TarType
 const mtimeSeconds = 1_000_000_000
@@ -48,7 +49,7 @@ const files: TarFile[] = [
   { name: 'link-to-tool', type: symlink, linkName: 'tool' },
 ].map((file) => ({ mtimeSeconds, ...file }))
 
-describe('COPY straight into a layer', () => {
+asRoot(describe)('COPY straight into a layer', () => {
   let folder: string
   const { signal } = new AbortController()
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-layer-copy-'))))

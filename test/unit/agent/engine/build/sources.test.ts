@@ -6,6 +6,7 @@ import { FolderSource } from '#engine/build/copy/copy-source.js'
 import { filesHere } from '#engine/build/copy/file-work.js'
 import { copySources, findSources } from '#engine/build/copy/sources.js'
 import { HeldFolder } from '#engine/snapshot/held-folder.js'
+import { asRoot } from '#test/support/skip.js'
 
 describe('the files of a commit', () => {
   it('have another digest for each directory, also for those with the same name', async () => {
@@ -20,7 +21,7 @@ describe('copies into a directory that others write to', () => {
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-sources-'))))
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('stay inside it, even if a directory is replaced with a link', async () => {
+  asRoot(it)('stay inside it, even if a directory is replaced with a link', async () => {
     const [from, cache, host] = ['from', 'cache', 'host'].map((name) => join(folder, name)) as [string, string, string]
     mkdirSync(join(from, 'd'), { recursive: true })
     // The files are larger than a chunk, so that the first is written before the second is checked.

@@ -8,6 +8,7 @@ import { asLayer, decompressStream, decompressArchive, detectCompression } from 
 import { compressZstd } from '#engine/image/zstd-compress.js'
 import { decompressZstd } from '#engine/image/zstd.js'
 import { zstdStored } from '../../../../support/images/zstd-stored.js'
+import { withPrograms } from '#test/support/skip.js'
 
 /** `printf 'hello hello hello hello hello hello\n' | zstd`, with its checksum. */
 const hello = Buffer.from('KLUv/QRYbQAAOGhlbGxvIAoBALlLEWsfCGc=', 'base64')
@@ -92,18 +93,21 @@ describe('compressed streams', () => {
     const archive = async (data: Uint8Array, bytes = 4096): Promise<Buffer> =>
       gather(await decompressArchive(chunks(data, bytes)))
 
-    it(`streams of ${program} become a layer only if the disk has room for the content twice`, async () => {
-      const packed = execFileSync(program, ['-c'], { input: Buffer.alloc(1_000_000), maxBuffer: 1e8 })
-      const layer = async (freeBytes: number): Promise<Buffer> =>
-        gather(await asLayer(chunks(packed, 5000), () => Promise.resolve(freeBytes)))
-      assert.equal((await layer(2_300_000)).length, 1_000_000)
-      await assert.rejects(layer(2_100_000), {
-        kind: 'internal',
-        message: /^no space left on device: what (bzip2|xz) packed has more than 945000 bytes unpacked/,
-      })
-    })
+    withPrograms(it, program)(
+      `streams of ${program} become a layer only if the disk has room for the content twice`,
+      async () => {
+        const packed = execFileSync(program, ['-c'], { input: Buffer.alloc(1_000_000), maxBuffer: 1e8 })
+        const layer = async (freeBytes: number): Promise<Buffer> =>
+          gather(await asLayer(chunks(packed, 5000), () => Promise.resolve(freeBytes)))
+        assert.equal((await layer(2_300_000)).length, 1_000_000)
+        await assert.rejects(layer(2_100_000), {
+          kind: 'internal',
+          message: /^no space left on device: what (bzip2|xz) packed has more than 945000 bytes unpacked/,
+        })
+      },
+    )
 
-    it(`streams of ${program} are decompressed in archives and layers`, async () => {
+    withPrograms(it, program)(`streams of ${program} are decompressed in archives and layers`, async () => {
       const data = Buffer.concat([randomBytes(300_000), Buffer.alloc(1_000_000)])
       const packed = execFileSync(program, ['-c'], { input: data, maxBuffer: 1e8 })
       assert.deepEqual(await archive(packed), data)
@@ -115,7 +119,7 @@ describe('compressed streams', () => {
       await assert.rejects(archive(flipped), new RegExp(`the ${program} data is damaged or cut off`))
     })
 
-    it(`streams of ${program} end when their reader stops, or their source fails`, async () => {
+    withPrograms(it, program)(`streams of ${program} end when their reader stops, or their source fails`, async () => {
       const bomb = execFileSync(program, ['-c'], { input: Buffer.alloc(30_000_000), maxBuffer: 1e9 })
       let bytes = 0
       for await (const chunk of await decompressArchive(chunks(bomb, 100)))

@@ -6,14 +6,14 @@ import { dropBody, Transport, type Call } from '#registry/transport.js'
 import { eventually } from '#test/support/eventually.js'
 import { isCurrentPebble, type PebbleOptions } from '#test/support/http/pebble.js'
 import { AcmeSwarm, answerWith, payloadOf } from './acme-swarm.js'
-import { skipWithout } from '#test/support/skip.js'
+import { skipWithout, withPrograms } from '#test/support/skip.js'
 
 const minuteMs = 60_000
 const dayMs = 24 * 60 * minuteMs
 const name = 'app.example.test'
 const problem = (type: string, detail: string): object => ({ type: `urn:ietf:params:acme:error:${type}`, detail })
 
-describe('the ACME loop with pebble', () => {
+withPrograms(describe, 'pebble')('the ACME loop with pebble', () => {
   let swarm: AcmeSwarm
   const start = async (options?: Partial<PebbleOptions>): Promise<void> => void (swarm = await AcmeSwarm.start(options))
   const ordersFor = (value: string): unknown[] =>

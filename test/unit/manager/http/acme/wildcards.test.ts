@@ -5,13 +5,14 @@ import { eventually } from '#test/support/eventually.js'
 import { NameServer } from '#test/support/networks/name-server.js'
 import { service, serviceSpec } from '#test/support/cluster/objects.js'
 import { AcmeSwarm, nodeAddress } from './acme-swarm.js'
+import { withPrograms } from '#test/support/skip.js'
 
 const wildcard = '*.shop.test'
 const zone = '_acme-challenge.shop.test'
 const server = 'skep-ns.shop.test'
 const deadAddress = '127.0.0.3'
 
-describe('the order of a wildcard from pebble', () => {
+withPrograms(describe, 'pebble')('the order of a wildcard from pebble', () => {
   let swarm: AcmeSwarm
   const delegate = (...addresses: string[]): void => {
     swarm.names.records = [{ type: 'NS', name: zone, data: server }]

@@ -1,0 +1,49 @@
+import { strict as assert } from 'node:assert'
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { groups, mainPathFile } from '#test/runner/groups.js'
+import { selectJobs } from '#test/runner/selection.js'
+import { needsRoot, root, type Job } from '#test/runner/suites.js'
+import { expectedCpuSeconds } from '#test/runner/times.js'
+
+const names = (jobs: Job[]): string[] => jobs.map(({ name }) => name).sort()
+
+describe('the choice of tests', () => {
+  const [short, long, all] = [groups.short(), groups.long(), groups.all()]
+
+  it('puts each job into exactly one of the two runs of CI', () => {
+    assert.deepEqual(names([...short, ...long]), names(all))
+  })
+
+  it('has every test file in "all", except those of the suite host', () => {
+    const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.test.ts') && !path.startsWith('host/'))
+      .map((path) => `test/${path}`)
+    assert.deepEqual(new Set(all.flatMap((job) => ('files' in job ? job.files : []))), new Set(files))
+  })
+
+  it('has the main path of each feature in the short run', () => {
+    // Their main paths need Docker's engine, or are the other features' paths again.
+    const onlyLong = ['manual', 'migration']
+    const features = readdirSync(join(root, 'test/e2e')).filter((name) => !onlyLong.includes(name))
+    assert.deepEqual(
+      features.filter((name) => !names(short).includes(`test/e2e/${name}/${mainPathFile}`)),
+      [],
+    )
+  })
+
+  it('keeps the short run within twelve minutes of recorded CPU time', () => {
+    const seconds = short.reduce((sum, job) => sum + expectedCpuSeconds(job), 0)
+    assert.ok(seconds < 12 * 60, `${Math.round(seconds)} s: make tests cheaper, or lower the limits in groups.ts`)
+  })
+
+  it('leaves out of a group what needs root, and says so', () => {
+    const { jobs, omissions } = selectJobs(['short'], { isRoot: false })
+    assert.deepEqual(names(jobs), names(short.filter((job) => !needsRoot(job))))
+    assert.match(omissions.join('\n'), /^\d+ files of e2e: they need root\n\d+ long files .*"npm test -- long"/)
+  })
+
+  it('refuses a suite that needs root if it is named', () => {
+    assert.throws(() => selectJobs(['unit', 'kernel'], { isRoot: false }), /The tests of kernel need root/)
+  })
+})
