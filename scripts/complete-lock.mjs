@@ -24,6 +24,8 @@ const processors = [
 
 let added = 0
 for (const entry of Object.values(lock.packages)) {
+  // npm 11 writes this field for a new package, and npm 10 removes it at every install.
+  delete entry.libc
   for (const [name, version] of Object.entries(entry.optionalDependencies ?? {})) {
     if (lock.packages[`node_modules/${name}`]) continue
     const words = name.split(/[-/@]/)

@@ -98,7 +98,8 @@ function tree(work, arch) {
   const components = mergeComponents([
     describeNode(program, nodeVersion),
     ...findBundledComponents(at(`${home}/.`), ['skep', 'skepd', 'dashboard']),
-    ...findNativeComponents(at(`${home}/.`)),
+    // Packages for other C libraries are pruned whole.
+    ...findNativeComponents(at(`${home}/.`)).filter(({ name }) => isNeededAtRuntime(`${name}/package.json`)),
   ])
   rmSync(at(`${home}/inputs.json`))
   // Programs get it from the npm package.

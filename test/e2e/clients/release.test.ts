@@ -145,7 +145,7 @@ describe('npm run release', function () {
     for (const [name, { bundles, hasNode, notices }] of Object.entries(packages)) {
       const listPackages = (): string[] => [
         ...listBundledPackages(...bundles),
-        ...(hasNode ? listNativePackages() : []),
+        ...(hasNode ? listNativePackages().filter((path) => !path.includes('musl')) : []),
       ]
 
       it(`has the notices of all that ${name} contains`, async () => {
