@@ -13,7 +13,7 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
       code: 'proxy-failed',
       subject: { kind: 'node', id, name },
       level: 'problem',
-      message: `The reverse proxy on ${name} does not serve all routes. ${asSentence(error)}`,
+      ...explain(`The reverse proxy on ${name} does not serve all routes.`, error),
       nodeId: id,
     }),
   )
@@ -25,7 +25,7 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
       subject,
       key,
       level: 'problem',
-      message: `The route ${url} is not served. ${asSentence(error)}`,
+      ...explain(`The route ${url} is not served.`, error),
     })
   }
   for (const status of certificateStatuses(tx, nowMs)) {
@@ -43,4 +43,10 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
     })
   }
   return faults
+}
+
+/** An error may end with its own remedy: `port 80 is in use: stop the program …`. */
+function explain(what: string, error: string): Pick<Fault, 'message' | 'remedy'> {
+  const [cause = '', remedy] = error.split(/: ((?:stop|install|remove) .*)/s, 2)
+  return { message: `${what} ${asSentence(cause)}`, ...(remedy !== undefined && { remedy: asSentence(remedy) }) }
 }

@@ -57,7 +57,7 @@ describe('HTTP routes on three hosts', function () {
     await latecomer.skep('run', '-d', '--name', 'squatter', '-p', '80:80', 'web:2')
     await joinSwarm(latecomer, manager)
     await eventually('the doctor names the port', async () =>
-      /h3.*port 80 is in use/.test((await manager.trySkep('doctor')).stdout),
+      /h3.*Port 80 is in use/.test((await manager.trySkep('doctor')).stdout),
     )
     await latecomer.skep('rm', '-f', 'squatter')
     assert.match((await waitForRoute(lab, latecomer, url)).body, /^version 1 /)
