@@ -137,7 +137,7 @@ describe('the network tables of a large swarm', () => {
     await fixture.clock.advance(200)
     assert.deepEqual(await areUnawaited(), [false])
     assert.deepEqual([await receive(), isDone], [onEveryNode(''), false])
-    // A node of 0.1.0 may acknowledge a later update in its place.
+    // A node may acknowledge a later update in its place.
     await report('t2', TaskState.failed)
     assert.deepEqual(await areUnawaited(), [true])
     await receive()

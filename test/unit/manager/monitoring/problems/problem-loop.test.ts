@@ -10,7 +10,7 @@ import type { Reachability } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/cluster/manager-loops.js'
+import type { TestManager } from '#test/support/cluster/manager-loops.js'
 import { taskSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from './fixture.js'
 
