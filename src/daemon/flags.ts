@@ -31,7 +31,7 @@ export const daemonFlags = {
   ),
   'default-gateway': flag.string('Default gateway IPv4 address for the default bridge network', { valueName: 'ip' }),
   'default-gateway-v6': flag.string('Default gateway IPv6 address for the default bridge network', { valueName: 'ip' }),
-  'default-ipc-mode': flag.string('Default mode for containers ipc ("shareable"|"private")', { default: 'private' }),
+  'default-ipc-mode': flag.string('Default mode for containers ipc ("shareable", "private")', { default: 'private' }),
   'default-network-opt': flag.list('Default options of new networks of a driver', { valueName: 'driver=key=value' }),
   'default-runtime': flag.string('Default OCI runtime for containers (default: crun, or runc if crun does not work)'),
   'default-shm-size': flag.bytes('Default shm size for containers (default: 64 MiB)'),
@@ -90,7 +90,7 @@ export const daemonFlags = {
   }),
   'log-driver': flag.string('Default driver for container logs', { default: 'json-file' }),
   'log-format': flag.string('Set the logging format ("text"|"json")', { default: 'json' }),
-  'log-level': flag.string('Set the logging level ("debug"|"info"|"warn"|"error"|"fatal")', {
+  'log-level': flag.string('Set the logging level ("debug", "info", "warn", "error", "fatal")', {
     short: 'l',
     default: 'info',
   }),
@@ -124,7 +124,9 @@ export const daemonFlags = {
     valueName: 'path',
   }),
   'storage-driver': flag.string('Storage driver to use (overlay2)', { short: 's', default: 'overlay2' }),
-  'storage-opt': flag.list('Storage driver options: overlay2.override_kernel_check is accepted for compatibility'),
+  'storage-opt': flag.list(
+    'Storage driver options (only override_kernel_check of overlay2, accepted for compatibility)',
+  ),
   'swarm-backup-dir': flag.string('Directory for the scheduled backups of the swarm', { valueName: 'path' }),
   'swarm-backup-keep': flag.int('How many scheduled backups of the swarm to keep; 0 keeps all', { default: 7 }),
   'swarm-backup-passphrase-file': flag.string('File with the passphrase of the scheduled backups of the swarm', {

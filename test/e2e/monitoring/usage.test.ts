@@ -58,6 +58,14 @@ describe('the usage of services and nodes', () => {
     assert.match((await worker.trySkep('node', 'stats', '--no-stream')).stderr, /not a swarm manager/)
   })
 
+  it('points from the stats and logs of a container to those of the service', async () => {
+    for (const verb of ['stats', 'logs']) {
+      const { code, stderr } = await follower.trySkep(verb, 'hot')
+      assert.equal(code, 1)
+      assert.match(stderr, new RegExp(`No such container: hot\\nhot is a service.* Use "skep service ${verb} hot"`))
+    }
+  })
+
   it('has the load and disk of each whole host, also of one without tasks', async () => {
     await eventually(
       'all three hosts are measured',
