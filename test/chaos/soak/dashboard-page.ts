@@ -5,7 +5,7 @@ import { socketPath, socketProtocol, type PageMessage, type ServerMessage } from
 import type { FollowQuery } from '#dashboard/server/operations/logs.js'
 import type { UsageQuery } from '#model/monitoring/usage.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { startDashboard, type DashboardProcess } from '../../support/dashboard/dashboard.js'
+import { startDashboard, type DashboardProcess } from '../../support/dashboard/dashboard-process.js'
 import { signIn } from '../../support/dashboard/dashboard-socket.js'
 import type { Reading } from './growth.js'
 import { heapProbe, measureNodeProcess } from './process-measures.js'

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { exec } from '#sys/exec.js'
 import { Lab } from '../../lab/lab.js'
-import { startDashboard } from '../../support/dashboard/dashboard.js'
+import { startDashboard } from '../../support/dashboard/dashboard-process.js'
 
 const root = join(import.meta.dirname, '../../..')
 const demo = (...args: string[]) =>

@@ -48,7 +48,7 @@ export class PageSocket {
     this.received = queue[Symbol.asyncIterator]()
   }
 
-  static async open(server: DashboardServer): Promise<PageSocket> {
+  static async open(server: Pick<DashboardServer, 'signInUrl' | 'origin'>): Promise<PageSocket> {
     const { key } = await signIn(server)
     const { origin } = server
     const opened = new PageSocket(new WebSocket(origin + socketPath, [socketProtocol, key], { origin }))
