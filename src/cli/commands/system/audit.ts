@@ -87,8 +87,8 @@ async function readMember(context: Context, { name, api }: Member, query: AuditQ
   const ended = new AbortController()
   const inTime = <T>(work: Promise<T>): Promise<T> =>
     withTimeout(context.clock, silenceMaxMs, work, () => unavailable(`no answer within ${silenceMaxMs / 1000} s`))
+  using signal = anySignal(context.signal, ended.signal)
   try {
-    using signal = anySignal(context.signal, ended.signal)
     const answer = await inTime(api.system.audit(query, signal))
     const lines = answer[Symbol.asyncIterator]()
     for (let count = 0; count < linesMax; count++) {
