@@ -5,7 +5,9 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 const root = join(import.meta.dirname, '..')
-const changedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
+const readTime = (path, field) => statSync(join(root, path), { throwIfNoEntry: false })?.[field] ?? 0
+// tar and rsync set the mtime of a new file to an earlier time, but cannot set its ctime.
+const changedMs = (path) => Math.max(readTime(path, 'mtimeMs'), readTime(path, 'ctimeMs'))
 // The time of a directory tells that a file was removed from it.
 const listTree = (directory) => [
   directory,
@@ -15,7 +17,7 @@ const sources = ['package.json', 'package-lock.json', ...['agent', 'manager', 's
 const newestSourceMs = Math.max(...sources.map(changedMs))
 
 function ensureCurrent(outputs, script) {
-  if (outputs.every((output) => changedMs(output) > newestSourceMs)) return
+  if (outputs.every((output) => readTime(output, 'mtimeMs') > newestSourceMs)) return
   console.log(`==> building ${outputs.join(' and ')}: about 20 seconds`)
   const { status } = spawnSync(process.execPath, [join(root, script)], { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)

@@ -1,5 +1,14 @@
 import { strict as assert } from 'node:assert'
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execOk } from '#sys/exec.js'
@@ -66,6 +75,12 @@ describe('the npm package', function () {
     rmSync(at('dist/skepd'))
     assert.deepEqual(await prepare(), ['skep', 'skepd'])
     utimesSync(at('src/a.ts'), 0, builtAt + 1)
+    assert.deepEqual(await prepare(), ['skep', 'skepd', 'client.d.mts'])
+
+    // tar and rsync give a source the time that it has elsewhere, which may be before the last build.
+    for (const name of readdirSync(at('dist'))) writeFileSync(at(`dist/${name}`), 'built')
+    for (const name of ['agent', 'manager', 'scripts', 'src'])
+      for (const path of ['.', ...readdirSync(at(name))]) utimesSync(at(`${name}/${path}`), 0, 1)
     assert.deepEqual(await prepare(), ['skep', 'skepd', 'client.d.mts'])
   })
 })
