@@ -39,7 +39,7 @@ done
 node -e 'const [a,b]=process.versions.node.split(".").map(Number); process.exit(a>20||(a===20&&b>=19)?0:1)' ||
   fail "Node.js 20.19 or later is needed; this is $(node --version)"
 
-for directory in . .cache dist node_modules; do
+for directory in . .cache .cache/results dist dist/dashboard dist/node_modules node_modules; do
   [ ! -e $directory ] || [ -w $directory ] ||
     fail "$(realpath $directory) belongs to another user. Use a clone of your own, or run: sudo chown -R $(id -un) '$PWD'"
 done
