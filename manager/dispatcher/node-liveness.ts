@@ -5,7 +5,7 @@ import { Semaphore } from '#base/semaphore.js'
 import { defaults } from '#model/defaults.js'
 import { reconnectSpreadMsOf } from '#model/hosts/reconnect-spread.js'
 import type { NodeDescription } from '#model/node.js'
-import { explainOutdated, outdatedRemedy } from '#model/release.js'
+import { refusalMessage } from '#model/release.js'
 import type { CallContext } from '#wire/service-table.js'
 import type { SessionRequest } from '#wire/services/dispatcher-service.js'
 import type { ReadTx, Store } from '../store/store.js'
@@ -131,20 +131,22 @@ export class NodeLiveness {
 
   /**
    * Records that a node is too old for a session, and returns the error for it. Its containers run on, so it keeps its
-   * tasks and is not down as long as it keeps asking.
+   * tasks and is not down as long as it keeps asking. A node that is down stays so: its tasks were replaced, and it would
+   * never report their end, for which the next tasks in their slots would wait.
    */
   async refuseOutdated(nodeId: string, description: NodeDescription): Promise<StatusError> {
     const { store, sessions, updates, log } = this.deps
-    const reason = `${explainOutdated('the node', description.engineVersion)}: ${outdatedRemedy}`
+    const reason = refusalMessage(description.engineVersion)
     // Not `conflict`: a node of 0.2.0 would conclude that it is a copy of another host, and remove its tasks.
     const refusal = new StatusError('forbidden', reason)
-    if (store.view().get('node', nodeId)?.status.message !== reason)
-      log.error(`cannot accept a node: ${reason}`, { node: nodeId })
+    const status = store.view().get('node', nodeId)?.status
+    if (status?.message !== reason) log.error(`cannot accept a node: ${reason}`, { node: nodeId })
     sessions.end(nodeId, refusal)
-    this.forget(nodeId)
+    const isDown = status?.state === 'down' || this.downUntil.has(nodeId)
+    if (!isDown) this.forget(nodeId)
     this.heartbeats.expect(nodeId, refusedRetryMaxMs)
     this.deps.onGone(nodeId)
-    await updates.markRefused(nodeId, description, reason)
+    await updates.markRefused(nodeId, description, { state: isDown ? 'down' : 'disconnected', message: reason })
     return refusal
   }
 

@@ -61,8 +61,8 @@ export class NodeUpdates {
   }
 
   /** The node runs, but gets no session. */
-  markRefused(nodeId: string, description: NodeDescription, message: string): Promise<void> {
-    return this.writer.add(nodeId, { status: { state: 'disconnected', message }, description })
+  markRefused(nodeId: string, description: NodeDescription, status: NodeUpdate['status']): Promise<void> {
+    return this.writer.add(nodeId, { status, description })
   }
 
   /** The node missed its heartbeats. */

@@ -46,6 +46,16 @@ export function explainOutdated(who: string, release: string): string {
 /** The steps for a node that is refused. A manager checks the other nodes by its own log, which may be as old as it is. */
 export const outdatedRemedy = `install skep ${oldestRelease} there, and then ${currentRelease}`
 
+/** The status message of a node to which the leader refuses a session. */
+export function refusalMessage(release: string): string {
+  return `${explainOutdated('the node', release)}: ${outdatedRemedy}`
+}
+
+/** Whether a node's status message is a `refusalMessage`, of this release or another. */
+export function isRefusalMessage(message = ''): boolean {
+  return /^the node runs skep \S+, but this swarm needs /.test(message)
+}
+
 function numbersOf(version: string): number[] {
   return (/^\d+\.\d+\.\d+/.exec(version)?.[0] ?? currentRelease).split('.').map(Number)
 }

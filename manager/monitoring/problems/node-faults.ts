@@ -5,7 +5,7 @@ import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
 import { isUnreachable } from '#model/hosts/unreachable-host.js'
-import { explainOutdated, isOutdated, outdatedRemedy } from '#model/release.js'
+import { explainOutdated, isOutdated, isRefusalMessage, outdatedRemedy } from '#model/release.js'
 import type { NodeAnswer, NodeAnswers } from './node-answers.js'
 
 /** Logs of services are sorted by time, and certificates have a first minute. */
@@ -53,6 +53,10 @@ function nodeFaults(
     nodeId: id,
     ...more,
   })
+  if (isDeadHost(node) ? isRefusalMessage(status.message) : isOutdated(node)) {
+    const message = `${explainOutdated(name, node.description?.engineVersion ?? '')}. Its containers keep running, but it gets no changes.`
+    return [fault('node-outdated', 'problem', message, { remedy: asSentence(outdatedRemedy) })]
+  }
   // The nodes from a swarm's backup have no address, and do not know the new managers.
   if (status.state === 'down' && status.address === '') {
     const remedy = `Run "skep swarm join MANAGER" there. If the host is gone, run "skep node rm ${referenceTo(node, nodes)}".`
@@ -61,10 +65,6 @@ function nodeFaults(
   if (isDeadHost(node)) {
     const remedy = `Start skepd there, and check that it can reach the managers on port ${ports.managers}/tcp.`
     return [fault('node-down', 'problem', `${name} (${status.address}) is down.`, { remedy })]
-  }
-  if (isOutdated(node)) {
-    const message = `${explainOutdated(name, node.description?.engineVersion ?? '')}. Its containers keep running, but it gets no changes.`
-    return [fault('node-outdated', 'problem', message, { remedy: asSentence(outdatedRemedy) })]
   }
   if (status.state === 'disconnected') {
     const effect = asSentence(status.message.replace(/^.*?: /, ''))

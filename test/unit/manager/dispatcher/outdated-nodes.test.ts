@@ -27,4 +27,23 @@ describe('a node that is too old for the swarm', () => {
     assert.equal(readState(), 'ready')
     await dispatcher.stop()
   })
+
+  it('stays down if it returns after its tasks were replaced, so that no new task waits for them', async () => {
+    const { dispatcher, agent, store, clock } = await dispatcherFixture(['n1'])
+    const request = { description: { ...description, engineVersion: '0.2.0' }, sessionId: '', advertiseAddress: '' }
+    const readProblems = (): string[] =>
+      faultsBetweenHosts(store.view().list('node'), new Map()).map(({ code }) => code)
+    await agent('n1').register()
+    await clock.advance(60_000)
+    assert.deepEqual(readProblems(), ['node-down'])
+    for (let attempt = 0; attempt < 4; attempt++) {
+      await new Reader(dispatcher.handlers.session(request, agent('n1').call())).takeAll()
+      await clock.advance(30_000)
+      assert.equal(store.view().get('node', 'n1')?.status.state, 'down')
+      assert.deepEqual(readProblems(), ['node-outdated'])
+    }
+    await clock.advance(35_000)
+    assert.deepEqual(readProblems(), ['node-down'])
+    await dispatcher.stop()
+  })
 })
