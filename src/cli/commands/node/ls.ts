@@ -1,5 +1,6 @@
 import type { Node } from '#model/engine-api/swarm.js'
 import { shortOfSpace } from '#model/node.js'
+import { isRefusalMessage } from '#model/release.js'
 import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
@@ -80,6 +81,7 @@ function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node)
 
 /** The node's message says more: see "node inspect --pretty". */
 function statusRemark(status: { State?: string; Message?: string } | undefined): string {
+  if (isRefusalMessage(status?.Message)) return ' (outdated)'
   if (status?.State === 'disconnected') return ' (restarting)'
   if (status?.Message?.startsWith(shortOfSpace)) return ` (${shortOfSpace})`
   return status?.State === 'ready' && status.Message ? ' (degraded)' : ''

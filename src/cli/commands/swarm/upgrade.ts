@@ -5,7 +5,7 @@ import { withTimeout } from '#base/clock.js'
 import { invalid, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { configFolder } from '#client/config/contexts/endpoint.js'
-import { isAtLeast, releaseBefore } from '#model/release.js'
+import { isAtLeast, isRefusalMessage, releaseBefore } from '#model/release.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { Faults, warn } from '../../hosts/faults.js'
@@ -94,7 +94,9 @@ async function checkSwarm(
   context.stdout.write(`Checking ${nodes.map(nameOf).sort().join(', ')}.\n`)
   const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
   for (const node of nodes) {
-    if (!ready.includes(node))
+    const { Message: message = '' } = node.Status ?? {}
+    if (isRefusalMessage(message)) faults.add(nameOf(node), message)
+    else if (!ready.includes(node))
       faults.add(nameOf(node), 'it is down: start or unlock skepd there, or remove it with "skep node rm"')
     else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable')
       faults.add(nameOf(node), 'the leader does not reach this manager: "skep doctor" says why')

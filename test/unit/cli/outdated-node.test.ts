@@ -1,0 +1,35 @@
+import { strict as assert } from 'node:assert'
+import { refusalMessage } from '#model/release.js'
+import { FakeDaemon } from './support/fake-daemon.js'
+import { runLine } from './support/run-line.js'
+
+describe('a node that the leader refuses for its release', () => {
+  const startDaemon = (State: string): Promise<FakeDaemon> =>
+    FakeDaemon.start({
+      'GET /info': { Swarm: {} },
+      'GET /services': [],
+      'GET /tasks': [],
+      'GET /nodes': [
+        {
+          ID: 'n2',
+          Description: { Hostname: 'h2', Engine: { EngineVersion: '0.2.0' } },
+          Status: { State, Message: refusalMessage('0.2.0') },
+        },
+      ],
+    })
+
+  for (const state of ['Disconnected', 'Down']) {
+    it(`is listed as ${state} (outdated)`, async () => {
+      await using daemon = await startDaemon(state.toLowerCase())
+      const { stdout } = await runLine('node ls', { host: daemon.host })
+      assert.match(stdout, new RegExp(`h2 +${state} \\(outdated\\)`))
+    })
+  }
+
+  it('stops "swarm upgrade" with the steps for it', async () => {
+    await using daemon = await startDaemon('disconnected')
+    const { code, stderr } = await runLine('swarm upgrade', { host: daemon.host })
+    assert.equal(code, 1)
+    assert.match(stderr, /h2: .*runs skep 0\.2\.0, but this swarm needs .*: install skep \S+ there/)
+  })
+})
