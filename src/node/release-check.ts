@@ -8,7 +8,7 @@ import type { Logger } from '#base/log.js'
 import { readStoredNodes } from '#manager/membership/stored-nodes.js'
 import { realDisk } from '#manager/raft/wal/disk.js'
 import { nodeName, NodeState } from '#model/node.js'
-import { currentRelease, isOutdated, oldestRelease } from '#model/release.js'
+import { currentRelease, isOutdated, isRefusalMessage, oldestRelease } from '#model/release.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import type { ManagerDisk } from './manager-disk.js'
 
@@ -23,7 +23,7 @@ const markPath = ({ raftFolder }: ManagerDisk): string => join(dirname(raftFolde
 
 /**
  * Throws `conflict` at a manager's first start with this release if other nodes are too old for it, unless they are
- * down. It comes before Raft, whose first entries the previous package might not read.
+ * down or a leader refuses them already. It comes before Raft, whose first entries the previous package might not read.
  */
 export async function checkNoReleaseIsSkipped(deps: ReleaseCheckDeps, ownNodeId: string): Promise<void> {
   const { disk, clock, log } = deps
@@ -32,7 +32,8 @@ export async function checkNoReleaseIsSkipped(deps: ReleaseCheckDeps, ownNodeId:
   const logOptions = { dir: disk.raftFolder, disk: realDisk, log, ...(dataKeys && { dataKeys }) }
   const nodes = existsSync(disk.raftFolder) ? await readStoredNodes(logOptions, clock) : []
   const outdated = nodes
-    .filter((node) => node.id !== ownNodeId && node.status.state !== NodeState.down && isOutdated(node))
+    .filter((node) => node.id !== ownNodeId && isOutdated(node))
+    .filter(({ status }) => status.state !== NodeState.down && !isRefusalMessage(status.message))
     .map((node) => `${nodeName(node)} (${node.description?.engineVersion})`)
   if (outdated.length === 0) return markManagerRelease(deps)
   throw conflict(

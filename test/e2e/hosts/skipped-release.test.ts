@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { readFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
@@ -94,6 +94,14 @@ describe('a manager and a worker of 0.2.0 that skip a release', function () {
     )
     await manager.restart()
     await waitForWorker('disconnected')
+    await assertNothingIsLost()
+  })
+
+  it('start a manager that is new to this release beside a worker that is refused already', async () => {
+    rmSync(`${manager.dataRoot}/swarm/manager-release`)
+    await manager.restart()
+    await waitForWorker('disconnected')
+    assert.match(await manager.skep('node', 'ls'), /h2 +Disconnected \(outdated\)/)
     await assertNothingIsLost()
   })
 
