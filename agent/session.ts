@@ -23,7 +23,7 @@ import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { NextAttempt, type SessionConnections } from './next-attempt.js'
-import { outdatedManagersError } from './outdated-managers.js'
+import { outdatedManagersError } from './identity/outdated-managers.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {

@@ -11,7 +11,7 @@ import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire
 import { joiningConnection, unverifiedConnection } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
-import { outdatedManagersError } from '../outdated-managers.js'
+import { outdatedManagersError } from './outdated-managers.js'
 import type { NodeFiles } from './identity-files.js'
 
 /** The parameters for a node's first certificate. */

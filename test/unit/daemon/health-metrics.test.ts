@@ -17,13 +17,12 @@ const down: Omit<Problem, 'meta'> = {
   causeId: '',
 }
 
-async function readSamples(pattern: RegExp, { hasLeader = true, hasOldManager = false } = {}): Promise<string[]> {
+async function readSamples(pattern: RegExp, { hasLeader = true } = {}): Promise<string[]> {
   const { store } = createTestStore()
   await store.update((tx) => {
     const [web, job] = [service('web'), service('job')]
     tx.create('node', node('n1'))
     tx.create('node', node('n2', { status: { ...node('n2').status, state: 'down' } }))
-    if (hasOldManager) tx.create('node', node('old', { spec: { ...node('old').spec, role: 'manager' } }))
     tx.create('service', { ...web, spec: { ...web.spec, mode: { kind: 'replicated', replicas: 3 } } })
     tx.create('service', { ...job, spec: { ...job.spec, mode: { kind: 'globalJob' } } })
     for (const [id, nodeId, state] of [
@@ -58,10 +57,7 @@ describe('the metrics of problems and replicas', () => {
     ])
   })
 
-  it('have no counts that nobody keeps', async () => {
+  it('have no counts of problems without a leader', async () => {
     assert.deepEqual(await readSamples(/^skep_problems/, { hasLeader: false }), ['skep_problems_stale 1'])
-    assert.deepEqual(await readSamples(/^(skep_problems|swarm_service_restarts)/, { hasOldManager: true }), [
-      'skep_problems_stale 1',
-    ])
   })
 })

@@ -134,7 +134,10 @@ describe('draining a node with volumes', () => {
     await swarm.settle()
     assert.deepEqual([swarm.phases, swarm.nodesOf('db'), swarm.tasksOf('db').length], [['failed'], ['n1'], 1])
     for (const about of [{ nodeId: 'n1' }, { serviceId: 'db' }])
-      assert.match(String(await swarm.control.volumeWarnings(about)), /^db.1 stays on n1 .*no room.*volume move data/)
+      assert.match(
+        String(await swarm.control.volumeWarnings(about)),
+        /^db.1 stays on the drained node n1, .*no room.*volume move data/,
+      )
     await swarm.setAvailability('n1', 'active')
     await swarm.settle()
     assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [[], ['n1']])
