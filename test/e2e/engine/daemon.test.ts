@@ -301,7 +301,7 @@ describe('the daemon: settings, signals, figures and TLS', function () {
     const running = await host.trySkep('doctor')
     assert.match(
       running.stdout,
-      /^Host h1\n.* runtime +crun .* disk .* certificates +the API's certificate \S+server\.pem /s,
+      /^Host h1\n.* runtime +crun .* disk .* certificates +The API's certificate \S+server\.pem /s,
     )
     const program = join(programsFolder, 'skep')
     const silent = await host.run(process.execPath, [program, '-H', 'unix:///nowhere.sock', 'doctor'])
