@@ -99,6 +99,7 @@ export function leaderLoops({
     ...asking,
     findingsDigestOf: (id) => dispatcher.findingsDigestOf(id),
     listLoops: () => loops,
+    requests: usage.requests,
   })
   const alerts = {
     ...deps,

@@ -64,6 +64,7 @@ import { linkDockerSocket } from './rootless/docker-socket.js'
 import type { RootlessSession } from './rootless/session.js'
 import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
+import { LastSwarmBackup } from './swarm-backups/last-backup.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { DaemonUsers } from './users/daemon-users.js'
@@ -211,12 +212,18 @@ export async function startDaemon(
 
     const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, clock })
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
-    const swarmBackups = swarmBackupsBackend(swarm, clock)
+    const lastSwarmBackup = new LastSwarmBackup({
+      records: parts.db.bucket('swarm-backups'),
+      findClusterId: () => swarm.membership?.identity.clusterId,
+      clock,
+      log,
+    })
+    const swarmBackups = lastSwarmBackup.watch(swarmBackupsBackend(swarm, clock))
     const swarmSchedule = scope.use(
       new SwarmBackupSchedule({
         swarm,
         clock,
-        backups: swarmBackups,
+        backups: swarmBackupsBackend(swarm, clock),
         labels: swarmBackupLabels(config),
         entries: parts.db.bucket('swarm-backup-schedule'),
         publishEvent: (attributes) =>
@@ -303,6 +310,7 @@ export async function startDaemon(
       swarm,
       schedules,
       swarmSchedule,
+      lastSwarmBackup,
       proxy: agent.proxy,
       users,
       clock,

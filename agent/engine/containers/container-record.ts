@@ -54,6 +54,8 @@ export interface StateRecord {
   exitCode: number
   error: string
   oomKilled: boolean
+  /** When memory first and last ran out since the last start. */
+  outOfMemory?: { firstMs: number; lastMs: number }
   /** 0 for never. */
   startedMs: number
   finishedMs: number

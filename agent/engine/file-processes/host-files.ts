@@ -26,6 +26,14 @@ export class HostFiles implements UserFiles, VolumeFiles {
     return this.run({ path }, 'isOnOwnDisk', path)
   }
 
+  findDisk(path: string): ReturnType<UserFiles['findDisk']> {
+    return this.run({ path }, 'findDisk', path)
+  }
+
+  readSpace(path: string): ReturnType<UserFiles['readSpace']> {
+    return this.run({ path }, 'readSpace', path)
+  }
+
   findBelow(folder: string, path: string, part = ''): ReturnType<UserFiles['findBelow']> {
     return this.run({ path: join(folder, path, part) }, 'findBelow', folder, path, part)
   }

@@ -30,6 +30,8 @@ const never = new AbortController().signal
 export const fileJobs = {
   find: (approach: Approach, path: string) => userFilesHere.find(resolveInRoot('/', path, approach)),
   isOnOwnDisk: (approach: Approach, path: string) => userFilesHere.isOnOwnDisk(resolveInRoot('/', path, approach)),
+  findDisk: (approach: Approach, path: string) => userFilesHere.findDisk(resolveInRoot('/', path, approach)),
+  readSpace: (approach: Approach, path: string) => userFilesHere.readSpace(resolveInRoot('/', path, approach)),
   findBelow: (approach: Approach, folder: string, path: string, part: string) => {
     approach(join(folder, path, part))
     return userFilesHere.findBelow(folder, path, part)

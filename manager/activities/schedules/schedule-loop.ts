@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
-import type { JobRun } from '#model/jobs/job-runs.js'
+import { timedOutRunError, type JobRun } from '#model/jobs/job-runs.js'
 import { isScheduleLabel, type JobSchedule } from '#model/jobs/job-schedule.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
@@ -148,7 +148,7 @@ class Schedules implements LoopHandler {
       if (run.scheduledMs !== undefined && holdsSchedules(tx)) stop('the swarm was restored from a backup')
       else wakeAtMs = Math.min(wakeAtMs, advanceRun(tx, id, run, context))
       if (!activeRuns(getScheduled(tx, id)).some(({ number }) => number === run.number)) continue
-      if (leftMs <= 0) stop(`it reached its time limit of ${goDuration(schedule.timeoutMs * 1e6)}`)
+      if (leftMs <= 0) stop(`${timedOutRunError} of ${goDuration(schedule.timeoutMs * 1e6)}`)
       else wakeAtMs = Math.min(wakeAtMs, clock.nowMs() + leftMs)
     }
     if (ages.size > 0 || tx.tasksByService(id).some(isPlaced)) this.busy.add(id)

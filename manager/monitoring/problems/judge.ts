@@ -12,6 +12,10 @@ import type { NodeAnswers } from './node-answers.js'
 import { faultsBetweenHosts } from './node-faults.js'
 import { reportedFaults } from './reported-faults.js'
 import { cleanupFaults } from './cleanup-faults.js'
+import { requestFaults, type RouteJudge } from './request-faults.js'
+import { linkResults } from './result-causes.js'
+import { scheduleFaults } from './schedule-faults.js'
+import { wakeFaults } from './wake-faults.js'
 import { routeFaults } from './route-faults.js'
 import { deploymentFaults, serviceFaults } from './service-faults.js'
 import type { ServiceFacts } from './task-faults.js'
@@ -32,6 +36,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   mismatchFaults,
   protectionFaults,
   routeFaults,
+  scheduleFaults,
   cleanupFaults,
 ]
 
@@ -39,12 +44,13 @@ export interface Evidence {
   tx: ReadTx
   nowMs: number
   answers: NodeAnswers
+  requests: RouteJudge
   /** The services to look at. All others are known to be well. */
   services: readonly Service[]
 }
 
 /** Everything that is wrong in the swarm at this moment. Nothing else decides that. */
-export function* judgeSwarm({ tx, nowMs, answers, services }: Evidence): Steps<JudgedFault[]> {
+export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence): Steps<JudgedFault[]> {
   const nodes = tx.list('node')
   const found = [faultsBetweenHosts(nodes, answers, tx.list('cluster')[0]?.dataPathPort)]
   yield
@@ -57,9 +63,11 @@ export function* judgeSwarm({ tx, nowMs, answers, services }: Evidence): Steps<J
     yield
     found.push(check(tx, nowMs))
   }
+  found.push(requestFaults(tx, requests))
   const faults = withIds(found.flat())
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
   linkCauses(tx, faults)
+  linkResults(tx, faults)
   return faults
 }
 
@@ -94,5 +102,5 @@ export function judgeService(tx: ReadTx, nodes: readonly Node[], service: Servic
     findMissingNode: (slot) => findMissingNode(tx, nodes, slot),
   }
   const tasks = tx.tasksByService(service.id)
-  return [...serviceFaults(facts, tasks), ...imageVolumeFaults(service, tasks)]
+  return [...serviceFaults(facts, tasks), ...wakeFaults(service), ...imageVolumeFaults(service, tasks)]
 }

@@ -9,6 +9,7 @@ import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import { judgeSwarm, withIds } from './judge.js'
 import { NodeSurvey, type NodeSurveyDeps } from './node-answers.js'
+import type { RouteJudge } from './request-faults.js'
 import { planEnds, planFaults, writeRow } from './rows.js'
 
 const roundMs = 5_000
@@ -21,6 +22,7 @@ const pauseFactor = 20
 const pauseMaxMs = 10_000
 
 export interface ProblemLoopDeps extends LoopDeps, NodeSurveyDeps {
+  requests: RouteJudge
   /** The loops of this term. */
   listLoops(): readonly { name: string; whyStuck?(): string | undefined }[]
 }
@@ -81,7 +83,7 @@ class ProblemKeeper implements LoopHandler {
   }
 
   private async updateProblems(): Promise<void> {
-    const { store, clock } = this.deps
+    const { store, clock, requests } = this.deps
     const [tx, nowMs, startMs] = [store.view(), Math.floor(clock.nowMs()), clock.monotonicMs()]
     // Answers keep coming while the judge pauses.
     const answers = new Map(this.survey.answers)
@@ -89,13 +91,13 @@ class ProblemKeeper implements LoopHandler {
     this.suspects.clear()
     const services = serviceIds.flatMap((id) => tx.get('service', id) ?? [])
     const stuck = this.deps.listLoops().flatMap((one) => loopFaults(one.name, one.whyStuck?.()))
-    const judged = await runSteps(judgeSwarm({ tx, nowMs, answers, services }), clock, () => store.nextTurn()).catch(
-      (thrown: unknown) => {
-        // A judge that fails must not look like a healthy swarm.
-        stuck.push(...loopFaults(this.name, `keeps failing: ${messageOf(thrown)}`))
-        for (const { id } of services) this.suspects.add(id)
-      },
-    )
+    const judged = await runSteps(judgeSwarm({ tx, nowMs, answers, requests, services }), clock, () =>
+      store.nextTurn(),
+    ).catch((thrown: unknown) => {
+      // A judge that fails must not look like a healthy swarm.
+      stuck.push(...loopFaults(this.name, `keeps failing: ${messageOf(thrown)}`))
+      for (const { id } of services) this.suspects.add(id)
+    })
     for (const { subject } of judged ?? []) if (subject.kind === 'service') this.suspects.add(subject.id)
     const faults = [...(judged ?? []), ...withIds(stuck)].filter(({ isPassing }) => !isPassing)
     this.seenAtMs = new Map(faults.map(({ id }) => [id, this.seenAtMs.get(id) ?? startMs]))

@@ -1,5 +1,6 @@
 import { asSentence, capitalize } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
+import { timedOutRunError } from '#model/jobs/job-runs.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { UpdateState, type Service } from '#model/service.js'
@@ -93,7 +94,7 @@ function runFaults({ spec: { name }, runs }: Service): ServiceFault[] {
   const run = runs?.recent.findLast(({ state }) => state !== 'running')
   if (!run || run.state === 'complete') return []
   // A schedule may be set to stop a run in favour of the next.
-  if (run.state === 'stopped' && run !== runs?.recent.at(-1)) return []
+  if (run.state === 'stopped' && run !== runs?.recent.at(-1) && !run.error.startsWith(timedOutRunError)) return []
   const [, task, error = ''] = /^(task \d+|the task on \S+): (.*)$/s.exec(run.error) ?? []
   const cause = task === undefined ? asSentence(run.error) : describeTaskFailure(capitalize(task), error)
   const message = `Run ${run.number} of ${name} ${run.state === 'stopped' ? 'was stopped' : 'failed'}. ${cause}`

@@ -17,6 +17,7 @@ import {
 } from '#model/monitoring/request-figures.js'
 import type { Service } from '#model/service.js'
 import type { Store } from '../../store/store.js'
+import { expectsErrors, RouteOutcome } from './route-outcomes.js'
 
 /** The requests of a service or task at all proxies. */
 export interface Requests extends RequestLoad {
@@ -50,6 +51,7 @@ interface RequestFiguresDeps {
 interface ServiceTotals {
   all: RequestCounts
   byRoute: Map<string, RequestCounts>
+  outcomes: Map<string, RouteOutcome>
   activeMs: number
 }
 
@@ -72,11 +74,14 @@ export class RequestFigures {
     const routes = new Map<string, Set<string>>()
     for (const entry of isRepeated ? [] : counts) {
       const service = view.get('service', entry.serviceId)
-      if (!service || ![...entry.byStatusClass, entry.latencyMs].every(isValidFigure)) continue
+      if (!service || ![...entry.byStatusClass, entry.latencyMs, entry.abandoned ?? 0].every(isValidFigure)) continue
       const totals = this.markActive(service.id, nowMs)
       addCounts(totals.all, entry)
-      if (getOrCreate(routes, service.id, () => new Set(routeAddressesOf(service))).has(entry.route))
+      if (getOrCreate(routes, service.id, () => new Set(routeAddressesOf(service))).has(entry.route)) {
         addCounts(getOrCreate(totals.byRoute, entry.route, noCounts), entry)
+        if (expectsErrors(service)) totals.outcomes.clear()
+        else getOrCreate(totals.outcomes, entry.route, () => new RouteOutcome()).add(entry, nowMs)
+      }
       if (view.get('task', entry.taskId)?.serviceId !== service.id) continue
       const ofTask = getOrCreate(this.tasks, entry.taskId, () => ({ ...noCounts(), abandoned: 0 }))
       addCounts(ofTask, attemptCounts(entry))
@@ -135,10 +140,22 @@ export class RequestFigures {
     }
   }
 
+  /** The services with a route that fails nearly all its requests. */
+  *listFailingServiceIds(): Generator<string> {
+    const nowMs = this.deps.clock.monotonicMs()
+    for (const [id, { outcomes }] of this.services)
+      if ([...outcomes.values()].some((outcome) => outcome.judge(nowMs) === 'failing')) yield id
+  }
+
+  judgeRoute(serviceId: string, route: string): ReturnType<RouteOutcome['judge']> {
+    return this.services.get(serviceId)?.outcomes.get(route)?.judge(this.deps.clock.monotonicMs())
+  }
+
   private markActive(serviceId: string, nowMs: number): ServiceTotals {
     const totals = getOrCreate(this.services, serviceId, () => ({
       all: noCounts(),
       byRoute: new Map(),
+      outcomes: new Map(),
       activeMs: nowMs,
     }))
     totals.activeMs = nowMs
@@ -150,11 +167,11 @@ export class RequestFigures {
     this.prunedMs = nowMs
     for (const id of this.reports.keys()) if (!view.get('node', id)) this.reports.delete(id)
     for (const id of this.tasks.keys()) if (!view.get('task', id)) this.tasks.delete(id)
-    for (const [id, { byRoute }] of this.services) {
+    for (const [id, { byRoute, outcomes }] of this.services) {
       const service = view.get('service', id)
       if (!service) this.services.delete(id)
       const routes = new Set(service && routeAddressesOf(service))
-      for (const route of byRoute.keys()) if (!routes.has(route)) byRoute.delete(route)
+      for (const map of [byRoute, outcomes]) for (const route of map.keys()) if (!routes.has(route)) map.delete(route)
     }
   }
 }

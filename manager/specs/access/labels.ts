@@ -23,6 +23,7 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.copy-every': open,
   'skep.dns.starting-tasks': open,
   'skep.http': (text, context) => routesRule(httpRoutesOf({ [httpLabel]: text }), context),
+  'skep.http.expect-errors': open,
   'skep.ingress.proxy-protocol.': open,
   'skep.lb.prefer': open,
   'skep.max-pause-seconds': open,

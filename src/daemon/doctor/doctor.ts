@@ -21,14 +21,17 @@ import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
+import type { LastSwarmBackup } from '../swarm-backups/last-backup.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import { backupFindings } from './backup-findings.js'
+import { DiskWatch } from './disk-watch.js'
 import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
 import { lossFindings } from './loss-findings.js'
+import { memoryFindings } from './memory-findings.js'
 import { supersededFindings } from './move-findings.js'
 import { nameFindings } from './name-findings.js'
 import { networkFindings } from './network-findings.js'
@@ -42,6 +45,7 @@ interface DoctorDeps {
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
+  lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
   proxy: Pick<NodeProxy, 'problem'>
   migration: { listFindings(): Promise<Finding[]> }
@@ -58,7 +62,18 @@ const membershipProblem = (message: string, remedy?: string): Finding =>
 
 /** Examines this host, and on a manager shows the problems of the swarm. */
 export class Doctor {
-  constructor(private readonly deps: DoctorDeps) {}
+  private readonly disks: DiskWatch
+
+  constructor(private readonly deps: DoctorDeps) {
+    const { config, parts, clock } = deps
+    this.disks = new DiskWatch({
+      dataRoot: config['data-root'],
+      execRoot: config['exec-root'],
+      listContainers: () => parts.engine.all(),
+      files: parts.engine.context.files,
+      clock,
+    })
+  }
 
   listProblems(): ProblemsJson {
     const { swarm } = this.deps
@@ -77,7 +92,11 @@ export class Doctor {
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
     if (!manager) return { Hosts: [own], Between: [] }
-    const { store, raft } = manager
+    const {
+      store,
+      raft,
+      usage: { requests },
+    } = manager
     let answers: NodeAnswers
     try {
       answers = await this.askNodes(own, await swarm.control().listNodes(), signal)
@@ -93,7 +112,7 @@ export class Doctor {
     }
     const tx = store.view()
     const services = tx.list('service').toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
-    const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, services }), clock, () =>
+    const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, requests, services }), clock, () =>
       store.nextTurn(),
     )
     const ofNames = await nameFindings({ lookUp: resolveHostName, clock }, tx, signal, seesService)
@@ -125,6 +144,7 @@ export class Doctor {
       )
     const findings = [
       ...report.Findings,
+      ...(await this.disks.listFindings()),
       ...firewallFindings(names, droppingChains, containerMark),
       ...networkFindings(
         parts.networkTables,
@@ -133,6 +153,7 @@ export class Doctor {
       ...(await dockerFindings(swarm.portsBesideDocker, hostPorts())),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
+      ...memoryFindings(parts.engine.all(), clock.nowMs()),
       ...(await lossFindings(parts.volumes)),
       ...(await this.deps.migration.listFindings()),
       // A host without volumes or without btrfs-progs has nothing to report.
@@ -175,6 +196,10 @@ export class Doctor {
         ),
         ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),
       )
+      if (membership.manager && !this.deps.swarmSchedule.status())
+        findings.push(
+          ...this.deps.lastSwarmBackup.listFindings(membership.manager.store.view(), membership.identity.nodeId),
+        )
       const { state } = membership.session
       if (!state.connected)
         findings.push(

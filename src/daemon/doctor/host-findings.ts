@@ -64,7 +64,8 @@ export function delegatedFinding({ cpu, memory, pids }: Pick<CgroupSupport, 'cpu
   }
 }
 
-export function diskFinding(path: string, stats: StatsFs): Finding {
+/** `limitsTasks` says whether the node takes no tasks while this disk is full. */
+export function diskFinding(path: string, stats: StatsFs, { limitsTasks = true } = {}): Finding {
   const { bsize, blocks, bavail, files, ffree } = stats
   const bytes = blocks === 0 ? 1 : bavail / blocks
   // Some file systems have no limit of files.
@@ -78,7 +79,7 @@ export function diskFinding(path: string, stats: StatsFs): Finding {
     Check: 'disk',
     Level:
       isShort || share < emptyShare || (bytes < urgentShare && bavail * bsize < urgentBytes) ? 'problem' : 'warning',
-    Message: isShort ? `${left}. That is too little for new tasks of a swarm.` : `${left}.`,
+    Message: isShort && limitsTasks ? `${left}. That is too little for new tasks of a swarm.` : `${left}.`,
     Remedy: problemCodes['disk-filling'].remedy,
   }
 }

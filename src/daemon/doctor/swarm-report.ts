@@ -12,11 +12,12 @@ import { isAsleep } from '#model/services/sleep.js'
 import { ok } from './finding.js'
 
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
-/** These faults of a host keep clients from services whose tasks run. */
+/** These faults keep clients from services whose tasks run. */
 const trafficCodes = new Set<ProblemCode>([
   'port-taken',
   'port-blocked',
   'route-port-closed',
+  'route-failing',
   'network-damaged',
   'tunnel-down',
 ])

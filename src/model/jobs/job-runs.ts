@@ -27,6 +27,15 @@ export interface JobRun {
   error: string
 }
 
+/** The error of a run that was stopped in favour of the run with this number. */
+export const replacedRunError = (number: number): string => `run ${number} replaced it`
+
+export const wasReplaced = ({ state, error }: JobRun): boolean =>
+  state === 'stopped' && /^run \d+ replaced it$/.test(error)
+
+/** The start of the error of a run that was stopped at its time limit. */
+export const timedOutRunError = 'it reached its time limit'
+
 /** The times from `fromMs` up to `untilMs`, without the latter. */
 export interface TimeSpan {
   fromMs: number

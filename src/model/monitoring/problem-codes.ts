@@ -107,6 +107,12 @@ export const problemCodes = {
     meaning: 'A job, or the last run of a schedule, has failed or cannot start.',
     remedy: 'See "skep service logs SERVICE".',
   },
+  'job-late': {
+    section: 'services',
+    check: 'job',
+    meaning: 'Scheduled runs were missed, wait for one that hangs, or never complete.',
+    remedy: 'See "skep service runs SERVICE".',
+  },
   'update-failed': {
     section: 'services',
     check: 'update',
@@ -215,6 +221,12 @@ export const problemCodes = {
     meaning: 'A route is taken by another service, or lacks its secret.',
     remedy: 'See "skep http ls".',
   },
+  'route-failing': {
+    section: 'services',
+    check: 'requests',
+    meaning: 'Nearly all requests of a route get a 5xx status, or no answer.',
+    remedy: 'See "skep http logs SERVICE". If the errors are intended, set the label skep.http.expect-errors=true.',
+  },
   'certificate-late': {
     section: 'services',
     check: 'certificate',
@@ -224,7 +236,7 @@ export const problemCodes = {
   'disk-filling': {
     section: 'host',
     check: 'disk',
-    meaning: "Less than a tenth of the data directory's disk is free.",
+    meaning: "Less than a tenth of the bytes or inodes is free on a disk with skep's own files.",
     remedy: 'Free some space. "skep system df" shows what uses it, and "skep system prune" removes what is unused.',
   },
   'disk-failed': {
@@ -232,6 +244,12 @@ export const problemCodes = {
     check: 'disk',
     meaning: "The data directory's file system is read-only, or gives I/O errors.",
     remedy: 'Drain the node, then repair or replace its disk. "dmesg" shows the errors.',
+  },
+  'data-disk-filling': {
+    section: 'host',
+    check: 'data disk',
+    meaning: 'Less than a tenth is free on another disk that containers write to.',
+    remedy: 'Free some space there, or enlarge the disk.',
   },
   'audit-failed': {
     section: 'host',
@@ -274,6 +292,13 @@ export const problemCodes = {
     check: 'swarm backup',
     meaning: 'The scheduled backup of the swarm has failed, or is overdue.',
     remedy: 'Check that the repository is reachable.',
+  },
+  'swarm-backup-missing': {
+    section: 'host',
+    check: 'swarm backup',
+    meaning: "The swarm's only manager has no backup schedule, and no backup from the last 7 days.",
+    remedy:
+      'Run "skep swarm backup FILE", and keep the file on another host. See docs/operate/failover.md for a schedule.',
   },
   'firewall-drops': {
     section: 'host',
@@ -328,6 +353,12 @@ export const problemCodes = {
     check: 'containers',
     meaning: 'A plugin or a standalone container should run, and cannot start.',
     remedy: 'Fix the cause. It then starts automatically.',
+  },
+  'task-out-of-memory': {
+    section: 'host',
+    check: 'task memory',
+    meaning: 'A task runs on, but the kernel has killed one of its processes for lack of memory.',
+    remedy: 'Raise its limit with "skep service update --limit-memory SIZE SERVICE".',
   },
   'volume-vanished': {
     section: 'host',

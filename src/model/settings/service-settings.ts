@@ -65,6 +65,17 @@ export const serviceSettings = {
     lost: lostRoutes,
   }),
 
+  expectsErrors: declareSetting({
+    label: 'skep.http.expect-errors',
+    on: 'service',
+    since: '0.4.0',
+    help: '`true`: failed requests of its routes are no [problem](problems.md), as for a maintenance page',
+    parse: parseSwitch,
+    // An older leader does not judge requests at all.
+    feature: false,
+    isNotInherited: true,
+  }),
+
   autoscale: declareSetting({
     label: autoscaleLabel,
     on: 'service',

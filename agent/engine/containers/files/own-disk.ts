@@ -1,4 +1,5 @@
-import { statfsSync, statSync } from 'node:fs'
+import { realpathSync, statfsSync, statSync } from 'node:fs'
+import { listMounts, type MountInfo } from '../../kernel/mount.js'
 
 /**
  * The file systems that keep their files on a disk of one host, by their numbers in statfs(2) and linux/magic.h. Shares,
@@ -25,4 +26,23 @@ const diskFileSystems: Record<string, number> = {
 export function isDirectoryOnOwnDisk(path: string): boolean {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return false
   return Object.values(diskFileSystems).includes(statfsSync(path).type >>> 0)
+}
+
+/** A mounted file system. Its device is the same for all its mounts and, unlike that of stat(2), for all subvolumes of btrfs. */
+export interface Disk {
+  device: string
+  mountPoint: string
+}
+
+/** The file system of a path without links. A later mount hides the earlier ones at and below its target. */
+export function diskOf(path: string, mounts: readonly MountInfo[]): Disk | undefined {
+  const above = mounts.filter(({ target }) => target === '/' || `${path}/`.startsWith(`${target}/`))
+  const parentIds = new Set(above.filter(({ id, parentId }) => id !== parentId).map(({ parentId }) => parentId))
+  const mount = above.findLast(({ id }) => !parentIds.has(id))
+  return mount && { device: mount.device, mountPoint: mount.target }
+}
+
+/** Undefined unless the path is a directory. Blocks as `isDirectoryOnOwnDisk` does. */
+export function findDiskOfDirectory(path: string): Disk | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ? diskOf(realpathSync(path), listMounts()) : undefined
 }

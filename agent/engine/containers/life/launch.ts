@@ -43,6 +43,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
     container.move(ContainerStatus.running)
     container.upSinceMs = context.clock.monotonicMs()
     Object.assign(state, { starting: false, startedMs, error: '', exitCode: 0, oomKilled: false })
+    delete state.outOfMemory
   } catch (thrown) {
     const unwritten = await written.then(
       () => false,

@@ -19,7 +19,10 @@ export async function handleOutOfMemory(context: EngineContext, container: Conta
 export function noteOutOfMemory(context: EngineContext, container: Container): boolean {
   if (container.isOomReported || !ranOutOfMemory(context, container)) return false
   container.isOomReported = true
-  container.record.state.oomKilled = true
+  const { state } = container.record
+  const lastMs = context.clock.nowMs()
+  state.oomKilled = true
+  state.outOfMemory = { firstMs: state.outOfMemory?.firstMs ?? lastMs, lastMs }
   context.events.publish('container', 'oom', container.id, container.eventAttributes())
   return true
 }

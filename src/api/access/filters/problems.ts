@@ -20,6 +20,7 @@ const publicCodes: readonly string[] = [
   'cleanup-off',
   'schedules-held',
   'disk-filling',
+  'swarm-backup-missing',
   'program-missing',
   'host-limited',
   'host-certificate-late',

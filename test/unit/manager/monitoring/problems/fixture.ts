@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { problemLoop, type ProblemLoopDeps } from '#manager/monitoring/problems/problem-loop.js'
+import { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
 import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
@@ -15,6 +16,8 @@ export class WatchedSwarm implements AsyncDisposable {
   readonly aheadMs = new Map<string, number>()
   loops: ReturnType<ProblemLoopDeps['listLoops']> = []
   examinations = 0
+  /** The figures of the manager that has begun the term. */
+  requests!: RequestFigures
   private loop: AsyncDisposable | undefined
 
   constructor(readonly manager: TestManager) {}
@@ -28,8 +31,10 @@ export class WatchedSwarm implements AsyncDisposable {
   /** Starts a new loop, which knows only the store. */
   async beginTerm(): Promise<void> {
     await this.loop?.[Symbol.asyncDispose]()
+    this.requests = new RequestFigures({ ...this.manager.deps, oldestFreshMs: () => 0 })
     const loop = problemLoop({
       ...this.manager.deps,
+      requests: this.requests,
       listLoops: () => this.loops,
       findingsDigestOf: (id) => digestOfFindings(this.findings.get(id) ?? []),
       askNode: (id, kind, body) =>

@@ -1,0 +1,157 @@
+import { strict as assert } from 'node:assert'
+import type { StatsFs } from 'node:fs'
+import type { SwarmBackupsBackend } from '#api/swarm/backups.js'
+import { nullLogger } from '#base/log.js'
+import { DiskWatch } from '#daemon/doctor/disk-watch.js'
+import { memoryFindings } from '#daemon/doctor/memory-findings.js'
+import { LastSwarmBackup } from '#daemon/swarm-backups/last-backup.js'
+import { Container } from '#engine/containers/container.js'
+import type { ContainerRecord, StateRecord } from '#engine/containers/container-record.js'
+import { diskOf } from '#engine/containers/files/own-disk.js'
+import type { MountInfo } from '#engine/kernel/mount.js'
+import type { ReadTx } from '#manager/store/store.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
+import { eventually } from '#test/support/eventually.js'
+
+function task(service: string, state: Partial<StateRecord>, ...paths: string[]): Container {
+  const Labels = { 'com.docker.swarm.service.id': service, 'com.docker.swarm.service.name': service }
+  return new Container({
+    name: `${service}.1`,
+    config: { Labels },
+    hostConfig: { Memory: 32 * 2 ** 20 },
+    mounts: paths.map((source) => ({ type: 'bind', source, readWrite: true })),
+    state: { status: 'running', startedMs: 1, ...state },
+  } as unknown as ContainerRecord)
+}
+
+describe('the room on the disks of containers', () => {
+  const roomy = { type: 0, bsize: 1e6, blocks: 1e4, bfree: 5e3, bavail: 5e3, files: 1e6, ffree: 5e5 }
+  let clock: ManualClock
+  let containers: Container[]
+  let space: StatsFs | undefined
+  let calls: string[]
+  let watch: DiskWatch
+  const listFaults = async (): Promise<string[]> =>
+    (await watch.listFindings()).flatMap(({ Code, Level, Message }) =>
+      Code === 'data-disk-filling' ? `${Level}: ${Message}` : [],
+    )
+
+  beforeEach(() => {
+    clock = new ManualClock()
+    containers = [task('db', {}, '/mnt/extra/db', '/dev/shm'), task('queue', {}, '/mnt/extra/queue')]
+    space = roomy
+    calls = []
+    watch = new DiskWatch({
+      dataRoot: import.meta.dirname,
+      execRoot: import.meta.dirname,
+      listContainers: () => containers,
+      files: {
+        findDisk: async (path) => {
+          calls.push(`find ${path}`)
+          return { device: 'extra', mountPoint: '/mnt/extra' }
+        },
+        readSpace: async () => {
+          calls.push('read')
+          return space ?? new Promise(() => undefined)
+        },
+      },
+      clock,
+    })
+  })
+
+  it('is one problem for a disk, in bytes or inodes, and costs one question at rest', async () => {
+    assert.deepEqual(await listFaults(), [])
+    space = { ...roomy, bavail: 0 }
+    assert.deepEqual(await listFaults(), ['problem: /mnt/extra has 0.0 GB free (0%). It holds data of db, queue.'])
+    space = { ...roomy, ffree: 3 }
+    assert.match(String(await listFaults()), /^problem: \/mnt\/extra has room for only 3 more files/)
+    assert.deepEqual(calls, ['find /mnt/extra/db', 'find /mnt/extra/queue', 'read', 'read', 'read'])
+  })
+
+  it('counts for a task that it has ended, until a newer one has left the disk', async () => {
+    space = { ...roomy, bavail: 0 }
+    containers = [task('db', { status: 'exited' }, '/mnt/extra/db')]
+    assert.equal((await listFaults()).length, 1)
+    containers.push(task('db', { startedMs: 2 }))
+    assert.deepEqual(await listFaults(), [])
+  })
+
+  it('keeps the last figures of a disk that hangs, and does not ask it again', async () => {
+    space = { ...roomy, bavail: 0 }
+    const before = await listFaults()
+    space = undefined
+    const during = listFaults()
+    await eventually('it waits for the disk', () => clock.pendingTimers > 0)
+    await clock.advance(2_000)
+    assert.deepEqual(await during, before)
+    assert.deepEqual(await listFaults(), before)
+    assert.equal(calls.filter((call) => call === 'read').length, 2)
+  })
+
+  it('is that of the mount which is on top', () => {
+    const mounts = [
+      [1, 0, '/'],
+      [2, 1, '/mnt/a/hidden'],
+      [3, 1, '/mnt/a'],
+      [4, 3, '/mnt/a'],
+    ].map(([id, parentId, target]) => ({ id, parentId, target, device: `0:${id}` }) as MountInfo)
+    const devices = ['/mnt/ab', '/mnt/a', '/mnt/a/hidden/x'].map((path) => diskOf(path, mounts)?.device)
+    assert.deepEqual(devices, ['0:1', '0:4', '0:4'])
+  })
+})
+
+describe('a process that is killed for memory', () => {
+  const messagesAt = (nowMs: number, status: StateRecord['status'] = 'running'): string[] =>
+    memoryFindings([task('web', { status, outOfMemory: { firstMs: 0, lastMs: 1_000 } })], nowMs).map(
+      ({ Message }) => Message,
+    )
+
+  it('is a problem for an hour if its task runs on', () => {
+    assert.deepEqual(messagesAt(6_000), [
+      'A process in a task of web was killed for lack of memory at 1970-01-01 00:00:01 UTC. The task has a limit of 32MiB.',
+    ])
+    assert.deepEqual([messagesAt(2_000), messagesAt(6_000, 'exited'), messagesAt(3_601_000)], [[], [], []])
+  })
+})
+
+describe("the backup of a swarm's only manager", () => {
+  it('is missed after an hour, and a week after one that was sent completely', async () => {
+    const clock = new ManualClock()
+    let clusterId = 'one'
+    const last = new LastSwarmBackup({
+      records: new MemoryKeyValue().bucket('backups'),
+      findClusterId: () => clusterId,
+      clock,
+      log: nullLogger,
+    })
+    const meta = { createdAtMs: clock.nowMs() }
+    const levels = (...ids: string[]): string[] =>
+      last
+        .listFindings({ managers: () => ids.map((id) => ({ id, meta })) } as unknown as ReadTx, 'n1')
+        .map(({ Level }) => Level)
+    const backend = last.watch({
+      async *backUp() {
+        yield* [new Uint8Array(1), new Uint8Array(1)]
+      },
+    } as unknown as SwarmBackupsBackend)
+    const backUp = async (chunksMax: number): Promise<void> => {
+      for await (const _ of backend.backUp('secret')) if (--chunksMax === 0) break
+    }
+
+    clock.jump(59 * 60_000)
+    assert.deepEqual(levels('n1'), [])
+    clock.jump(60_000)
+    assert.deepEqual([levels('n1'), levels('n1', 'n2')], [['warning'], []])
+    await backUp(1)
+    assert.deepEqual(levels('n1'), ['warning'])
+    await backUp(Infinity)
+    clock.jump(6 * 24 * 3_600_000)
+    assert.deepEqual(levels('n1'), [])
+    clusterId = 'another'
+    assert.deepEqual(levels('n1'), ['warning'])
+    clusterId = 'one'
+    clock.jump(24 * 3_600_000)
+    assert.deepEqual(levels('n1'), ['warning'])
+  })
+})
