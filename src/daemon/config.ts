@@ -10,7 +10,7 @@ import { parseSeverity } from '#model/engine-api/image-scan.js'
 import { validateLogConfig } from '#engine/log-drivers/options.js'
 import type { FlagTable } from '#base/flags.js'
 import { knownRuntimes } from '#engine/runtime/programs.js'
-import { parseBytes } from '#base/values.js'
+import { parseBytes, parseDuration } from '#base/values.js'
 import { parseUlimit, type Ulimit } from '#model/containers/ulimit.js'
 import { apiVersion, apiVersionMax, apiVersionMin, type ApiVersion } from '#api/versions.js'
 import { cacheGcSettings } from './builder-config.js'
@@ -196,9 +196,10 @@ function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): 
       return value
     case 'int':
     case 'float':
-    case 'duration':
       if (typeof value !== 'number') throw typeError('a number')
       return value
+    case 'duration':
+      return duration(key, value, typeError)
     case 'bytes': {
       const bytes = typeof value === 'string' ? parseBytes(value) : value
       if (typeof bytes !== 'number') throw typeError('a size such as "64m"')
@@ -220,6 +221,17 @@ function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): 
         throw typeError('a list of strings')
       return value
   }
+}
+
+/** A bare number counts nanoseconds. A small one was meant as days, seconds or milliseconds. */
+function duration(key: string, value: unknown, wrong: (what: string) => Error): number {
+  const what = 'a duration with a unit (s, m or h), such as "336h"'
+  const ns = typeof value === 'string' ? parseDuration(value) : value
+  if (typeof ns !== 'number') throw wrong(what)
+  // A month in milliseconds would delete the old copy of a volume after seconds.
+  const meantMinNs = key === 'keep-moved-volumes' ? 60e9 : 1e9
+  if (typeof value === 'number' && ns > 0 && ns < meantMinNs) throw wrong(`${what}: ${ns} would mean nanoseconds`)
+  return ns
 }
 
 function runtimes(value: unknown, wrong: (what: string) => Error): string[] {

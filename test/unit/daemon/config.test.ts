@@ -29,6 +29,16 @@ describe('the daemon’s configuration', () => {
     assert.equal(load('\ufeff{"debug": true}').debug, true)
   })
 
+  it('reads durations as flags do, and refuses a bare number that is too small for nanoseconds', () => {
+    for (const key of ['keep-moved-volumes', 'cleanup-interval', 'encryption-key-rotation'] as const) {
+      for (const value of ['336h', 336 * 3600e9]) assert.equal(load({ [key]: value })[key], 336 * 3600e9)
+      assert.throws(() => load({ [key]: 14 }), new RegExp(`"${key}" must be a duration .* 14 would mean nanoseconds`))
+      for (const value of ['14', 'soon', true]) assert.throws(() => load({ [key]: value }), /a duration with a unit/)
+    }
+    assert.throws(() => load({ 'keep-moved-volumes': 30 * 86_400_000 }), /would mean nanoseconds/)
+    assert.equal(load({ 'keep-moved-volumes': 0 })['keep-moved-volumes'], 0)
+  })
+
   it('turns TLS on with tlsverify, also if that is false', () => {
     const tlsOf = ({ tls, tlsverify }: DaemonConfig) => ({ tls, tlsverify })
     assert.deepEqual(tlsOf(load({})), { tls: false, tlsverify: false })
