@@ -1,7 +1,16 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { checkLinkTargets } from '#agent/data/backups/link-targets.js'
 import type { BackupCall, VolumeBackup } from '#model/data/volume-backup.js'
@@ -36,7 +45,7 @@ describe('faults of backups with restic', function () {
     call = {
       volume: 'data',
       repository: join(root, 'repository'),
-      credentials: 'RESTIC_PASSWORD=correct horse',
+      credentials: 'RESTIC_PASSWORD="correct horse # staple"',
       signal,
     }
     for (const name of ['data', 'wal']) await host.write(name, `first ${name}`)
@@ -55,6 +64,20 @@ describe('faults of backups with restic', function () {
     assert.deepEqual(
       last.Volumes.map(({ Name }) => Name),
       ['data', 'wal'],
+    )
+  })
+
+  it('creates no repository with a comment in its password, and opens one that has such a password', async () => {
+    const [credentials, repository] = ['RESTIC_PASSWORD=correct horse # staple', join(root, 'new')]
+    await assert.rejects(
+      host.backups.backUp({ ...call, credentials, repository }),
+      /was not created: RESTIC_PASSWORD includes a comment after it/,
+    )
+    assert.equal(existsSync(repository), false)
+    assert.deepEqual(await host.backups.forget({ ...call, credentials, keep: 10 }), [])
+    await assert.rejects(
+      host.backups.forget({ ...call, credentials: 'RESTIC_PASSWORD=other ', keep: 10 }),
+      /wrong password .* includes blanks before or after it/,
     )
   })
 

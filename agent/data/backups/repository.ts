@@ -4,7 +4,13 @@ import { basename, dirname, join } from 'node:path'
 import { anySignal } from '#base/abort.js'
 import { delay, TimeLimit } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
-import { parseCredentials, parseRepository, type Credentials, type Repository } from '#model/data/backup-repository.js'
+import {
+  explainStrayText,
+  parseCredentials,
+  parseRepository,
+  type Credentials,
+  type Repository,
+} from '#model/data/backup-repository.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
 import { DeadLocks, lockWatchMs } from './dead-locks.js'
 import type { LockOwners } from './lock-owners.js'
@@ -44,6 +50,7 @@ export class ResticRepository {
   private constructor(
     private readonly deps: RepositoryDeps,
     private readonly access: { repository: Repository; credentials: Credentials },
+    private readonly strayText: Credentials,
     private readonly signal: AbortSignal,
     readonly resticVersion: string,
   ) {}
@@ -52,7 +59,14 @@ export class ResticRepository {
   static async prepare(deps: RepositoryDeps, call: BackupCall): Promise<ResticRepository> {
     const repository = parseRepository(call.repository)
     const credentials = parseCredentials(call.credentials, repository.kind)
-    return new ResticRepository(deps, { repository, credentials }, call.signal, await checkRestic(deps.environment))
+    const version = await checkRestic(deps.environment)
+    return new ResticRepository(
+      deps,
+      { repository, credentials },
+      explainStrayText(call.credentials),
+      call.signal,
+      version,
+    )
   }
 
   get name(): string {
@@ -75,11 +89,13 @@ export class ResticRepository {
     })
     if (end.code === 0) return true
     if (absentPattern.test(end.messages)) return false
+    const { RESTIC_PASSWORD: ofPassword = 'correct RESTIC_PASSWORD in the credentials', ...ofKeys } = this.strayText
     if (/wrong password or no key found/.test(end.messages))
-      throw invalid(`wrong password for the repository ${this.name}: correct RESTIC_PASSWORD in the credentials`)
+      throw invalid(`wrong password for the repository ${this.name}: ${ofPassword}`)
     if (damagedKeyPattern.test(end.messages)) throw this.explain('open the repository', end)
     const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
-    throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. Check its address, and ${suspects}`)
+    const [remedy = `Check its address, and ${suspects}`] = Object.values(ofKeys)
+    throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. ${remedy}`)
   }
 
   async checkExists(): Promise<void> {
@@ -89,6 +105,9 @@ export class ResticRepository {
 
   /** Creates a repository that does not exist. `isForced` does so even on what seems to be the wrong disk. */
   async create(isForced: boolean): Promise<void> {
+    // The repository would have another password than the one that its owner has noted.
+    const { RESTIC_PASSWORD: stray } = this.strayText
+    if (stray !== undefined) throw invalid(`the repository ${this.name} was not created: ${stray}`)
     if (this.access.repository.kind === 'directory') await checkNewFolder(this.name, isForced)
     await this.run('create the repository', ['init'])
   }

@@ -54,16 +54,43 @@ const required: Record<Repository['kind'], Variable[]> = {
 /** They have to fit into a header of a request, in base64. */
 export const credentialsBytesMax = 10_000
 
+interface Entry {
+  name: Variable
+  value: string
+  isQuoted: boolean
+}
+
 /**
  * Reads lines of `NAME=value`. A value in quotes may span lines. Nothing is expanded or unescaped. Throws `invalid`
  * with the number of a line, and never with its content.
  */
 export function parseCredentials(content: string, kind: Repository['kind']): Credentials {
+  const credentials: Credentials = Object.fromEntries(parseEntries(content).map(({ name, value }) => [name, value]))
+  const missing = required[kind].filter((name) => !credentials[name])
+  if (missing.length > 0) throw invalid(`the credentials lack ${missing.join(' and ')}: add a line NAME=value for each`)
+  return credentials
+}
+
+/**
+ * A sentence for each value without quotes that has blanks at its edges, or a comment. A shell would drop those. Here they
+ * count, because existing repositories have such passwords.
+ */
+export function explainStrayText(content: string): Credentials {
+  const sentences: Credentials = {}
+  for (const { name, value, isQuoted } of parseEntries(content)) {
+    const stray = /\s#/.test(value) ? 'a comment after it' : value === value.trim() ? '' : 'blanks before or after it'
+    if (isQuoted || stray === '') delete sentences[name]
+    else sentences[name] = `${name} includes ${stray}. Correct that line of the credentials, or put the value in quotes`
+  }
+  return sentences
+}
+
+function parseEntries(content: string): Entry[] {
   if (Buffer.byteLength(content) > credentialsBytesMax || content.includes('\0'))
     throw invalid(`the credentials must be text of at most ${credentialsBytesMax} bytes`)
   const text = content.replaceAll('\r\n', '\n')
-  const entry = /[ \t]*(?:#.*|(?:export +)?(\w+)=(?:"([^"]*)"[ \t]*|'([^']*)'[ \t]*|(?!["'])(.*)))?(?:\n|$)/y
-  const credentials: Credentials = {}
+  const entry = /[ \t]*(?:#.*|(?:export +)?(\w+)=(?:(?:"([^"]*)"|'([^']*)')(?:[ \t]+(?:#.*)?)?|(?!["'])(.*)))?(?:\n|$)/y
+  const entries: Entry[] = []
   while (entry.lastIndex < text.length) {
     const line = text.slice(0, entry.lastIndex).split('\n').length
     const match = entry.exec(text)
@@ -71,9 +98,7 @@ export function parseCredentials(content: string, kind: Repository['kind']): Cre
     if (match[1] === undefined) continue
     const name = variables.find((known) => known === match[1])
     if (!name) throw invalid(`line ${line} of the credentials sets an unknown variable: use ${variables.join(', ')}`)
-    credentials[name] = match[2] ?? match[3] ?? match[4] ?? ''
+    entries.push({ name, value: match[2] ?? match[3] ?? match[4] ?? '', isQuoted: match[4] === undefined })
   }
-  const missing = required[kind].filter((name) => !credentials[name])
-  if (missing.length > 0) throw invalid(`the credentials lack ${missing.join(' and ')}: add a line NAME=value for each`)
-  return credentials
+  return entries
 }

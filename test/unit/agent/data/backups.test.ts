@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { planNextShare, type CheckRecord } from '#agent/data/backups/repository-checks.js'
 import { chooseBackup, type StoredBackup } from '#agent/data/backups/snapshots.js'
 import { findUnmountedDisk } from '#agent/data/backups/unmounted-disk.js'
-import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
+import { explainStrayText, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 
 describe('the repository of backups', () => {
   it('is a directory, S3 or sftp', () => {
@@ -59,6 +59,15 @@ describe('the credentials of backups', () => {
     const text = '# ours\r\nexport RESTIC_PASSWORD=a$b #"c\r\n\nSSH_PRIVATE_KEY="one\ntwo"\nSSH_KNOWN_HOSTS=\'x y\''
     const expected = { RESTIC_PASSWORD: 'a$b #"c', SSH_PRIVATE_KEY: 'one\ntwo', SSH_KNOWN_HOSTS: 'x y' }
     assert.deepEqual(parseCredentials(text, 'sftp'), expected)
+  })
+
+  it('are suspect with blanks or a comment outside of quotes', () => {
+    const strayOf = (value: string) => explainStrayText(`RESTIC_PASSWORD=${value}\r\n`).RESTIC_PASSWORD ?? ''
+    for (const value of ['hunter2 ', ' hunter2', 'hunter2\t', 'hunter2\u00a0', 'hunter2 # ours'])
+      assert.match(strayOf(value), /^(?!.*hunter2)RESTIC_PASSWORD includes (blanks|a comment)/)
+    for (const value of ['a b', 'a#b', '"a "', "'a # b' ", '"a" # ours', 'a \nRESTIC_PASSWORD=b'])
+      assert.equal(strayOf(value), '')
+    assert.equal(parseCredentials('RESTIC_PASSWORD="a" # ours', 'directory').RESTIC_PASSWORD, 'a')
   })
 
   it('have known variables only, and errors name no content', () => {
