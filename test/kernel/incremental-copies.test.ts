@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import { isSubvolume } from '#engine/kernel/btrfs.js'
-import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
+import { bindMount, mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { mountDisk, type LabDisk } from '../lab/lab-disk.js'
 import { MoveNode } from '../support/data/move-node.js'
 import { hastyClock, settleFiles } from '../support/data/settled-files.js'
@@ -47,12 +47,16 @@ describe('copies that cost what has changed', function () {
     monotonicMs: () => hastyClock.monotonicMs() + ahead.monotonicMs,
   }
 
-  async function setUp(from: FileSystem, to: FileSystem, isPlain = false): Promise<void> {
+  async function setUp(from: FileSystem, to: FileSystem, isPlain = false, isBound = false): Promise<void> {
     root = mkdtempSync('/tmp/skep-incremental-')
     ahead.wallMs = ahead.monotonicMs = 0
     const swarm = new Map<string, MoveNode>()
     const start = (id: string, fileSystem: FileSystem): Promise<MoveNode> => {
       mountDisk(join(root, `${id}.image`), join(root, id), { fileSystem, bytes: 2 ** 29 })
+      if (isBound) {
+        mkdirSync(join(root, id, 'plain'))
+        bindMount(join(root, id, 'plain'), join(root, id))
+      }
       return new MoveNode(id, join(root, id, 'volumes'), swarm, clock).start()
     }
     first = await start('first', from)
@@ -155,6 +159,19 @@ describe('copies that cost what has changed', function () {
       if (form === 'snapshot') assert.deepEqual(listSubvolumes(first), ['volumes/data.old-move1/_data'])
     })
   }
+
+  it('builds on the last snapshot if the data directory is a bind mount of a plain directory on btrfs', async () => {
+    await setUp('btrfs', 'btrfs', false, true)
+    await copy()
+    for (let round = 0; round < 2; round++) {
+      changePage()
+      const { read } = await countBytes(copy)
+      assert.deepEqual([second.forms, second.warnings], [['snapshot'], []])
+      assert.ok(read < largeBytes / 4, `${read} bytes read`)
+    }
+    await assertPromotes()
+    assert.deepEqual(listSubvolumes(second), ['volumes/data/_data'])
+  })
 
   for (const [fileSystem, form] of [
     ['ext4', 'changes'],

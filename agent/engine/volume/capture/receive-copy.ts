@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PassThrough, type Duplex } from 'node:stream'
 import { onAbort } from '#base/abort.js'
@@ -20,6 +19,7 @@ import {
   canUseSubvolumes,
   checkBtrfsEnd,
   makeDataFolder,
+  makeReceivingFolder,
   removeCopies,
   removeOtherCopies,
   takeSnapshot,
@@ -94,6 +94,7 @@ async function receiveShortCut(
 ): Promise<ReceivedCopy | undefined> {
   const { folder, snapshots, base } = copy
   if (canUseSubvolumes(folder, environment)) {
+    await makeReceivingFolder(snapshots, environment)
     await removeOtherCopies(snapshots, [base], environment)
     const parents = base && existsSync(join(snapshots, base)) ? [base] : []
     if (copy.wantsWholeSnapshot) parents.push('')
@@ -139,10 +140,10 @@ async function receiveSnapshot(
   version: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<ReceivedCopy> {
-  await mkdir(snapshots, { recursive: true, mode: 0o700 })
+  const root = isSubvolume(snapshots) ? ['-m', snapshots] : []
   const failed = new AbortController()
   // With `--chroot`, nothing that arrives can write to another file (btrfs-receive(8)).
-  const { child, ended } = startProgram(['btrfs', 'receive', '-e', '--chroot', snapshots], {
+  const { child, ended } = startProgram(['btrfs', 'receive', '-e', ...root, '--chroot', snapshots], {
     descriptors: ['input', 'ignore', 'output'],
     env: programEnvironment(environment),
     signal: failed.signal,

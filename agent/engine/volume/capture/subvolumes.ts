@@ -1,10 +1,10 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
-import { mkdir, readdir } from 'node:fs/promises'
+import { chmod, mkdir, readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { internal } from '#base/errors.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { isOnBtrfs, isSubvolume, mayHaveNestedSubvolume } from '../../kernel/btrfs.js'
-import { mountsBelow } from '../../kernel/mount.js'
+import { listMounts, mountsBelow } from '../../kernel/mount.js'
 import { isInUserNamespace } from '../../kernel/own-users.js'
 import { programEnvironment, startProgram, type ProgramEnd } from '../programs.js'
 import { NoRoomError } from '../room.js'
@@ -37,6 +37,28 @@ export async function makeDataFolder(folder: string, environment: NodeJS.Process
   await mkdir(folder, { recursive: true, mode: 0o755 })
 }
 
+/**
+ * Makes the directory into which `btrfs receive` writes. That program looks for a parent
+ * snapshot by its path in the subvolume of the mount point. It misses it if only a directory of that subvolume is mounted,
+ * as with a bind mount. There, the directory is a subvolume, and stands in for the mount point (`-m` in btrfs-receive(8)).
+ */
+export async function makeReceivingFolder(folder: string, environment: NodeJS.ProcessEnv): Promise<void> {
+  await mkdir(dirname(folder), { recursive: true, mode: 0o700 })
+  if (!isSubvolume(folder) && !isSubvolume(mountPointOf(dirname(folder)))) {
+    await removeCopies(folder, environment)
+    await runBtrfs(['subvolume', 'create', folder], environment)
+    await chmod(folder, 0o700)
+  }
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+}
+
+function mountPointOf(folder: string): string {
+  const targets = new Set(listMounts().map(({ target }) => target))
+  let path = realpathSync(folder)
+  while (path !== '/' && !targets.has(path)) path = dirname(path)
+  return path
+}
+
 /** `target` must not exist. The snapshot is on disk when this resolves. */
 export function takeSnapshot(
   source: string,
@@ -50,9 +72,11 @@ export function takeSnapshot(
 /** Removes a directory with copies of volumes. `removeTree` is slow for a subvolume, and fails for a read-only one. */
 export async function removeCopies(folder: string, environment: NodeJS.ProcessEnv): Promise<void> {
   if (lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() && canUseSubvolumes(folder, environment)) {
-    if (isSubvolume(folder)) await runBtrfs(['subvolume', 'delete', folder], environment)
-    else if (!folder.endsWith('/_data'))
-      for (const name of await readdir(folder)) await removeCopies(join(folder, name), environment)
+    const isWhole = isSubvolume(folder)
+    if (!folder.endsWith('/_data') && (!isWhole || mayHaveNestedSubvolume(folder)))
+      for (const name of await readdir(folder))
+        if (!isWhole || isSubvolume(join(folder, name))) await removeCopies(join(folder, name), environment)
+    if (isWhole) await runBtrfs(['subvolume', 'delete', folder], environment)
   }
   await removeTree(folder)
 }
