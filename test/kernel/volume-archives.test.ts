@@ -28,14 +28,14 @@ describe('export and import of a volume', function () {
   let archives: VolumeArchives
   let running: string[]
 
-  const openArchives = (): VolumeArchives =>
+  const openArchives = (environment = process.env): VolumeArchives =>
     new VolumeArchives({
       volumes,
       ids,
       jobs: db.bucket('jobs'),
       files: userFilesHere,
       runningUsers: () => running,
-      environment: process.env,
+      environment,
       log: nullLogger,
     })
 
@@ -111,6 +111,17 @@ describe('export and import of a volume', function () {
       runShell(volumes.folder('full'), 'cat second-name sub/file new; stat -c %u:%a .'),
       'one\ntwo\nthree\n70:700\n',
     )
+  })
+
+  it("lets no other cp than GNU's link the files of the live volume", async () => {
+    const cp = runShell(root, 'command -v cp').trim()
+    const script = `case "$*" in --version) echo 'cp (uutils coreutils) 0.12.0';; *--link*) exit 1;; *) exec ${cp} "$@";; esac`
+    writeFileSync(join(root, 'cp'), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+    const expected = describeTree(volumes.folder('full'))
+    archives = openArchives({ PATH: `${root}:${process.env['PATH']}` })
+    runShell(root, 'tar -cf nothing.tar -T /dev/null')
+    await importInto('full', readFileSync(join(root, 'nothing.tar')))
+    assert.equal(describeTree(volumes.folder('full')), expected)
   })
 
   const first = { name: 'sub/file', content: 'changed' }

@@ -3,14 +3,19 @@ import { exec } from '#sys/exec.js'
 import { programEnvironment } from './programs.js'
 import { NoRoomError } from './room.js'
 
-/** Copies a directory that nobody changes to a new path, with hard links to its files. Throws `NoRoomError`. */
-export function linkTree(
+/**
+ * Copies a directory that nobody changes to a new path, with hard links to its files. Throws `NoRoomError`. With
+ * `--link`, the `cp` of uutils 0.12 strips file capabilities from the source. So any other than GNU's copies the files.
+ */
+export async function linkTree(
   source: string,
   target: string,
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<void> {
-  return runCp(['--link', source, target], environment, signal)
+  const { stdout } = await exec('cp', ['--version'], { env: programEnvironment(environment), signal })
+  const how = stdout.startsWith('cp (GNU coreutils)') ? ['--link'] : ['--reflink=auto', '--preserve=links']
+  await runCp([...how, source, target], environment, signal)
 }
 
 /** Copies a tree with all its attributes. Throws `NoRoomError`. */
