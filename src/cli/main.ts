@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs'
+import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
 import { constants, homedir } from 'node:os'
+import { addressAttemptMs } from '#base/address-attempt.js'
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import { defaultHost } from '#client/host.js'
@@ -121,6 +123,7 @@ function main(): void {
   // npm installs the client's package for any version. TLS, for one, needs this function.
   if (typeof process.getBuiltinModule !== 'function')
     process.stderr.write(`WARNING: Node.js ${process.versions.node} is too old for skep: install a current release\n`)
+  setDefaultAutoSelectFamilyAttemptTimeout(addressAttemptMs)
   const program: Program = {
     sections: async () => (await import('./tree.js')).sections,
     command: loadCommand,

@@ -9,6 +9,7 @@ import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex, Readable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
+import { addressAttemptMs } from '#base/address-attempt.js'
 import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { headErrorHeader } from '#model/engine-api/extensions.js'
@@ -134,7 +135,7 @@ export class HttpClient {
     if (host.kind === 'ssh') return this.ssh(host)
     const secured = tls && host.kind === 'tcp'
     const target = {
-      ...(host.kind === 'unix' ? { path: host.path } : { host: host.hostname, port: host.port }),
+      ...(host.kind === 'unix' ? { path: host.path } : tcpTarget(host)),
       allowHalfOpen: true,
       ...(signal && { signal }),
     }
@@ -189,7 +190,7 @@ export class HttpClient {
     // TLS without a server name. Otherwise Node.js looks it up, which takes longer than the call.
     const local = { ...common, socketPath: host.kind === 'unix' ? host.path : '', host: 'localhost', servername: '' }
     if (host.kind === 'unix') return httpRequest(local)
-    const remote = { ...common, host: host.hostname, port: host.port }
+    const remote = { ...common, ...tcpTarget(host) }
     if (!this.tls) return httpRequest(remote)
     const { ca, cert, key, verify } = this.tls
     // Loaded on demand, because loading TLS takes longer than most calls without it.
@@ -240,6 +241,11 @@ export class HttpClient {
     }
     return new StatusError('unavailable', `error during connect to ${where}: ${messageOf(cause)}`, { cause })
   }
+}
+
+/** The time is set for each connection, because a library must not change the defaults of the program that uses it. */
+function tcpTarget({ hostname, port }: { hostname: string; port: number }) {
+  return { host: hostname, port, autoSelectFamilyAttemptTimeout: addressAttemptMs }
 }
 
 /** How long to wait until the daemon asks for a body. Some proxies do not pass the question on (RFC 9110, 10.1.1). */

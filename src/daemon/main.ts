@@ -1,3 +1,5 @@
+import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
+import { addressAttemptMs } from '#base/address-attempt.js'
 import { messageOf } from '#base/errors.js'
 import { flagHelp } from '#base/flag-help.js'
 import { parseFlags, UsageError } from '#base/flags.js'
@@ -121,6 +123,8 @@ async function main(words: readonly string[]): Promise<number> {
     process.exit(70)
   })
   process.on('unhandledRejection', (err) => log.error('unhandled promise rejection (a bug in skepd)', { err }))
+
+  setDefaultAutoSelectFamilyAttemptTimeout(addressAttemptMs)
 
   // Signals that arrive early must not end the daemon.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => undefined)
