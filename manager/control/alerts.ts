@@ -1,4 +1,4 @@
-import { conflict, internal, messageOf, notFound, StatusError } from '#base/errors.js'
+import { conflict, internal, invalid, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { AlertChannel, AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
 import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
@@ -6,10 +6,13 @@ import { isPending } from '../monitoring/alerts/lifecycle.js'
 import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'
 import { setSilence } from '../monitoring/alerts/silences.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
+import { useRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 
 const channelsMax = 20
+const periodMinMs = 10_000
+const periodMaxMs = 24 * 3_600_000
 
 /** The control API's methods for alert channels and silences. */
 export class AlertControl {
@@ -25,6 +28,7 @@ export class AlertControl {
         origin: originOf(channel),
         pending: alerts.filter((alert) => isPending(alert, channel)).length,
         ...(channel.error !== undefined && { error: channel.error }),
+        ...(channel.periodMs !== undefined && { periodMs: channel.periodMs }),
       })),
       silences: view.list('alertSilence').filter(({ untilMs }) => untilMs > this.deps.clock.nowMs()),
     }
@@ -34,11 +38,13 @@ export class AlertControl {
     const { name } = spec
     validateFileAnnotations({ name, labels: {} })
     checkChannelUrl(spec)
+    checkPeriod(spec)
     await this.deps.store.update((tx) => {
       if (tx.byName('alertChannel', name))
         throw conflict(`alert channel ${name} already exists: choose another name, or run "skep alert rm ${name}"`)
       if (tx.count('alertChannel') >= channelsMax)
         throw conflict(`a swarm may have ${channelsMax} alert channels: remove one first`)
+      if (spec.periodMs !== undefined) useRelease(tx, '0.4.0', 'the period of a heartbeat')
       tx.create('alertChannel', { ...spec, id: this.deps.ids.objectId() })
     })
   }
@@ -78,6 +84,13 @@ export class AlertControl {
       isFirst: true,
     }
   }
+}
+
+function checkPeriod({ isHeartbeat, periodMs }: AlertChannelSpec): void {
+  if (periodMs === undefined) return
+  if (!isHeartbeat) throw invalid('only a heartbeat has a period: add --heartbeat, or leave out --every')
+  if (!(periodMs >= periodMinMs && periodMs <= periodMaxMs))
+    throw invalid('invalid period of a heartbeat: it must be from 10s to 24h')
 }
 
 function findChannel(tx: ReadTx, name: string): AlertChannel {

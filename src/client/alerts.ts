@@ -10,8 +10,14 @@ export class AlertsClient {
     return this.call('GET', '')
   }
 
-  add(spec: AlertChannelSpecJson): Promise<void> {
-    return this.call('POST', '/channels', spec)
+  async add(spec: AlertChannelSpecJson): Promise<void> {
+    await this.call('POST', '/channels', spec)
+    if (spec.PeriodSeconds === undefined) return
+    // A manager of 0.3.0 drops the period, and would use up the receiver's allowance with a call each minute.
+    const added = (await this.list()).Channels.find(({ Name }) => Name === spec.Name)
+    if (!added || added.PeriodSeconds !== undefined) return
+    await this.remove(spec.Name)
+    throw new StatusError('unsupported', 'the period of a heartbeat needs skep 0.4.0 on all managers: upgrade them')
   }
 
   async remove(name: string): Promise<void> {

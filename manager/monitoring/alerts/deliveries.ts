@@ -10,7 +10,7 @@ import { countFitting, detailedAlertsMax } from './text.js'
 
 /** The time between two looks at the alerts. What becomes due meanwhile shares a message. */
 export const roundMs = 5_000
-/** The period of heartbeats, and of the repetitions that Alertmanager expects from its clients. */
+/** The default period of heartbeats, and that of the repetitions that Alertmanager expects from its clients. */
 const repeatMs = 60_000
 const retryMaxMs = 60_000
 const retryAfterMaxMs = 15 * 60_000
@@ -62,7 +62,8 @@ export class Deliveries {
     for (const id of this.sentAtMs.keys()) if (!ids.has(id)) this.sentAtMs.delete(id)
     for (const channel of channels) {
       if (this.jobs.has(channel.id)) continue
-      const repeats = this.deps.clock.monotonicMs() - (this.sentAtMs.get(channel.id) ?? -Infinity) >= repeatMs
+      const quietMs = this.deps.clock.monotonicMs() - (this.sentAtMs.get(channel.id) ?? -Infinity)
+      const repeats = quietMs >= (channel.periodMs ?? repeatMs)
       const due = selectAlerts(channel, alerts, repeats)
       if (channel.isHeartbeat ? repeats : due.length > 0) this.jobs.start(channel.id, { channel, alerts: due })
     }

@@ -5,7 +5,12 @@ import { complete, count, flag, maybe, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
-const channelSpec = complete<AlertChannelSpecJson>({ Name: text, URL: text, Heartbeat: maybe(flag) })
+const channelSpec = complete<AlertChannelSpecJson>({
+  Name: text,
+  URL: text,
+  Heartbeat: maybe(flag),
+  PeriodSeconds: maybe(count),
+})
 const silenceSpec = complete<AlertSilenceSpecJson>({ Target: text, Seconds: count })
 
 /** Not in Docker's API: the channels that problems are sent to, and silences. */
@@ -15,8 +20,9 @@ export function alertRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   }
 
   const add: Handler = async (exchange) => {
-    const { Name: name, URL: url, Heartbeat: isHeartbeat = false } = await exchange.readJson(channelSpec)
-    await swarm.control().addAlertChannel({ name, url, isHeartbeat })
+    const { Name: name, URL: url, Heartbeat: isHeartbeat = false, PeriodSeconds } = await exchange.readJson(channelSpec)
+    const period = PeriodSeconds !== undefined && { periodMs: PeriodSeconds * 1000 }
+    await swarm.control().addAlertChannel({ name, url, isHeartbeat, ...period })
     exchange.empty(201)
   }
 
@@ -48,13 +54,14 @@ export function alertRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 
 function encodeOverview({ channels, silences }: AlertOverview): AlertsJson {
   return {
-    Channels: channels.map(({ name, kind, origin, pending, error }) => ({
+    Channels: channels.map(({ name, kind, origin, pending, error, periodMs }) => ({
       Name: name,
       Kind: kind,
       Origin: origin,
       State: error === undefined ? 'untested' : error === '' ? 'ok' : 'failing',
       Pending: pending,
       Error: error ?? '',
+      ...(periodMs !== undefined && { PeriodSeconds: periodMs / 1000 }),
     })),
     Silences: silences.map(({ id, untilMs }) => ({ Target: id, Until: rfc3339(untilMs) })),
   }

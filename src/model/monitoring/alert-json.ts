@@ -3,6 +3,8 @@ export interface AlertChannelSpecJson {
   Name: string
   URL: string
   Heartbeat?: boolean
+  /** The time between two heartbeats: from 10 seconds to a day, and a minute by default. */
+  PeriodSeconds?: number
 }
 
 export interface AlertChannelJson {
@@ -15,6 +17,8 @@ export interface AlertChannelJson {
   Pending: number
   /** Empty unless it is failing. */
   Error: string
+  /** Only for a heartbeat that was added with it. */
+  PeriodSeconds?: number
 }
 
 /** The body of `POST /skep/v1/alerts/silences`. */

@@ -8,6 +8,8 @@ export interface AlertChannelSpec {
   url: string
   /** The URL gets no alerts, and is called regularly while the swarm has a leader. */
   isHeartbeat: boolean
+  /** The time between two heartbeats. Absent for the default of a minute. */
+  periodMs?: number
 }
 
 export interface AlertChannel extends AlertChannelSpec {
@@ -50,6 +52,13 @@ export type AlertChannelKind = AlertChannelJson['Kind']
 
 /** The channels without their secrets, and the silences that have not expired. */
 export interface AlertOverview {
-  channels: { name: string; kind: AlertChannelKind; origin: string; pending: number; error?: string }[]
+  channels: {
+    name: string
+    kind: AlertChannelKind
+    origin: string
+    pending: number
+    error?: string
+    periodMs?: number
+  }[]
   silences: AlertSilence[]
 }

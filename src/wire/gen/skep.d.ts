@@ -35,6 +35,9 @@ export namespace skep {
             /** AlertChannelSpec isHeartbeat. */
             isHeartbeat: boolean;
 
+            /** AlertChannelSpec periodMs. */
+            periodMs?: (number|null);
+
             /**
              * Creates a new AlertChannelSpec instance using the specified properties.
              * @param [properties] Properties to set
@@ -75,6 +78,9 @@ export namespace skep {
 
                 /** AlertChannelSpec isHeartbeat */
                 isHeartbeat?: (boolean|null);
+
+                /** AlertChannelSpec periodMs */
+                periodMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -189,6 +195,9 @@ export namespace skep {
             /** AlertChannelStatus error. */
             error?: (string|null);
 
+            /** AlertChannelStatus periodMs. */
+            periodMs?: (number|null);
+
             /**
              * Creates a new AlertChannelStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -235,6 +244,9 @@ export namespace skep {
 
                 /** AlertChannelStatus error */
                 error?: (string|null);
+
+                /** AlertChannelStatus periodMs */
+                periodMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6488,6 +6500,9 @@ export namespace skep {
             /** AlertChannel error. */
             error?: (string|null);
 
+            /** AlertChannel periodMs. */
+            periodMs?: (number|null);
+
             /**
              * Creates a new AlertChannel instance using the specified properties.
              * @param [properties] Properties to set
@@ -6537,6 +6552,9 @@ export namespace skep {
 
                 /** AlertChannel error */
                 error?: (string|null);
+
+                /** AlertChannel periodMs */
+                periodMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

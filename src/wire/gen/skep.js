@@ -28,6 +28,15 @@ export const skep = $root.skep = (() => {
             AlertChannelSpec.prototype.name = "";
             AlertChannelSpec.prototype.url = "";
             AlertChannelSpec.prototype.isHeartbeat = false;
+            AlertChannelSpec.prototype.periodMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AlertChannelSpec.prototype, "_periodMs", {
+                get: $util.oneOfGetter($oneOfFields = ["periodMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AlertChannelSpec.create = function(properties) {
                 return new AlertChannelSpec(properties);
@@ -46,6 +55,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.url);
                 if (message.isHeartbeat != null && message.isHeartbeat !== false)
                     writer.uint32(24).bool(message.isHeartbeat);
+                if (message.periodMs != null)
+                    writer.uint32(33).double(message.periodMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -104,6 +115,13 @@ export const skep = $root.skep = (() => {
                                 message.isHeartbeat = value;
                             else
                                 delete message.isHeartbeat;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            message.periodMs = reader.double();
+                            message._periodMs = "periodMs";
                             continue;
                         }
                     }
@@ -240,12 +258,19 @@ export const skep = $root.skep = (() => {
             AlertChannelStatus.prototype.origin = "";
             AlertChannelStatus.prototype.pending = 0;
             AlertChannelStatus.prototype.error = null;
+            AlertChannelStatus.prototype.periodMs = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(AlertChannelStatus.prototype, "_error", {
                 get: $util.oneOfGetter($oneOfFields = ["error"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AlertChannelStatus.prototype, "_periodMs", {
+                get: $util.oneOfGetter($oneOfFields = ["periodMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -270,6 +295,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(32).uint32(message.pending);
                 if (message.error != null)
                     writer.uint32(42).string(message.error);
+                if (message.periodMs != null)
+                    writer.uint32(49).double(message.periodMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -344,6 +371,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.error = reader.stringVerify();
                             message._error = "error";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            message.periodMs = reader.double();
+                            message._periodMs = "periodMs";
                             continue;
                         }
                     }
@@ -9843,12 +9877,19 @@ export const skep = $root.skep = (() => {
             AlertChannel.prototype.url = "";
             AlertChannel.prototype.isHeartbeat = false;
             AlertChannel.prototype.error = null;
+            AlertChannel.prototype.periodMs = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(AlertChannel.prototype, "_error", {
                 get: $util.oneOfGetter($oneOfFields = ["error"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AlertChannel.prototype, "_periodMs", {
+                get: $util.oneOfGetter($oneOfFields = ["periodMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -9875,6 +9916,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(40).bool(message.isHeartbeat);
                 if (message.error != null)
                     writer.uint32(50).string(message.error);
+                if (message.periodMs != null)
+                    writer.uint32(57).double(message.periodMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9955,6 +9998,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.error = reader.stringVerify();
                             message._error = "error";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 1)
+                                break;
+                            message.periodMs = reader.double();
+                            message._periodMs = "periodMs";
                             continue;
                         }
                     }

@@ -1,9 +1,15 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { inNetns } from '#engine/kernel/netns.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
+import { programsFolder } from '../../lab/lab-paths.js'
 import { converged, printLogs, startLab } from '../../lab/swarm.js'
-import { ReceiverServers, type AlertReceiver } from '../../support/alerts/alert-receivers.js'
+import { ReceiverServers, type AlertReceivers } from '../../support/alerts/alert-receivers.js'
 import { eventually } from '../../support/eventually.js'
+import { NameServer } from '../../support/networks/name-server.js'
 
 describe('the main path of monitoring', function () {
   this.timeout(180_000)
@@ -11,7 +17,7 @@ describe('the main path of monitoring', function () {
   let lab: Lab
   let manager: LabHost
   let receivers: ReceiverServers
-  let mail: AlertReceiver
+  let mail: AlertReceivers['mail']
 
   before(async () => {
     lab = await startLab(1, ['--alert-delay=1s'])
@@ -39,6 +45,29 @@ describe('the main path of monitoring', function () {
     await manager.skep('alert', 'add', 'ops', mail.url)
     assert.equal(await manager.skep('alert', 'test'), 'ops: delivered')
     await waitForMail(/test/)
+    assert.equal(mail.mails()[0]?.greeting, 'example.test')
+  })
+
+  it('reaches a distant server that also has an IPv6 address, from skepd and from the client library', async () => {
+    using names = new NameServer((name) => (name === 'far.test' ? [lab.outside.ipv4, '2001:db8::1'] : []))
+    await names.serveDaemons([manager])
+    await manager.runOk('ip', ['-6', 'route', 'add', 'unreachable', '2001:db8::/32'])
+    const server = createServer((_request, response) => response.end('{"Version":"far"}'))
+    receivers.defer(() => server.close())
+    await once(
+      inNetns(lab.outside.netns, () => server.listen(8080)),
+      'listening',
+    )
+    // The first packet of each connection is lost, so connecting takes a second.
+    const rule = 'tcp dport 8080 tcp flags syn numgen inc mod 2 == 0 drop'
+    await lab.outside.runOk('nft', [`table ip far { chain input { type filter hook input priority 0; ${rule}; }; }`])
+    const script = `const { connect } = await import(process.argv[1])
+      console.log((await connect({ host: 'tcp://far.test:8080' }).version()).Version)`
+    const library = join(programsFolder, 'client.mjs')
+    assert.equal(await manager.runOk(process.execPath, ['--input-type=module', '-e', script, library]), 'far')
+    await manager.skep('alert', 'add', 'far', 'http://far.test:8080')
+    assert.equal(await manager.skep('alert', 'test', 'far'), 'far: delivered')
+    await manager.skep('alert', 'rm', 'far')
   })
 
   it('alerts of a failed service, which doctor reports and whose logs say why', async () => {

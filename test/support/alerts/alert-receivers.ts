@@ -30,6 +30,8 @@ export interface ForwardedAlert {
 }
 
 export interface Mail {
+  /** The name after `EHLO`. */
+  greeting: string
   recipients: string[]
   headers: Record<string, string>
   text: string

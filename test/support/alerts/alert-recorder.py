@@ -31,6 +31,10 @@ class Mailbox:
     async def handle_RCPT(self, server, session, envelope, recipient, options):
         if recipient.startswith("unknown@"):
             return "550 No such user"
+        if recipient.startswith("microsoft@"):
+            return "550 5.7.30 Basic authentication is not supported"
+        if recipient.startswith("full@"):
+            return "552 5.2.2 Mailbox full"
         envelope.rcpt_tos.append(recipient)
         return "250 OK"
 
@@ -39,6 +43,7 @@ class Mailbox:
             return "530 Authentication required"
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
         record({
+            "greeting": session.host_name,
             "recipients": envelope.rcpt_tos,
             "headers": dict(mail.items()),
             "text": mail.get_content().replace("\r\n", "\n").rstrip(),

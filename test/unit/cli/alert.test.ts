@@ -41,6 +41,15 @@ describe('skep alert', () => {
     assert.doesNotMatch(JSON.stringify(await connect({ host: daemon.host }).alerts.list()), /secret/)
   })
 
+  it('shows the period of a heartbeat, and keeps no heartbeat whose period an older manager has dropped', async () => {
+    await run('add --heartbeat --every 10m beat https://beat.test')
+    assert.match((await run('ls')).stdout, /^beat +heartbeat \(10m\) /m)
+    const add = swarm.control.addAlertChannel.bind(swarm.control)
+    swarm.control.addAlertChannel = ({ periodMs: _, ...known }) => add(known)
+    assert.match((await run('add --heartbeat --every 1h old https://beat.test')).stderr, /needs skep 0.4.0/)
+    assert.equal((await run('ls -q')).stdout, 'beat\nops\n')
+  })
+
   it('shows silences until they are ended or expire', async () => {
     assert.equal((await run('silence')).stdout, 'swarm is silenced for 1h\n')
     await run('silence --for 2h node/H2 service/web')
@@ -61,6 +70,10 @@ describe('skep alert', () => {
     [`add x "${mail}&sendmail=true"`]: 'only the parameters from, to and tls',
     [`add x "${mail}&tls=off"`]: 'the password in clear text',
     'add --heartbeat x https://example.test/api/v2/alerts': 'notices that heartbeats stop',
+    'add --every 10m x https://example.test': 'only a heartbeat has a period',
+    'add --heartbeat --every 10 x https://example.test': 'use a duration such as 10m',
+    'add --heartbeat --every 1s x https://example.test': 'from 10s to 24h',
+    'add --heartbeat --every 2d x https://example.test': 'from 10s to 24h',
     'rm x': 'alert channel x not found',
     'test x': 'alert channel x not found',
     'silence web': 'give node/NAME, service/NAME',

@@ -11,14 +11,19 @@ export const jsonBodies: Record<Exclude<AlertChannelKind, 'smtp'>, (notification
 
 const isoTime = (ms: number): string => new Date(ms).toISOString()
 
-/** Slack reads `text`, and so does Discord at `…/slack`. ntfy picks fields with the templates in its URL. */
+/**
+ * Slack reads `text`, and so does Discord at `…/slack`. Gotify requires `message` (model/message.go of gotify/server).
+ * ntfy picks fields with the templates in its URL.
+ */
 function webhookBody(notification: Notification): object {
   const { swarmId, alerts } = notification
   const isFiring = alerts.some(({ status }) => status === 'firing')
   const listed = alerts.slice(0, detailedAlertsMax).map(plainAlert)
+  const text = chatText(notification)
   return {
     title: titleOf(notification),
-    text: chatText(notification),
+    text,
+    message: text,
     status: alerts.length === 0 ? 'heartbeat' : isFiring ? 'firing' : 'resolved',
     swarm: swarmId,
     alerts: listed.map(({ id, status, code, subject, message, remedy, affected, sinceMs, endedMs }) => ({

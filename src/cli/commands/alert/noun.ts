@@ -20,18 +20,32 @@ const add = verb({
     'An http(s) URL is a JSON webhook, or Alertmanager if it ends in /api/v2/alerts. For email, use smtp(s)://USER:PASSWORD@HOST?from=ADDRESS&to=ADDRESS. With "-", the URL is read from standard input.',
   usage: 'NAME URL|-',
   minArgs: 2,
-  flags: { heartbeat: flag.bool('Call the URL every minute while the swarm is up, instead of sending alerts') },
+  flags: {
+    every: flag.string('Time between two heartbeats, from 10s to 24h (default 1m)', { valueName: 'duration' }),
+    heartbeat: flag.bool('Call the URL regularly while the swarm is up, instead of sending alerts'),
+  },
   async run({ context, args: [name = '', given = ''], flags }) {
+    const period = flags.every !== undefined && { PeriodSeconds: parsePeriodSeconds(flags.every) }
     const url = given === '-' ? await readTextStream(context.stdin, 'standard input') : given
-    await context.api.alerts.add({ Name: name, URL: url.trim(), Heartbeat: flags.heartbeat })
+    await context.api.alerts.add({ Name: name, URL: url.trim(), Heartbeat: flags.heartbeat, ...period })
     context.stdout.write(`${name}\n`)
   },
 })
 
+function parsePeriodSeconds(text: string): number {
+  const periodNs = parseDuration(respellDuration(text)) ?? -1
+  if (periodNs < 0) throw invalid(`invalid --every ${JSON.stringify(text)}: use a duration such as 10m`)
+  return Math.round(periodNs / 1e9)
+}
+
+function describeKind({ Kind, PeriodSeconds }: AlertChannelJson): string {
+  return PeriodSeconds === undefined ? Kind : `${Kind} (${shortDuration(PeriodSeconds * 1e9)})`
+}
+
 const listing: Listing<AlertChannelJson> = {
   columns: {
     Name: { header: 'NAME', value: (channel) => channel.Name },
-    Kind: { header: 'KIND', value: (channel) => channel.Kind },
+    Kind: { header: 'KIND', value: (channel) => channel.Kind, cell: describeKind },
     Origin: { header: 'RECEIVER', value: (channel) => channel.Origin },
     State: { header: 'STATE', value: (channel) => channel.State },
     Pending: { header: 'PENDING', value: (channel) => String(channel.Pending) },

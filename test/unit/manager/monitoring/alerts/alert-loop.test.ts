@@ -241,6 +241,14 @@ describe('alerts', () => {
     })
   }
 
+  it('sends a heartbeat in its own period', async () => {
+    await swarm.control.addAlertChannel({ name: 'beat', url: 'https://a.test', isHeartbeat: true, periodMs: 600_000 })
+    await hears(30, 'beat: heartbeat')
+    await hears(560)
+    await hears(60, 'beat: heartbeat')
+    assert.equal(swarm.store.view().list('cluster')[0]?.managerReleaseMin, '0.4.0')
+  })
+
   it('lets a manager report a minute without a leader and its end, but no election', async () => {
     swarm.raft.fail()
     swarm.hasQuorum = false

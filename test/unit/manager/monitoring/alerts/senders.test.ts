@@ -4,8 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import type { OutgoingAlert } from '#manager/monitoring/alerts/notification.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
+import { greetingName } from '#manager/monitoring/alerts/senders/mail.js'
 import { execOk } from '#sys/exec.js'
 import { ReceiverServers, startAlertReceivers, type AlertReceivers } from '#test/support/alerts/alert-receivers.js'
 import { eventually } from '#test/support/eventually.js'
@@ -106,6 +108,31 @@ describe('the senders of alerts', function () {
     await assert.rejects(send(url.replace('&tls=off', ''), [alert('h2')]), /offers no STARTTLS: use smtps/)
     await assert.rejects(send(url.replace('to=ops', 'to=unknown'), [alert('h2')]), /answers 550 to RCPT TO$/)
     assert.equal(mails().length, count)
+  })
+
+  it("tells a refusal by its enhanced code, without the server's words", async () => {
+    const sendTo = (name: string) => send(receivers.mail.url.replace('to=ops', `to=${name}`), [alert('h2')])
+    await assert.rejects(sendTo('full'), /answers 552 5.2.2 to RCPT TO$/)
+    await assert.rejects(sendTo('microsoft'), /accepts no login with a password \(550 5.7.30\)/)
+  })
+
+  it("greets with the sender's domain unless the host has a full name", () => {
+    assert.deepEqual(
+      ['host1', 'host1.localdomain', '10.0.0.1', 'host1.example.org'].map((name) => greetingName(name, 'a@b.test')),
+      ['b.test', 'b.test', 'b.test', 'host1.example.org'],
+    )
+  })
+
+  it('gives Gotify the title and the message that it requires', async () => {
+    let body: { title?: string; message?: string } = {}
+    const address = await listen(
+      createHttpServer(async (request, response) => {
+        body = (await json(request)) as typeof body
+        response.end()
+      }),
+    )
+    await send(`http://${address}/message?token=secret`, [alert('h2')])
+    assert.match(`${body.title}|${body.message}`, /^skep swarm of h1: .*\|PROBLEM \[node-down\] node h2\nit is down/)
   })
 
   for (const scheme of ['smtp', 'smtps'] as const) {
