@@ -74,6 +74,7 @@ function* withEffects(
     const tasks = forecast?.get(change.name)
     told.push({
       ...change,
+      ...(service.rollouts && { rollout: must(service.rollouts.recent.at(-1), 'there is one').id }),
       action: isSame && (!tasks || isIdle(tasks)) ? 'unchanged' : change.action,
       warnings: [...change.warnings, ...(isSame ? [] : volumeRisksOf(tx, service)), ...volumeWaitsOf(tx, service)],
     })

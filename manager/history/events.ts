@@ -5,6 +5,7 @@ import type { BackupRecord } from '#model/data/backup-record.js'
 import { backupEventsOf } from '#model/data/backup-status.js'
 import { standbyEventsOf } from '#model/data/standby-status.js'
 import { decisionsSince } from '#model/services/decision.js'
+import { openRolloutOf } from '#model/services/rollout-record.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isEarlierVersion } from '#model/services/file-version.js'
 import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
@@ -88,6 +89,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'service':
       // Its client renews it every few seconds.
       if (event.old && isOneOff(event.object.spec)) return undefined
+      if (event.old && hasOnlyNewVerdict(event.old, event.object)) return undefined
       return eventOf(
         event,
         event.table,
@@ -198,6 +200,12 @@ function nodeChange(old: Node, next: Node): Record<string, string> {
 /** A network outlives its removal until its last task has ended, so only this event can name who removed it. */
 function networkChange(old: Network, next: Network): Record<string, string> {
   return next.pendingDelete && !old.pendingDelete ? change('state', 'active', 'removing') : {}
+}
+
+/** Docker has no event for that, and a stack has the event of its revision. */
+function hasOnlyNewVerdict(old: Service, next: Service): boolean {
+  const isDecided = openRolloutOf(old) !== undefined && openRolloutOf(next) === undefined
+  return isDecided && deepEqual({ ...old, meta: next.meta, rollouts: next.rollouts }, next)
 }
 
 function serviceChange(old: Service, next: Service): Record<string, string> {

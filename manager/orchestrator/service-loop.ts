@@ -230,6 +230,7 @@ export class ServiceLoop implements LoopHandler {
     if (old && isUnreachable(node)) this.unreachableNodes.add(node.id)
     else this.unreachableNodes.delete(node.id)
     if (this.services.size === 0) return
+    if (old?.status.state !== node.status.state) this.updates.touchNode(this.deps.store.view(), node.id)
     if (node.status.state === NodeState.ready && old?.status.state !== NodeState.ready)
       for (const id of this.unreachableNodes) this.changedNodes.add(id)
     const staysUp = old && old.status.state !== NodeState.down && node.status.state !== NodeState.down

@@ -12,8 +12,9 @@ import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
+import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
-import { historyAfterUpdate, withWorked } from './worked.js'
+import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
@@ -85,7 +86,9 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
   const records = { ...(names.length > 0 && { replaces: { names } }), ...(confinement && { confinement }) }
   if ('service' in change) {
     const { replaces: _, confinement: _old, ...service } = changed(tx, change, admitted, nowMs)
-    tx.update('service', withScheduleIfValid(tx, { ...service, ...records }, change.service, nowMs))
+    const failure = change.cause === 'failed-update' ? change.message : undefined
+    const rollouts = isWithoutRollout(change.cause, service) ? {} : nextRollout(tx, change.service, service, failure)
+    tx.update('service', withScheduleIfValid(tx, { ...service, ...records, ...rollouts }, change.service, nowMs))
   } else {
     const service = { ...created(id, admitted.spec, nowMs), ...records }
     const next = change.cause === 'restore' ? readyToStart(tx, service) : service
@@ -113,7 +116,7 @@ function previousSpecOf({ previousSpec }: Service): ServiceSpec {
 function created(id: ServiceId, spec: ServiceSpec, nowMs: number): Omit<Service, 'meta'> {
   const jobStatus = { jobIteration: 0, lastExecutionMs: nowMs }
   const worked = { current: false, previous: false }
-  return { id, spec, specVersion: 0, worked, ...(isJobMode(spec.mode) && { jobStatus }) }
+  return { id, spec, specVersion: 0, worked, ...firstRollout({ spec }), ...(isJobMode(spec.mode) && { jobStatus }) }
 }
 
 function changed(
@@ -154,8 +157,9 @@ function changed(
     }
     case 'failed-update': {
       const message = losses.length > 0 ? change.message + lossesMark + losses.join('; ') : change.message
+      const { tolerated: _, ...status } = service.updateStatus ?? {}
       const updateStatus = {
-        ...service.updateStatus,
+        ...status,
         state: UpdateState.rollbackStarted,
         message,
         failure: change.message,
@@ -184,11 +188,13 @@ function updated(tx: ReadTx, service: Service, spec: ServiceSpec, nowMs: number)
  * The version is one that no spec of the service had before. It is lower than the version that the write gets, so that
  * clients who have seen the write are known to have seen the spec.
  */
-function withNewVersion(tx: ReadTx, { updateStatus: _, ...service }: Service, spec: ServiceSpec): Service {
+function withNewVersion(tx: ReadTx, { updateStatus, ...service }: Service, spec: ServiceSpec): Service {
   const { meta, specVersion, previousSpecVersion = 0 } = service
   // A write that is under way has no version yet.
   const next = meta.version > 0 ? meta.version : Math.max(tx.index, specVersion + 1, previousSpecVersion + 1)
-  return { ...service, spec, specVersion: next }
+  // The new tasks of an update stay on trial, also if none is left to replace.
+  const goesOn = updateStatus?.state === UpdateState.updating && !service.canary && makesSameTasks(service.spec, spec)
+  return { ...service, spec, specVersion: next, ...(goesOn && { updateStatus }) }
 }
 
 /** The service with a start order that lets its tasks start. It follows only updates of others that are yet to come. */

@@ -4,7 +4,7 @@ import { ownVolumesOf, shortName } from '#model/stacks/stack.js'
 import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { memberKinds, membersOf, stackOf, type MemberKind } from './members.js'
-import { isOpen, judge, withVerdict } from './outcome.js'
+import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
 import { entriesOf, objectsAt } from './rules/stack-entries.js'
@@ -33,11 +33,11 @@ export function* listStacks(tx: ReadTx, nowMs: number): Steps<StackDetails[]> {
 export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<StackDetails> {
   const revisions = storedRevisions(tx, name)
   const last = revisions.at(-1)
-  if (last && isOpen(last)) {
-    const verdict = yield* judge(tx, name, last, nowMs)
-    const judged = withVerdict(last, verdict, nowMs)
-    // The store has no message that changes with each task.
-    revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message: verdict.message } : judged
+  if (last?.outcome === 'running') {
+    const verdict = yield* judgeAtAGlance(tx, name, last, nowMs)
+    // The store has no message that changes with each task, and no verdict on a history that has not begun.
+    const judged = tx.get('stack', name) ? last : withVerdict(last, verdict, nowMs)
+    revisions[revisions.length - 1] = { ...judged, message: verdict.message }
   }
   const changes = changesByRevision(tx, name)
   const namesOf = (kind: MemberKind): string[] =>

@@ -1,13 +1,11 @@
-import { autoscaleOf, withReplicas } from '#model/services/autoscale.js'
-import { deepEqual, withoutCredentials } from '#model/schema/equality.js'
 import { isEarlierVersion } from '#model/services/file-version.js'
-import { withoutTagTime } from '#model/images/pinned-image.js'
 import { isOneOff } from '#model/jobs/one-off.js'
-import type { ServiceSpec } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import type { StackEntry } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { ReadTx, Tables } from '../store/store.js'
+
+export { isSameRevision, toComparable } from './rules/same-revision.js'
 
 export type MemberKind = StackEntry['kind']
 export type Member = Tables[MemberKind]
@@ -27,16 +25,4 @@ export function stackOf(object: Member | undefined): string | undefined {
 /** The objects of one kind that a stack owns now. */
 export function membersOf<K extends MemberKind>(tx: ReadTx, stack: string, kind: K): Tables[K][] {
   return tx.list(kind).filter((object) => stackOf(object) === stack)
-}
-
-/** Whether two specs are the same to a stack's history, which ignores restarts, logins, and replicas that loops set. */
-export function isSameRevision(a: ServiceSpec | undefined, b: ServiceSpec | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && deepEqual(toComparable(a), toComparable(b)))
-}
-
-export function toComparable(spec: ServiceSpec): ServiceSpec {
-  const { hasEmptyPrivileges: _, omitsEmptyResources: _onlyForAnswers, ...rest } = spec
-  const task = { ...withoutTagTime(withoutCredentials(spec.task)), forceUpdate: 0 }
-  const autoscale = autoscaleOf(spec)
-  return autoscale ? withReplicas({ ...rest, task }, autoscale.min) : { ...rest, task }
 }

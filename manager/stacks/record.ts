@@ -7,7 +7,7 @@ import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import { writeEntries, type ServiceChange } from './entries.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
-import { isOpen, judge, withVerdict } from './outcome.js'
+import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
 import { dropOldRevisions, removeStack } from './retention.js'
 import { entriesOf } from './rules/stack-entries.js'
 import type { Origin } from '../specs/write-spec.js'
@@ -25,7 +25,7 @@ export const changeBytesMax = 12 * 1024 * 1024
 const foundCharsMax = 2 * 1024 * 1024
 
 /** The longest pause between the requests of one revision. Docker's client asks a registry before each service. */
-const burstPauseMs = 10_000
+export const burstPauseMs = 10_000
 
 /** A request for a whole stack. */
 export interface StackDeployment {
@@ -131,11 +131,19 @@ function* recordStack(
     yield
   }
   const stored = tx.get('stack', name)
+  // A verdict stays, so another attempt at a deployment that has failed is a revision of its own.
+  const newest = stored?.revisions.at(-1)
+  if (deployment && changed.length === 0 && newest?.outcome === 'failed' && !newest.hasWorked)
+    changed.push(...touched.services.filter(({ before }) => before?.rollouts?.recent.at(-1)?.outcome === 'failed'))
   const joins = !deployment && stored !== undefined && mayJoin(tx, stored, touched, { actor, nowMs })
   if (changed.length === 0 && !touched.hasNewContent && !(deployment && touched.hasOtherObjects)) {
     // Docker's client sends unchanged services too. One that comes again is from its next deployment.
-    if (stored && !joins && touched.services.length > 0 && stored.openUntilMs > nowMs)
-      tx.update('stack', { ...stored, openUntilMs: 0 })
+    if (stored && newest && !joins && touched.services.length > 0 && stored.openUntilMs > nowMs) {
+      // Only the chance of further requests has kept it from its verdict.
+      const closed = yield* closeRevision(tx.base, name, newest, nowMs)
+      const revisions = stored.revisions.with(-1, closed.outcome === 'completed' ? closed : newest)
+      tx.update('stack', { ...stored, revisions, openUntilMs: 0 })
+    }
     return undefined
   }
   if (!stored && obstacleToHistory(tx.base, name) !== undefined) return undefined
@@ -144,8 +152,7 @@ function* recordStack(
   const last = revisions.pop()
   const isScaling = !deployment && !touched.hasNewContent && changed.every(changesOnlyReplicas)
   if (last && joins) {
-    const { endedAtMs: _, ...reopened } = last
-    const joined = last.outcome === 'completed' ? { ...reopened, outcome: 'running' as const, message: '' } : last
+    const { hasWorked: _, ...joined } = last
     revisions.push({ ...joined, isScaling: isScaling && last.isScaling === true })
   } else {
     if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
@@ -186,7 +193,7 @@ function changesOnlyReplicas({ before, after }: ServiceChange): boolean {
 /** Whether a request continues the newest revision: it comes soon, from the same client, and for other objects. */
 function mayJoin(tx: WriteTx, stack: Stack, touched: Touched, { actor, nowMs }: Origin): boolean {
   const last = stack.revisions.at(-1)
-  if (!last || nowMs >= stack.openUntilMs || !deepEqual(last.actor, actor)) return false
+  if (!last || last.outcome === 'completed' || nowMs >= stack.openUntilMs || !deepEqual(last.actor, actor)) return false
   const isRepeated = (kind: (typeof memberKinds)[number], name: string): boolean => {
     const entry = entriesOf(tx, stack.id, kind, name).at(-1)
     return entry?.revision === last.number && entry.action !== 'unchanged'
@@ -204,11 +211,13 @@ function* beginHistory(tx: WriteTx, stack: string): Steps<StoredRevision[]> {
   return [foundRevision(services)]
 }
 
-/** Gives a revision its final outcome, when the next one comes. */
+/** Gives a revision its verdict, if it has none when the next one comes. */
 function* closeRevision(before: ReadTx, stack: string, last: StoredRevision, nowMs: number): Steps<StoredRevision> {
-  if (!isOpen(last)) return last
-  const verdict = yield* judge(before, stack, last, nowMs, true)
+  if (!isWatched(last)) return last
+  const verdict = yield* judgeAtAGlance(before, stack, last, nowMs)
   const judged = withVerdict(last, verdict, nowMs)
   if (judged.outcome !== 'running') return judged
-  return { ...last, outcome: 'superseded', message: verdict.message, endedAtMs: nowMs }
+  // The next revision leaves no time to watch tasks that have just started. A rollback may lead back to them.
+  const worked = verdict.isUp && { hasWorked: true }
+  return { ...last, outcome: 'superseded', message: verdict.message, endedAtMs: nowMs, ...worked }
 }

@@ -17,10 +17,13 @@ export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRe
     if (!revision.isScaling || versions.length === 0) versions.push([])
     versions.at(-1)?.push(revision)
   }
-  const hasCompleted = ({ outcome }: StoredRevision): boolean => outcome === 'completed'
+  const hasCompleted = ({ outcome, hasWorked }: StoredRevision): boolean =>
+    outcome === 'completed' || hasWorked === true
   const good = versions.slice(0, -1).findLast((version) => version.some(hasCompleted)) ?? revisions.slice(0, -1)
   // One service that never found a node must not keep a user from the only revision that there is to go back to.
-  const only = revisions.length === 2 && revisions[0]?.outcome === 'superseded' ? revisions[0] : undefined
+  const [first] = revisions
+  const hadNoChance = first?.outcome === 'superseded' || first?.message.includes('no suitable node')
+  const only = revisions.length === 2 && hadNoChance ? first : undefined
   return good.find(hasCompleted) ?? only
 }
 

@@ -2,6 +2,8 @@ import type { EngineApi } from '#client/engine.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import { routeUrl } from '#model/http/http-settings.js'
+import type { HttpProxyProblem, HttpRouteStatus } from '#model/http/http-status.js'
+import { escapeInLines } from './terminal-text.js'
 
 /** The URL of each HTTP route of a service, with the port of the tasks. */
 export type RouteUrls = (spec: ServiceSpec | undefined) => { url: string; port: number }[]
@@ -14,12 +16,37 @@ export async function loadRouteUrls(api: EngineApi, specs: readonly (ServiceSpec
   return (spec) => routesOf(spec).map((route) => ({ url: routeUrl(route, { httpPort, httpsPort }), port: route.port }))
 }
 
-/** The closing lines of a deployment: `Service web answers at https://app.example.com`. */
-export async function routeLines(api: EngineApi, specs: readonly ServiceSpec[]): Promise<string> {
+/**
+ * The closing lines of a deployment: `Service web answers at https://app.example.com`. A route that does not answer yet,
+ * or that the command has not waited for, gets "will answer".
+ */
+export async function routeLines(
+  api: EngineApi,
+  specs: readonly ServiceSpec[],
+  { detach }: { detach: boolean },
+): Promise<string> {
   const urlsOf = await loadRouteUrls(api, specs)
-  return specs
-    .flatMap((spec) =>
-      urlsOf(spec).map(({ url }) => `${spec.Name ? `Service ${spec.Name}` : 'The service'} answers at ${url}\n`),
-    )
-    .join('')
+  const routes = specs.flatMap((spec) => urlsOf(spec).map(({ url }) => ({ name: spec.Name, url })))
+  const asks = !detach && routes.length > 0
+  // The deployment itself is done, whether or not these answer.
+  const [statuses, problems] = asks
+    ? await Promise.all([api.http.list(), api.http.listProxyProblems()]).catch(() => [])
+    : []
+  const lines = routes.map(({ name, url }) => {
+    const status = statuses?.find(({ URL }) => URL === url)
+    const condition = status ? conditionOf(status, problems ?? []) : ''
+    const verb = condition === undefined ? 'answers' : 'will answer'
+    return `${name ? `Service ${name}` : 'The service'} ${verb} at ${url}${condition ?? ''}\n`
+  })
+  return escapeInLines(lines.join(''))
+}
+
+/** What has to happen before the route answers, as the end of a sentence. Undefined if it does. */
+function conditionOf(route: HttpRouteStatus, [problem]: readonly HttpProxyProblem[]): string | undefined {
+  if (route.Error) return ` once this is fixed: ${route.Error}`
+  if (problem) return ` once the proxy on ${problem.NodeName} works: ${problem.Error}`
+  if (route.HealthyTasks === 0 && !route.Asleep) return ' once it has a healthy task'
+  const own = route.Certificates.find(({ Name }) => Name === route.Name)
+  const lacksCertificate = own?.State === 'expired' || (own?.State === 'pending' && own.Wildcard === undefined)
+  return lacksCertificate ? ' once it has a certificate. See "skep http ls".' : undefined
 }

@@ -23,13 +23,16 @@ export function changesOf({ service, spec, auth }: ServiceUpdate): Changes {
   return { Services: [spec], ...(auth !== undefined && { RegistryAuth: { [name]: auth } }) }
 }
 
-/** Returns the daemon's warnings. */
-export async function submitUpdate(api: EngineApi, { service, spec, auth }: ServiceUpdate): Promise<string[]> {
+/** Returns the daemon's warnings, and the id under which the service has the verdict on the update. */
+export async function submitUpdate(
+  api: EngineApi,
+  { service, spec, auth }: ServiceUpdate,
+): Promise<{ warnings: string[]; rollout: number | undefined }> {
   const [id, version] = [service.ID ?? '', service.Version?.Index ?? 0]
-  const { Warnings: warnings } = await (spec === 'previous'
+  const { Warnings: warnings, Skep: own } = await (spec === 'previous'
     ? api.services.update(id, version, service.Spec ?? {}, { rollback: 'previous' })
     : api.services.update(id, version, spec, auth === undefined ? {} : { auth }))
-  return warnings ?? []
+  return { warnings: warnings ?? [], rollout: own?.Rollout }
 }
 
 /** Throws `invalid` for a service that is global or scales by itself. */

@@ -11,6 +11,7 @@ import type { JobRuns } from './jobs/job-runs.js'
 import { platform } from './node.js'
 import { annotations, driver, type Meta } from './object.js'
 import type { MoveFailures, TaskMove } from './services/rebalance.js'
+import type { Rollouts } from './services/rollout-record.js'
 import { resourceRequirements } from './services/resources.js'
 import {
   count,
@@ -332,6 +333,8 @@ export interface Service {
   confinement?: Confinement
   endpoint?: Endpoint
   updateStatus?: UpdateStatus
+  /** Its latest changes, with the leader's verdicts. Absent if a manager of 0.3.0 has written the service last. */
+  rollouts?: Rollouts
   /** Jobs only: the version of the current run. */
   jobStatus?: { jobIteration: number; lastExecutionMs: number }
   /** Absent if the service never waited for others. */
@@ -423,6 +426,8 @@ export interface UpdateStatus {
   message: string
   /** Why the update was rolled back automatically. It stays when the rollback has completed. */
   failure?: string
+  /** The slots whose failures the update has tolerated so far, for the next leader. Absent without any. */
+  tolerated?: { slots: string[] }
 }
 
 /** The values that the allocator chose for a service. */

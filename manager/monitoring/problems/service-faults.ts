@@ -37,7 +37,7 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
   return tx.list('stack').flatMap(({ id, revisions }): Fault[] => {
     const last = revisions.at(-1)
     const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
-    if (last?.outcome !== 'failed' && !isRolledBack) return []
+    if ((last?.outcome !== 'failed' && !isRolledBack) || last.hasWorked) return []
     // Deploying the earlier file again adds no revision, but clears the status of the update.
     if (
       isRolledBack &&

@@ -3,6 +3,7 @@ import { StartCondition, UpdateState, type Service, type ServiceDependency } fro
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import type { ReadTx } from '../../store/store.js'
 import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'
 import { isTaskDirty } from '../task-factory.js'
 
@@ -11,6 +12,19 @@ export interface DependencyView {
   service(name: string): Service | undefined
   tasks(serviceId: string): readonly Task[]
   node(id: string): Node | undefined
+}
+
+export function viewOf(tx: ReadTx): DependencyView {
+  return {
+    service: (name) => tx.byName('service', name),
+    tasks: (id) => tx.tasksByService(id),
+    node: (id) => (id === '' ? undefined : tx.get('node', id)),
+  }
+}
+
+/** The names of the services that this one has to wait for. */
+export function findUnmet(tx: ReadTx, { spec }: Service): string[] {
+  return (spec.before?.dependsOn ?? []).filter((one) => !isMet(one, viewOf(tx))).map(({ service }) => service)
 }
 
 const words: Record<StartCondition, string> = {

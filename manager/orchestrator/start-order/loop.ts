@@ -9,7 +9,7 @@ import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { isWanted } from '../slots.js'
-import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
+import { rolloutProgress, unmetDependencies, viewOf } from './conditions.js'
 import { hookOf, jobSpec, outcomeOf } from './pre-start.js'
 
 /**
@@ -204,14 +204,6 @@ function removeAbandonedJob(tx: WriteTx, service: Service): void {
   const job = tx.byName('service', preStartJobName(service))
   if (!job || preStartOwnerOf(job) !== service.id) return
   if (!tx.tasksByService(job.id).some((task) => isWanted(task) && isPlaced(task))) tx.remove('service', job.id)
-}
-
-function viewOf(tx: ReadTx): DependencyView {
-  return {
-    service: (name) => tx.byName('service', name),
-    tasks: (id) => tx.tasksByService(id),
-    node: (id) => (id === '' ? undefined : tx.get('node', id)),
-  }
 }
 
 /** The loop for the order in which services start. Start it while leading. */

@@ -2,7 +2,7 @@ import { must } from '#base/assert.js'
 import { defaults } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
+import { isFailure, TaskState } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
@@ -16,6 +16,8 @@ export interface RolloutView {
   isDirty(task: Task): boolean
   /** Whether the task was told to stop, and its node can still report that it has. */
   isStopping(task: Task): boolean
+  /** Whether the task's node reports to this leader. If not, a task that seems to run may have ended. */
+  isHeard(task: Task): boolean
   /** The number of slots in which a task should run and for which there is no node. */
   withoutNode(): number
   /** Whether the new tasks have to wait until something else has happened. */
@@ -44,8 +46,10 @@ type SlotWork = { phase: 'starting'; taskId: TaskId } | { phase: 'resting'; unti
 interface MadeTask {
   taskId: TaskId
   slot: SlotKey
-  /** When it was first seen running. */
+  /** Since when it is known to run. */
   startedAtMs?: number
+  /** It was given up without a failure, and the rollout has turned to its replacement. */
+  isLost?: boolean
   /** Since when the rollout waits because there is no node for it. */
   unplacedSinceMs?: number
   /** At the last look, a task that was stopping may have held its room. */
@@ -76,7 +80,9 @@ export class Rollout {
   private readonly watched = new Set<SlotKey>()
   private readonly failed = new Set<TaskId>()
   /** The slots of failed tasks. However often a slot fails, it counts once. */
-  private readonly failedSlots = new Set<SlotKey>()
+  readonly failedSlots: Set<SlotKey>
+  /** The slots whose new task seems to run, on a node that does not report. */
+  private readonly unheard = new Set<SlotKey>()
   private monitorUntilMs: number | undefined
   /** How many of the service's slots had no node when the rollout began. Undefined before. */
   private withoutNode: number | undefined
@@ -85,12 +91,13 @@ export class Rollout {
 
   /**
    * `slots` are the slots to work on, in this order. Slots that are also in `retried` have nothing to replace: their
-   * task has to run before the rollout goes on.
+   * task has to run before the rollout goes on. `passed` are the slots that an earlier leader has finished.
    */
   constructor(
     readonly service: Service,
     slots: SlotKey[],
-    private readonly retried: ReadonlySet<SlotKey> = new Set(),
+    private readonly retried: Set<SlotKey> = new Set(),
+    passed: readonly SlotKey[] = [],
   ) {
     const state = service.updateStatus?.state
     this.rollingBack = state === UpdateState.rollbackStarted
@@ -100,7 +107,8 @@ export class Rollout {
     this.isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
     this.config = this.isOver ? { ...config, failureAction: FailureAction.continue } : config
     this.waiting = new Set(slots)
-    this.all = new Set(slots)
+    this.failedSlots = new Set(this.inProgress() ? service.updateStatus?.tolerated?.slots : [])
+    this.all = new Set([...slots, ...passed])
   }
 
   /** Whether the rollout has ended. */
@@ -181,9 +189,10 @@ export class Rollout {
       this.waiting.delete(key)
       this.enter(key, view, nowMs, actions)
     }
-    if (this.active.size === 0) {
+    if (this.unheard.size > 0 || this.active.size > 0) this.monitorUntilMs = undefined
+    else {
       this.monitorUntilMs ??= nowMs + this.monitorMs
-      if (nowMs >= this.monitorUntilMs) return this.end([...actions, this.lastAction()])
+      if (nowMs >= this.monitorUntilMs && !this.unfinished) return this.end([...actions, this.lastAction()])
     }
     return actions
   }
@@ -226,19 +235,23 @@ export class Rollout {
       const { taskId } = made
       if (this.failed.has(taskId)) continue
       const task = view.task(taskId)
-      if (!task) continue
+      if (!task || made.isLost) continue
       if (task.status.state < TaskState.running) {
         const failure = this.watchPlacement(task, made, view, nowMs)
         if (failure) return failure
         continue
       }
       if (task.status.state === TaskState.running) {
-        made.startedAtMs ??= nowMs
+        this.noteRunning(task, made, view, nowMs)
         continue
       }
       // A task that was stopped on purpose has not failed, and neither has one whose node was removed.
-      const early = made.startedAtMs === undefined || nowMs - made.startedAtMs <= this.monitorMs
-      if (!early || task.status.state === TaskState.shutdown || task.status.state === TaskState.orphaned) continue
+      if (
+        this.hasPassed(made, nowMs) ||
+        task.status.state === TaskState.shutdown ||
+        task.status.state === TaskState.orphaned
+      )
+        continue
       const reason = task.status.err === '' ? '' : `: ${oneLine(task.status.err)}`
       const action = this.countFailure(
         taskId,
@@ -248,6 +261,39 @@ export class Rollout {
       if (action) return action
     }
     return undefined
+  }
+
+  private hasPassed({ startedAtMs }: MadeTask, nowMs: number): boolean {
+    return startedAtMs !== undefined && nowMs - startedAtMs > this.monitorMs
+  }
+
+  /** The monitoring period counts only while the task's node reports. */
+  private noteRunning(task: Task, made: MadeTask, view: RolloutView, nowMs: number): void {
+    if (this.hasPassed(made, nowMs) || !isWanted(task)) return
+    if (view.isHeard(task)) {
+      made.startedAtMs ??= nowMs
+      this.unheard.delete(made.slot)
+    } else {
+      delete made.startedAtMs
+      this.unheard.add(made.slot)
+    }
+  }
+
+  /** A new task that loses its node before its monitoring period is over has proved nothing. Its replacement has to. */
+  private followReplacement(key: SlotKey, view: RolloutView, nowMs: number, actions: RolloutAction[]): void {
+    const made = this.made.get(key)?.at(-1)
+    if (!made) return
+    const task = view.task(made.taskId)
+    const hasFailed = this.failed.has(made.taskId)
+    if (task && isWanted(task) && !hasFailed) return
+    this.unheard.delete(key)
+    if (hasFailed || this.hasPassed(made, nowMs) || this.waiting.has(key) || this.service.canary) return
+    if (!view.slot(key).some((other) => isWanted(other) && !view.isDirty(other))) return
+    made.isLost = true
+    this.active.delete(key)
+    this.retried.add(key)
+    this.monitorUntilMs = undefined
+    this.enter(key, view, nowMs, actions)
   }
 
   /** Counts a new task as failed if there was no node for it for too long. */
@@ -320,6 +366,7 @@ export class Rollout {
         this.unfinished = true
         return
       }
+      this.followReplacement(key, view, nowMs, actions)
       this.advanceSlot(key, view, nowMs, actions)
       const lacksNode = ({ taskId }: MadeTask): boolean => {
         const task = view.task(taskId)
@@ -362,6 +409,11 @@ export class Rollout {
     const like = wanted[0] ?? slot.at(-1)
     // The slot was removed, or somebody else has replaced its task.
     if (!like || (wanted.length === 1 && !view.isDirty(like) && !this.retried.has(key))) return
+    // The task has failed while nobody watched it, and is not restarted.
+    if (wanted.length === 0 && this.retried.has(key) && !view.isDirty(like) && isFailure(like.status.state)) {
+      this.unfinished = true
+      return this.watch({ taskId: like.id, slot: key })
+    }
     const clean = wanted.filter((task) => !view.isDirty(task))
     const live = clean.filter((task) => task.status.state <= TaskState.running)
     const existing = live.find((task) => task.desiredState === TaskState.running) ?? live[0] ?? clean[0]
@@ -371,7 +423,11 @@ export class Rollout {
     const taskId = must(existing ?? made, 'a task exists or was made').id
     if (made) actions.push({ kind: 'create', task: made, cause })
     // Nothing may change any more of a task without a node, so its time runs from now.
-    this.watch({ taskId, slot: key, ...(existing && isUnplaced(existing) && { unplacedSinceMs: nowMs }) })
+    const watched = { taskId, slot: key, ...(existing && isUnplaced(existing) && { unplacedSinceMs: nowMs }) }
+    this.watch(watched)
+    if (existing?.status.state === TaskState.running) this.noteRunning(existing, watched, view, nowMs)
+    // No event tells of what has happened to the task already.
+    else if (existing && this.retried.has(key)) this.unfinished = true
     // No event would end the wait for a task that runs alone in its slot already.
     if (existing?.status.state === TaskState.running && wanted.length === 1) return
     this.active.set(key, { phase: 'starting', taskId })

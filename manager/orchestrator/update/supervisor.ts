@@ -5,14 +5,17 @@ import { obstacleTo } from '#model/services/activity.js'
 import { withScaledReplicas } from '#model/services/autoscale.js'
 import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
-import { mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
+import { NodeState } from '#model/node.js'
+import { FailureAction, isUpdateOver, mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { recordWorked } from '../../specs/worked.js'
-import type { WriteTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import { awaitDecision, resumeCanary } from '../rules/canary-phases.js'
 import { othersInSlot } from '../rules/slot-tasks.js'
 import { deepEqual } from '#model/schema/equality.js'
+import { findProgress } from './progress.js'
+import { rolloutConfigOf } from './order.js'
 import { rollBack, rollbackCompletedMessage } from './roll-back.js'
 import { concernsRollout, isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -81,9 +84,13 @@ export class UpdateSupervisor {
     if (idle) return
     // If the new version cannot start, it shows that in a slot that serves nobody.
     const retried = state === undefined ? this.slotsToRetry(tx, service, slots) : []
-    const ordered = [...retried, ...dirty.filter((slot) => !serves(slot)), ...dirty.filter(serves)]
+    const isBegun = state === UpdateState.updating || state === UpdateState.rollbackStarted
+    const isDirty = (task: Task): boolean => this.isDirty(tx, service, task)
+    const { onTrial, passed } = isBegun ? findProgress(service, slots, isDirty) : { onTrial: [], passed: [] }
+    const unproven = [...retried, ...onTrial]
+    const ordered = [...unproven, ...dirty.filter((slot) => !serves(slot)), ...dirty.filter(serves)]
     const keysOf = (some: Plan['update']): SlotKey[] => some.map(({ key }) => key)
-    this.rollouts.set(service.id, new Rollout(service, keysOf(ordered), new Set(keysOf(retried))))
+    this.rollouts.set(service.id, new Rollout(service, keysOf(ordered), new Set(keysOf(unproven)), keysOf(passed)))
     this.ready.add(service.id)
   }
 
@@ -138,6 +145,12 @@ export class UpdateSupervisor {
     this.ready.add(serviceId)
   }
 
+  /** A node has begun or ceased to report. */
+  touchNode(tx: ReadTx, nodeId: string): void {
+    if (this.rollouts.size === 0) return
+    for (const task of tx.tasksByNode(nodeId)) if (task.serviceId !== '') this.touch(task.serviceId, task, undefined)
+  }
+
   /** Whether a rollout is at work in the task's slot. */
   isReplacing(serviceId: ServiceId, task: Task): boolean {
     const rollout = this.rollouts.get(serviceId)
@@ -162,6 +175,7 @@ export class UpdateSupervisor {
       const actions = rollout.step(view, this.clock.monotonicMs(), left)
       for (const action of actions) this.act(tx, serviceId, action)
       left -= actions.length
+      if (!rollout.done) this.storeFailures(tx, serviceId, rollout)
       if (rollout.hasMore) this.ready.add(serviceId)
       if (rollout.done) this.cancel(serviceId)
       else this.schedule(serviceId, rollout)
@@ -178,6 +192,15 @@ export class UpdateSupervisor {
     const updateStatus = rolledOut.updateStatus ?? begun
     if (updateStatus.state === UpdateState.updating || updateStatus.state === UpdateState.rollbackStarted)
       tx.update('service', { ...service, updateStatus })
+  }
+
+  /** The next leader has to count them too, and cannot tell them from the failures that came after a task's trial. */
+  private storeFailures(tx: WriteTx, serviceId: ServiceId, { service, failedSlots }: Rollout): void {
+    if (failedSlots.size === 0 || rolloutConfigOf(service).failureAction === FailureAction.continue) return
+    this.setStatus(tx, serviceId, (old) => {
+      const isNew = old && !isUpdateOver(old.state) && failedSlots.size > (old.tolerated?.slots.length ?? 0)
+      return isNew ? { ...old, tolerated: { slots: [...failedSlots] } } : undefined
+    })
   }
 
   private schedule(serviceId: ServiceId, { wakeAtMs = Infinity }: Rollout): void {
@@ -214,6 +237,7 @@ export class UpdateSupervisor {
       },
       isDirty: (task) => this.isDirty(tx, service, task),
       isStopping: (task) => !isWanted(task) && isAwaitable(tx, task),
+      isHeard: (task) => tx.get('node', task.nodeId)?.status.state === NodeState.ready,
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
       make: (_, like) =>

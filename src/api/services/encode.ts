@@ -2,6 +2,8 @@ import { rfc3339 } from '#base/clock.js'
 import { hasCanaryFailed } from '#model/services/canary.js'
 import type { ServiceTaskCounts } from '#model/control.js'
 import { defaultRestartPolicy, defaultUpdateConfig, defaults } from '#model/defaults.js'
+import { encodeRollout } from '#model/services/rollout-record.js'
+import type { OwnRollout } from '#model/engine-api/swarm.js'
 import type { ServiceExtensions, ServiceRun, SwarmService } from '#model/engine-api/extensions.js'
 import type { JobRun } from '#model/jobs/job-runs.js'
 import type { ServiceRestarts } from '#model/monitoring/problem.js'
@@ -55,8 +57,15 @@ export function encodeWatchedService(service: Service, restarts: ServiceRestarts
   }
 }
 
-function encodeExtensions({ decisions, runs }: Service): ServiceExtensions {
+/** For the answer to a change: the id under which the service has the verdict on it. */
+export function encodeOwnRollout({ rollouts }: Service): OwnRollout {
+  const id = rollouts?.recent.at(-1)?.id
+  return id === undefined ? {} : { Skep: { Rollout: id } }
+}
+
+function encodeExtensions({ decisions, runs, rollouts }: Service): ServiceExtensions {
   return {
+    ...(rollouts && { Rollouts: rollouts.recent.map(encodeRollout) }),
     ...(decisions && {
       Decisions: decisions.recent.map(({ timeMs, kind, reason }) => ({
         Time: rfc3339(timeMs),

@@ -13,7 +13,7 @@ import type { ApiDeps } from '../backends.js'
 import { completeSpec, type CompletionDeps } from './completed-spec.js'
 import { noteDeployedService, noteServiceList } from './docker-deployments.js'
 import { decodeServiceSpec } from './empty-objects.js'
-import { encodeRun, encodeService, withDefaults } from './encode.js'
+import { encodeOwnRollout, encodeRun, encodeService, withDefaults } from './encode.js'
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
@@ -93,7 +93,11 @@ function serviceHandlers(deps: Deps) {
     warnings.push(...(created.warnings ?? []), ...noticesFor(exchange, notices, created.notices))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, created)))
-    exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
+    exchange.json(201, {
+      ID: created.id,
+      ...(warnings.length > 0 && { Warnings: warnings }),
+      ...encodeOwnRollout(created),
+    })
   }
 
   /** `version` prevents lost updates. `rollback=previous` restores the previous spec. */
@@ -133,7 +137,7 @@ function serviceHandlers(deps: Deps) {
     warnings.push(...(updated.warnings ?? []), ...noticesFor(exchange, notices, updated.notices))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, updated, deepEqual(service.spec, updated.spec))))
-    exchange.json(200, { Warnings: warnings })
+    exchange.json(200, { Warnings: warnings, ...encodeOwnRollout(updated) })
   }
 
   const remove: Handler = async (exchange) => {

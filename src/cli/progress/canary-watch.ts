@@ -17,6 +17,7 @@ export class CanaryWatch {
     private readonly context: Context,
     private readonly lines: ProgressLines,
     private readonly awaitsVerdict: boolean,
+    private readonly namesService: boolean,
   ) {}
 
   /** Returns whether to wait on, for the figures. Otherwise it says what to do next. Throws if they are overdue. */
@@ -33,7 +34,7 @@ export class CanaryWatch {
     const figures = describeCanaryFigures(service)
     if (nowMs - this.sinceMs > limits.timeMs + overdueMaxMs)
       throw new StatusError('unavailable', `the canary of ${name} is still undecided: ${figures}\n${remedy}`)
-    this.lines.show({ id: 'canary', text: figures })
+    this.lines.show(this.namesService ? { id: name, text: `canary: ${figures}` } : { id: 'canary', text: figures })
     return true
   }
 }

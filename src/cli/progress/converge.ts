@@ -1,196 +1,170 @@
-import { messageOf, StatusError } from '#base/errors.js'
-import { autoscaleLabel } from '#model/services/autoscale.js'
+import { constants } from 'node:os'
+import { kindOf } from '#base/errors.js'
+import { goDuration } from '#base/human-duration.js'
+import { describeRevisionMessage } from '#model/monitoring/failure-text.js'
 import type { Context } from '../context.js'
-import { CanaryWatch } from './canary-watch.js'
-import { DependencyWatch } from './dependency-watch.js'
-import { FailedAttempts } from './failed-attempts.js'
-import { failureReport, reportOfMessage, reportOfRollback } from './failure-report.js'
+import { errorText, ExitError } from '../errors.js'
+import { escapeInLines } from '../terminal-text.js'
+import { Follower, type FollowedChange, type FollowOptions } from './follower.js'
 import { ProgressLines } from './lines.js'
 import { Rounds } from './rounds.js'
-import { isDone, isJob, isWanted } from './task-states.js'
-import { updaterFor, type Updater } from './updater.js'
-import { WaitingReasons } from './waiting-reasons.js'
+import type { WaitFlags } from './wait-flags.js'
 
-/** How long all tasks must keep running if the service does not set it (`--update-monitor`). */
-const monitorDefaultMs = 5_000
+/** As with `timeout` of GNU coreutils. */
+const timeoutCode = 124
+const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']
+/** How long a command goes on asking without an answer. An election or a restart of the daemon is over by then. */
+const silenceMaxMs = 60_000
+const lastingErrors = new Set(['invalid', 'unauthorized', 'forbidden', 'notFound', 'unsupported'])
+
+export interface WaitOptions extends Omit<WaitFlags, 'detach'>, Partial<FollowOptions> {
+  /** The revision of a stack that the changes make up. */
+  revision?: { stack: string; number: number }
+}
 
 /**
- * Follows a service until its tasks match the spec for the monitoring time. Ctrl-C ends only the following. Throws,
- * with the reason, if the service does not start, a job does not complete, or an update is paused or rolled back. With
- * `wantsRollback`, the user asked for the rollback. Draws nothing with `quiet`. An update that stops at its canary has
- * succeeded, unless figures are to decide and `awaitsCanary` is set: then their decision is followed too. A command
- * that follows several services gives each the same `rounds`.
+ * Shows the progress of changes of services until each has its verdict. Throws an `ExitError` unless all have completed:
+ * with 1 and the reasons, with 124 after the timeout, and with 128 plus its number after a signal. The last two end only
+ * the waiting. An update that stops at its canary for a user's decision has done what was asked.
  */
-export async function followConvergence(
+export async function followChanges(
   context: Context,
-  serviceId: string,
-  quiet: boolean,
-  wantsRollback = false,
-  rounds = new Rounds(context, [serviceId]),
-  awaitsCanary = true,
+  changes: readonly FollowedChange[],
+  options: WaitOptions,
 ): Promise<void> {
-  const lines = new ProgressLines(quiet ? undefined : context.stdout)
-  let interrupt = (): void => undefined
-  const interrupted = new Promise<undefined>((resolve) => (interrupt = () => resolve(undefined)))
-  /** Undefined after Ctrl-C, even if the daemon does not answer. */
-  const unlessInterrupted = <T>(awaited: Promise<T>): Promise<T | undefined> => Promise.race([awaited, interrupted])
+  if (changes.length === 0) return
+  const wait = new Wait(context, changes, options)
+  let stop = (_code: number): void => undefined
+  const stopped = new Promise<number>((resolve) => (stop = resolve))
   using _signals = context.takeSignals((signal) => {
-    if (signal === 'SIGINT' || signal === 'SIGTERM') interrupt()
+    if (endingSignals.includes(signal)) stop(128 + constants.signals[signal])
   })
-  let converged = false
-  const leave = (): void => {
-    rounds.isInterrupted = true
-    if (converged) return
-    lines.show({ text: 'Operation continuing in background.' })
-    lines.show({ text: `Use \`skep service ps ${serviceId}\` to check progress.` })
-  }
-  /** Adds to the headline why a task failed, and what to do. */
-  const failure = async (
-    headline: string,
-    report: Promise<string | undefined>,
-    remedy: string,
-  ): Promise<StatusError> => {
-    // Without the reason, the headline still tells what happened.
-    const reason = await unlessInterrupted(report.catch(() => undefined))
-    return new StatusError('unavailable', reason ? [headline, reason, remedy].join('\n') : headline)
-  }
-  const pausedError = (what: string, message: string): Promise<StatusError> =>
-    failure(
-      `service ${what} paused: ${message}`,
-      reportOfMessage(context, message),
-      `Use \`skep service update ${name}\` to continue${what === 'update' ? `, or \`skep service rollback ${name}\` to return to the previous version` : ''}.`,
-    )
-  const wait = (): Promise<boolean | undefined> => unlessInterrupted(rounds.wait().then(() => true))
-  const attempts = new FailedAttempts(rounds.beganMs)
-  const dependencies = new DependencyWatch(context.api, rounds)
-  const reasons = new WaitingReasons(lines)
-  const canary = new CanaryWatch(context, lines, awaitsCanary)
-  let name = serviceId
-  /** Why the update was rolled back. */
-  let rolledBack: string | undefined
-  let updater: Updater | undefined
-  let convergedAtMs: number | undefined
-  /** The replicas that the service had when it converged. */
-  let convergedReplicas: number | undefined
-  let rollback = false
-  /** The update is complete, but a task did not run yet. */
-  let outlastsUpdate = false
-  let atEnd: string | undefined
-  for (;;) {
-    const read = await unlessInterrupted(rounds.service(serviceId))
-    if (!read) return leave()
-    const { service, atMs: now } = read
-    if (service.Skep?.Schedule) {
-      const { NextRun: next = 'never' } = service.Skep.Schedule
-      return lines.show({ text: `${service.Spec?.Name ?? serviceId} runs on its schedule. Next run: ${next}` })
-    }
-    updater ??= updaterFor(service, lines)
-    name = service.Spec?.Name ?? serviceId
-    const monitorMs = (service.Spec?.UpdateConfig?.Monitor ?? 0) / 1e6 || monitorDefaultMs
-    const { State: state, Message: message = '' } = service.UpdateStatus ?? {}
-    if (service.Skep?.Canary?.State === 'waiting') {
-      if (!canary.shouldWait(service)) return
-      if (!(await wait())) return leave()
-      continue
-    }
-    if (state === 'updating') rollback = false
-    else if (state === 'completed' && convergedAtMs === undefined && !outlastsUpdate) {
-      // The managers also complete an update whose tasks wait for a node, if the old ones did.
-      const tasks = await unlessInterrupted(rounds.currentTasks(service.ID ?? serviceId))
-      if (!tasks) return leave()
-      if (tasks.every((task) => !isWanted(task) || isDone(service, task))) return
-      outlastsUpdate = true
-    } else if (state === 'paused') throw await pausedError('update', message)
-    else if (state === 'rollback_started') {
-      if (!wantsRollback) rolledBack = message
-      if (!rollback && message !== '') lines.show({ id: 'rollback', text: message })
-      rollback = true
-    } else if (state === 'rollback_paused') throw await pausedError('rollback', message)
-    else if (state === 'rollback_completed') {
-      if (!wantsRollback) rolledBack ??= message
-      if (convergedAtMs === undefined) atEnd = message
-      rollback = true
-    }
-
-    if (convergedAtMs !== undefined && now - convergedAtMs >= monitorMs) {
-      lines.show({ id: 'verify', text: `Service ${serviceId} converged` })
-      if (atEnd) lines.show({ id: 'rollback', text: atEnd })
-      if (rolledBack === undefined) return
-      throw await failure(
-        `service update rolled back: ${rolledBack}`,
-        reportOfRollback(context, service.ID ?? serviceId, rolledBack),
-        `The service runs as before. Use \`skep service ps ${name}\` to see the tasks that failed.`,
-      )
-    }
-    const found = await unlessInterrupted(
-      Promise.all([rounds.currentTasks(service.ID ?? serviceId), rounds.activeNodes()]),
-    )
-    if (!found) return leave()
-    const [tasks, activeNodes] = found
-    const snapshot = { service, tasks, activeNodes, rollback }
-    const replicas = service.Spec?.Mode?.Replicated?.Replicas
-    if (convergedAtMs === undefined) convergedReplicas = replicas
-    // Tasks that automatic scaling adds or removes afterwards are no failure, and must not make the wait endless.
-    const hasScaled = replicas !== convergedReplicas && service.Spec?.Labels?.[autoscaleLabel] !== undefined
-    converged = hasScaled || updater.update(snapshot)
-    reasons.show(tasks, now)
-    const job = isJob(service)
-    // During an update, the managers decide whether it has failed.
-    const own = state === 'updating' || state === 'rollback_started' ? undefined : attempts.check(snapshot, now)
-    const hopeless = converged ? undefined : (own ?? (await unlessInterrupted(dependencies.check(snapshot, now))))
-    if (hopeless) {
-      const headline = job ? `job ${name} does not complete` : `service ${name} does not start`
-      throw await failure(
-        `${rolledBack === undefined ? '' : `service update rolled back: ${rolledBack}\n`}${headline}: ${hopeless.text}`,
-        hopeless.task ? failureReport(context, hopeless.task) : Promise.resolve(undefined),
-        `Use \`skep service ps ${name}\` to see its tasks.`,
-      )
-    }
-    if (converged) {
-      if (job) return
-      const isNew = convergedAtMs === undefined
-      convergedAtMs ??= rounds.stableSinceMs(tasks, now)
-      const waitMs = monitorMs - (now - convergedAtMs)
-      // The tasks were stable for long enough while other services were followed.
-      if (isNew && waitMs <= 0) continue
-      if (waitMs >= 0) {
-        lines.show({
-          id: 'verify',
-          text: `Waiting ${Math.max(1, Math.ceil(waitMs / 1000))} seconds to verify that tasks are stable...`,
-        })
-      }
-    } else {
-      if (convergedAtMs !== undefined) lines.show({ id: 'verify', text: 'Detected task failure' })
-      convergedAtMs = undefined
-    }
-    if (!(await wait())) return leave()
+  const { timeout: timeoutNs } = options
+  const timer = timeoutNs ? context.clock.setTimer(timeoutNs / 1e6, () => stop(timeoutCode)) : undefined
+  try {
+    // The wait ends even if the daemon does not answer.
+    const code = await Promise.race([wait.run(), stopped])
+    const failures = wait.end()
+    if (code === timeoutCode)
+      failures.push(`Stopped waiting after ${goDuration(timeoutNs ?? 0)}. The deployment goes on.`, ...wait.hints())
+    else if (code !== undefined) wait.showLeaving()
+    if (code !== undefined || failures.length > 0) throw new ExitError(code ?? 1, escapeInLines(failures.join('\n')))
+  } finally {
+    timer?.cancel()
   }
 }
 
-/** Prints the daemon's warnings, then follows the service unless `detach`. */
+/** Prints the daemon's warnings, then follows the change unless `detach`. */
 export async function warnAndFollow(
   context: Context,
-  serviceId: string,
+  change: FollowedChange,
   warnings: readonly string[] | null | undefined,
-  { detach, quiet, rollback = false }: { detach: boolean; quiet: boolean; rollback?: boolean },
+  { detach, quiet = false, timeout, rollback = false }: WaitFlags & { rollback?: boolean },
 ): Promise<void> {
   for (const warning of warnings ?? []) context.stderr.write(`${warning}\n`)
-  if (!detach) await followConvergence(context, serviceId, quiet, rollback)
+  if (!detach) await followChanges(context, [change], { quiet, timeout, wantsRollback: rollback })
 }
 
-/** Follows services one after another until Ctrl-C, and continues after a failure. Returns the exit code: 1 if one failed. */
-export async function followAll(context: Context, serviceIds: readonly string[], quiet: boolean): Promise<number> {
-  const rounds = new Rounds(context, serviceIds)
-  let failed = 0
-  for (const id of serviceIds) {
-    try {
-      await followConvergence(context, id, quiet, false, rounds)
-    } catch (thrown) {
-      // The other services are still worth waiting for.
-      failed++
-      context.stderr.write(`${messageOf(thrown)}\n`)
-    }
-    if (rounds.isInterrupted) break
+class Wait {
+  private readonly lines: ProgressLines
+  private readonly rounds: Rounds
+  private readonly followers: Follower[]
+  private readonly failures: string[] = []
+  private readonly isSummary: boolean
+  private isEnded = false
+
+  constructor(
+    private readonly context: Context,
+    changes: readonly FollowedChange[],
+    private readonly options: WaitOptions,
+  ) {
+    const { quiet, wantsRollback = false, awaitsCanary = true, isSummary = changes.length > 1 } = options
+    this.isSummary = isSummary
+    this.lines = new ProgressLines(quiet ? undefined : context.stdout)
+    this.rounds = new Rounds(
+      context,
+      changes.map(({ ref }) => ref),
+    )
+    const own = { wantsRollback, awaitsCanary, isSummary }
+    this.followers = changes.map((change) => new Follower(context, this.rounds, this.lines, change, own))
   }
-  return failed > 0 ? 1 : 0
+
+  async run(): Promise<undefined> {
+    const { clock } = this.context
+    let answeredAtMs = clock.monotonicMs()
+    for (; !this.isEnded; await this.rounds.wait()) {
+      try {
+        if (await this.runRound()) break
+        answeredAtMs = clock.monotonicMs()
+      } catch (thrown) {
+        if (!lastingErrors.has(kindOf(thrown)) && clock.monotonicMs() - answeredAtMs < silenceMaxMs) continue
+        this.failures.push(errorText(thrown), 'The outcome is not known. The deployment goes on.', ...this.hints())
+        break
+      }
+    }
+    return undefined
+  }
+
+  /** Returns whether the wait is over. */
+  private async runRound(): Promise<boolean> {
+    this.showCount()
+    // The others are still worth waiting for after one has failed.
+    for (const follower of this.followers) if (!follower.result && !this.isEnded) await follower.advance()
+    this.showCount()
+    if (this.followers.some(({ result }) => !result)) return false
+    const isGood = this.followers.every(({ result }) => result?.failure === undefined && !result?.isAtCanary)
+    return !isGood || this.readRevision()
+  }
+
+  private showCount(): void {
+    if (!this.isSummary || this.isEnded) return
+    const done = this.followers.filter(({ result }) => result && result.failure === undefined).length
+    this.lines.show({ id: 'overall progress', text: `${done} out of ${this.followers.length} services` })
+  }
+
+  /** Returns whether the stack's revision has its verdict. */
+  private async readRevision(): Promise<boolean> {
+    if (!this.options.revision) return true
+    const { stack, number } = this.options.revision
+    const read = await this.context.api.stacks.revision(stack, number).catch((thrown: unknown) => {
+      // Later revisions have pushed it out, or an authorization plugin does not know the route.
+      if (kindOf(thrown) === 'notFound') return { Outcome: 'superseded', Message: '' }
+      if (kindOf(thrown) === 'forbidden') return { Outcome: 'completed', Message: '' }
+      throw thrown
+    })
+    const { Outcome: outcome, Message: message } = read
+    // A leader of 0.3.0 lets a revision fail at the second crash, and complete later.
+    const isVerdict = this.followers.some(({ hasVerdicts }) => hasVerdicts)
+    if (outcome === 'completed' || (!isVerdict && (outcome === 'running' || outcome === 'failed'))) return true
+    if (outcome === 'running') return false
+    const what = { superseded: 'was superseded by a later change', rolled_back: 'was rolled back' }[outcome] ?? 'failed'
+    const cause = outcome === 'superseded' ? '' : ` ${describeRevisionMessage(outcome, message)}`
+    this.failures.push(`Revision ${number} of ${stack} ${what}.${cause}`, `See \`skep stack history ${stack}\`.`)
+    return true
+  }
+
+  /** Prints how the services have ended, in their order, and returns the texts of all failures. */
+  end(): string[] {
+    this.isEnded = true
+    const results = this.followers.flatMap(({ result }) => result ?? [])
+    if (this.failures.length === 0) for (const { text } of results) if (text) this.lines.show({ text })
+    return [...results.flatMap(({ failure }) => failure ?? []), ...this.failures]
+  }
+
+  /** What is still to come, and where to look for it. */
+  hints(): string[] {
+    const open = this.followers.filter(({ result }) => !result)
+    return [...open.flatMap((one) => one.progress ?? []), ...this.whereToLook()]
+  }
+
+  showLeaving(): void {
+    for (const text of ['Operation continuing in background.', ...this.whereToLook()]) this.lines.show({ text })
+  }
+
+  private whereToLook(): string[] {
+    const { revision } = this.options
+    const open = this.followers.find(({ result }) => !result)
+    if (revision) return [`Use \`skep stack history ${revision.stack}\` to check progress.`]
+    return open ? [`Use \`skep service ps ${open.ref}\` to check progress.`] : []
+  }
 }

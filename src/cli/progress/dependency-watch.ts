@@ -1,8 +1,7 @@
-import type { EngineApi } from '#client/engine.js'
-import type { SwarmTask } from '#model/engine-api/extensions.js'
-import { waitsForStartOrder } from '#model/task.js'
+import { startFailures, waitingMaxMs } from '#model/services/start-limits.js'
+import { waitsForPreStart } from '#model/task.js'
 import { describeCanaryFigures } from '#model/services/canary-text.js'
-import { FailedAttempts, isWaiting, waitingMaxMs, type Failure } from './failed-attempts.js'
+import { FailedAttempts, waitsForTurn, type Failure } from './failed-attempts.js'
 import type { Rounds } from './rounds.js'
 import type { Snapshot } from './updater.js'
 
@@ -13,21 +12,22 @@ import type { Snapshot } from './updater.js'
 export class DependencyWatch {
   private readonly attempts = new Map<string, FailedAttempts>()
 
-  constructor(
-    private readonly api: EngineApi,
-    private readonly rounds: Rounds,
-  ) {}
+  constructor(private readonly rounds: Rounds) {}
 
-  /** Returns the failure of a dependency that will not become ready. */
-  async check(snapshot: Snapshot, nowMs: number): Promise<Failure | undefined> {
+  /**
+   * Returns the failure of a dependency that will not become ready. With `onlyCanaries`, only one that waits for a user's
+   * decision: the leader judges the others.
+   */
+  async check(snapshot: Snapshot, nowMs: number, { onlyCanaries = false } = {}): Promise<Failure | undefined> {
     const names = new Set(awaitedBy(snapshot))
     if (names.size === 0) return undefined
-    const services = new Map((await this.api.services.list()).map((service) => [service.Spec?.Name, service]))
+    const services = new Map((await this.rounds.allServices()).map((service) => [service.Spec?.Name, service]))
     // The loop also visits the names that it adds.
     for (const name of names) {
       const service = services.get(name)
       if (!service) {
-        if (nowMs - this.rounds.beganMs >= waitingMaxMs) return { text: `it waits for ${name}, which does not exist` }
+        const isOverdue = !onlyCanaries && !name.endsWith('_pre-start') && nowMs - this.rounds.beganMs >= waitingMaxMs
+        if (isOverdue) return { text: startFailures.missingDependency(name) }
         continue
       }
       const { State: state = '', Message: message = '' } = service.UpdateStatus ?? {}
@@ -38,27 +38,27 @@ export class DependencyWatch {
         !service.Skep.Canary.Obstacle
       )
         continue
-      if (state === 'paused') return { text: `it waits for ${name} (${message})` }
-      if (state.startsWith('rollback'))
-        return { text: `it waits for ${name}, which was rolled back. Deploy or update ${name} again` }
+      if (onlyCanaries ? service.Skep?.Canary?.State === 'waiting' : state === 'paused')
+        return { text: startFailures.pausedDependency(name, message) }
+      if (!onlyCanaries && state.startsWith('rollback')) return { text: startFailures.rolledBackDependency(name) }
       const tasks = await this.rounds.currentTasks(service.ID ?? name)
       const other = { ...snapshot, service, tasks }
       for (const further of awaitedBy(other)) names.add(further)
-      if (tasks.some(waitsForTurn)) continue
-      const attempts = this.attempts.get(name) ?? new FailedAttempts(this.rounds.beganMs)
+      if (onlyCanaries || tasks.some(waitsForTurn)) continue
+      const attempts = this.attempts.get(name) ?? new FailedAttempts()
       this.attempts.set(name, attempts)
       const failure = attempts.check(other, nowMs)
-      if (failure) return { ...failure, text: `it waits for ${name}, which does not start either (${failure.text})` }
+      if (failure) return { ...failure, text: startFailures.failedDependency(name, failure.text) }
     }
     return undefined
   }
 }
 
-const waitsForTurn = (task: SwarmTask): boolean => isWaiting(task) && task.Status?.Message === waitsForStartOrder
-
 /** The dependencies that a waiting task names in its error, where the services of a stack lack the stack's name. */
 function awaitedBy({ service, tasks }: Snapshot): string[] {
-  const words = tasks.find(waitsForTurn)?.Status?.Err?.split(' ') ?? []
+  const reason = tasks.find(waitsForTurn)?.Status?.Err
+  if (reason === waitsForPreStart) return [`${service.Spec?.Name}_pre-start`]
+  const words = reason?.split(' ') ?? []
   return (service.Spec?.Skep?.DependsOn ?? [])
     .map(({ Service: name = '' }) => name)
     .filter((name) => words.some((word) => name === word || name.endsWith(`_${word}`)))

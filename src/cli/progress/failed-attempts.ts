@@ -1,19 +1,15 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import {
+  failingMinMs,
+  failuresMin,
+  missingMaxMs,
+  restartWaitMaxMs,
+  startFailures,
+  waitingMaxMs,
+} from '#model/services/start-limits.js'
 import { waitsForStartOrder } from '#model/task.js'
 import { isDone, isJob, isWanted } from './task-states.js'
 import type { Snapshot } from './updater.js'
-
-/** A service fails to start if a slot fails at least this often, for at least this time. */
-const failuresMin = 3
-const failingMinMs = 20_000
-/** How long a slot may wait for its restart. With a long delay, three failures would take many minutes. */
-const restartWaitMaxMs = 60_000
-/** How long a task may wait for a node. A node that restarts is back by then. */
-export const waitingMaxMs = 120_000
-/** How long the managers may take to create a task that is missing. */
-const missingMaxMs = 20_000
-/** Whatever ends a wait by its duration has been seen for this time at least. */
-const observedMinMs = 5_000
 
 /** States in which a task ended by itself. The tasks of a service that is not a job should run until they are stopped. */
 const failedStates = new Set(['failed', 'rejected', 'complete'])
@@ -31,17 +27,9 @@ export class FailedAttempts {
   /** When each condition that holds now was first seen. */
   private seenMs = new Map<string, number>()
   private stillSeenMs = new Map<string, number>()
-  private firstCheckMs: number | undefined
-
-  /**
-   * A problem that the first check finds counts as having lasted since `beganMs`, when the command began to wait.
-   * Otherwise a command that follows several services would wait the whole time for each.
-   */
-  constructor(private readonly beganMs: number) {}
 
   /** Returns the failure of a service that will not start, or of a job that will not complete. */
   check(snapshot: Snapshot, nowMs: number): Failure | undefined {
-    this.firstCheckMs ??= nowMs
     this.seenMs = this.stillSeenMs
     this.stillSeenMs = new Map()
     const slots = slotsOf(snapshot)
@@ -50,10 +38,16 @@ export class FailedAttempts {
       if (failure) return failure
     }
     if (slots.size === 0 && isGlobal(snapshot.service) && this.hasLasted('no task', missingMaxMs, nowMs))
-      return { text: 'no ready and active node meets its constraints. It will start when one does' }
-    const waiting = [...slots.values()].flat().find(isWaiting)
-    if (!waiting || !this.hasLasted('waiting', waitingMaxMs, nowMs)) return undefined
-    return { task: waiting, text: waitingText(waiting) }
+      return { text: startFailures.noNode }
+    // A task may wait for its turn, or in its start period, for as long as its file asks.
+    const waiting = [...slots.values()].flat().find((task) => isWaiting(task) && !waitsForTurn(task))
+    const { StartPeriod: startPeriodNs = 0 } = waiting?.Spec?.ContainerSpec?.Healthcheck ?? {}
+    const limitMs = waitingMaxMs + (waiting?.Status?.State === 'starting' ? startPeriodNs / 1e6 : 0)
+    if (!waiting || !this.hasLasted('waiting', limitMs, nowMs)) return undefined
+    return {
+      task: waiting,
+      text: waiting.Status?.State === 'pending' ? startFailures.unscheduled : startFailures.blocked,
+    }
   }
 
   private checkSlot(service: SwarmService, key: string, slot: SwarmTask[], nowMs: number): Failure | undefined {
@@ -64,7 +58,7 @@ export class FailedAttempts {
       const task = newest(slot)
       // The managers create the replacement of a failed task in the step in which they give it up.
       const isOver = task === latest || this.hasLasted(`empty ${key}`, missingMaxMs, nowMs)
-      return isOver ? { task: latest ?? task, text: 'its tasks ended and are not restarted' } : undefined
+      return isOver ? { task: latest ?? task, text: startFailures.ended } : undefined
     }
     // A job with a limit of attempts comes to an end by itself.
     const { MaxAttempts: attemptsMax, Window: window } = service.Spec?.TaskTemplate?.RestartPolicy ?? {}
@@ -80,16 +74,14 @@ export class FailedAttempts {
     // An attempt that is under way may be the one that works.
     const isBetweenAttempts = awaitsRestart || ids.size > countBefore
     if (!waitsForLong && !(failsForLong && isBetweenAttempts && ids.size >= failuresMin)) return undefined
-    const times = ids.size === 1 ? 'once' : `${ids.size} times`
-    return { task: latest, text: `a task failed ${times}, and is still being restarted` }
+    return { task: latest, text: startFailures.restarted(ids.size) }
   }
 
   /** Notes that a condition holds now. Returns whether it did at every check for `durationMs`. */
   private hasLasted(condition: string, durationMs: number, nowMs: number): boolean {
     const seenMs = this.seenMs.get(condition) ?? nowMs
     this.stillSeenMs.set(condition, seenMs)
-    const sinceMs = seenMs === this.firstCheckMs ? this.beganMs : seenMs
-    return nowMs - sinceMs >= durationMs && nowMs - seenMs >= observedMinMs
+    return nowMs - seenMs >= durationMs
   }
 }
 
@@ -129,12 +121,7 @@ export function isWaiting(task: SwarmTask): boolean {
   return isWanted(task) && Boolean(error) && state !== 'running' && !failedStates.has(state)
 }
 
-function waitingText({ Status: status }: SwarmTask): string {
-  if (status?.Message === waitsForStartOrder)
-    return 'a task is still waiting for a dependency or pre_start, and will start afterwards'
-  if (status?.State === 'pending') return 'a task is not scheduled yet, and will start when a node can take it'
-  return 'a task is blocked, and will start when the cause is fixed'
-}
+export const waitsForTurn = (task: SwarmTask): boolean => isWaiting(task) && task.Status?.Message === waitsForStartOrder
 
 /** The newest task of a slot that ended by itself. */
 export function latestFailure(slot: readonly SwarmTask[]): SwarmTask | undefined {

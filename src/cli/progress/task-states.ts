@@ -51,6 +51,11 @@ export function isDone(service: SwarmService, task: SwarmTask): boolean {
   return isJob(service) || (service.Spec?.TaskTemplate?.RestartPolicy?.Condition ?? 'any') !== 'any'
 }
 
+/** How long all tasks must keep running: `--update-monitor`, or 5 s. */
+export function monitorMsOf({ Spec: spec }: SwarmService): number {
+  return (spec?.UpdateConfig?.Monitor ?? 0) / 1e6 || 5_000
+}
+
 /** The state's name, padded to the longest. */
 export function paddedState(task: SwarmTask): string {
   return (task.Status?.State ?? '').padEnd(stateWidth)

@@ -7,7 +7,8 @@ import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { needsConsent } from '#model/stacks/plan-text.js'
 import type { Context } from '../context.js'
 import { planFlags } from '../plan-flags.js'
-import { followAll } from '../progress/converge.js'
+import { followChanges } from '../progress/converge.js'
+import { waitFlags, type WaitFlags } from '../progress/wait-flags.js'
 import { routeLines } from '../route-urls.js'
 import type { ReviewOptions } from './review.js'
 
@@ -18,6 +19,7 @@ export const applyFlags = {
   }),
   ...planFlags,
   quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  ...waitFlags,
   yes: flag.bool('Do not prompt before removing objects or restarting tasks that have volumes', { short: 'y' }),
 }
 
@@ -57,14 +59,30 @@ export function printChanges(
   for (const note of applied.Notes ?? []) stderr.write(`${note}\n`)
 }
 
-/** Waits for the services unless `detach`, and then names their routes. Returns the exit code. */
-export async function followStack(
-  context: Context,
-  specs: readonly ServiceSpec[],
-  { detach, quiet }: { detach: boolean; quiet: boolean },
-): Promise<number> {
-  const names = specs.map(({ Name: name = '' }) => name)
-  const code = detach ? 0 : await followAll(context, names, quiet)
-  if (code === 0) context.stdout.write(await routeLines(context.api, specs))
-  return code
+/** What a deployment or rollback has left to wait for. */
+export interface Deployed {
+  stack: string
+  /** In the order in which they start. */
+  specs: readonly ServiceSpec[]
+  /** Absent if the managers have got the changes one by one. */
+  applied?: AppliedChangesJson | undefined
+  /** The changes that are under way for services that it has not written, by their names. */
+  earlier?: ReadonlyMap<string, number | undefined>
+}
+
+/** Whether the command returns at once. A timeout asks for waiting, unless `--detach` is given too. */
+export function isDetached({ detach, timeout }: WaitFlags, given: ReadonlySet<string>): boolean {
+  return detach && (given.has('detach') || timeout === undefined)
+}
+
+/** Waits for the services unless `detach`, and then names their routes. Throws as `followChanges` does. */
+export async function followStack(context: Context, deployed: Deployed, flags: WaitFlags): Promise<number> {
+  const { stack, specs, applied, earlier = [] } = deployed
+  const written = (applied?.Changes ?? []).filter(({ Kind, Action }) => Kind === 'service' && Action !== 'remove')
+  const rollouts = new Map([...earlier, ...written.map(({ Name, Rollout }) => [Name, Rollout] as const)])
+  const changes = specs.map(({ Name: ref = '' }) => ({ ref, rollout: rollouts.get(ref) }))
+  const revision = applied?.Revision === undefined ? {} : { revision: { stack, number: applied.Revision } }
+  if (!flags.detach) await followChanges(context, changes, { ...flags, ...revision, isSummary: true })
+  context.stdout.write(await routeLines(context.api, specs, flags))
+  return 0
 }

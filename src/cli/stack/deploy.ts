@@ -1,9 +1,8 @@
 import { invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
-import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
-import { applyChanges, printChanges } from './apply.js'
+import { applyChanges, printChanges, type Deployed } from './apply.js'
 import { readGitCommit } from './git-commit.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
@@ -16,8 +15,8 @@ export interface DeployOptions extends ImageOptions, ReviewOptions {
 }
 
 /**
- * Has the managers apply a Compose file, all of it or none, and prints what they did. Returns the specs of the services,
- * each after those that it depends on, or the exit code if the review of the plan ends the command. Throws `invalid` for
+ * Has the managers apply a Compose file, all of it or none, and prints what they did. Returns what to wait for,
+ * or the exit code if the review of the plan ends the command. Throws `invalid` for
  * mistakes in the file, and the daemon's errors.
  */
 export async function deployStack(
@@ -25,7 +24,7 @@ export async function deployStack(
   stack: string,
   file: StackFile,
   options: DeployOptions,
-): Promise<ServiceSpec[] | number> {
+): Promise<Deployed | number> {
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
@@ -47,7 +46,7 @@ export async function deployStack(
     if (typeof plan === 'number') return plan
     await deployOneByOne(context, prepared, options.prune, plan)
   }
-  return prepared.targets.map(({ spec }) => spec)
+  return { stack, specs: prepared.targets.map(({ spec }) => spec), applied }
 }
 
 function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack, options: DeployOptions): Changes {

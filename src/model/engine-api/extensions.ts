@@ -3,6 +3,7 @@
  * Clients that do not know them see no difference.
  */
 import type { RestartsJson } from '../monitoring/problem-json.js'
+import type { RolloutJson } from '../services/rollout-record.js'
 import type { Service, Task } from './swarm.js'
 
 export type SwarmService = Omit<Service, 'UpdateStatus'> & {
@@ -13,6 +14,8 @@ export type SwarmService = Omit<Service, 'UpdateStatus'> & {
 
 /** The leader's data about a service, outside its spec. */
 export interface ServiceExtensions {
+  /** The latest changes of the service with the leader's verdicts, oldest first. */
+  Rollouts?: RolloutJson[]
   /** The latest steps that the leader took by itself, oldest first. */
   Decisions?: { Time: string; Kind: string; Reason: string }[]
   /** From an update with a canary until its promotion or rollback. `Watched` is in nanoseconds. */

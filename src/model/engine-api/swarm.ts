@@ -203,12 +203,17 @@ export interface Service {
   }
 }
 
-export interface ServiceCreateResponse {
+/** Not in Docker's API: the `ID` in the service's `Skep.Rollouts` that gets the verdict on a change. */
+export interface OwnRollout {
+  Skep?: { Rollout: number }
+}
+
+export interface ServiceCreateResponse extends OwnRollout {
   ID?: string
   Warnings?: string[] | null
 }
 
-export interface ServiceUpdateResponse {
+export interface ServiceUpdateResponse extends OwnRollout {
   Warnings?: string[]
 }
 

@@ -67,6 +67,8 @@ export interface AppliedChange {
   id: string
   /** A secret or config counts as unchanged if its content is, and a service if its spec and its tasks are. */
   action: PlannedChange['action'] | 'unchanged'
+  /** For a service, the id under which it has the verdict on this change. */
+  rollout?: number
   warnings: string[]
 }
 

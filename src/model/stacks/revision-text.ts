@@ -11,7 +11,8 @@ export function shortCommit({ Commit: commit = '' }: RevisionJson): string {
   return commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,57}\b/, '$1')
 }
 
-export function describeOutcome({ Outcome: outcome }: RevisionJson): string {
+export function describeOutcome({ Outcome: outcome, HasWorked: hasWorked }: RevisionJson): string {
+  if (outcome === 'failed' && hasWorked) return 'failed, then recovered'
   return outcome === 'running' ? 'in progress' : outcome.replace('_', ' ')
 }
 

@@ -10,10 +10,10 @@ import type { PlannedChange } from './change-plan.js'
 export type RevisionCause = 'deploy' | 'rollback' | 'requests' | 'found'
 
 /**
- * How a revision has ended:
+ * The leader's verdict on a revision, which never changes once it is given:
  * - `running`: it has not yet.
- * - `completed`: the services that it has changed have run.
- * - `failed`: an update is paused, or tasks fail. The newest revision may still complete.
+ * - `completed`: each slot of the services that it has changed has run through the monitoring period.
+ * - `failed`: an update is paused, or tasks fail or cannot start.
  * - `rolled_back`: a service went back to its previous spec by itself.
  * - `superseded`: the next revision came while it was running.
  */
@@ -34,6 +34,8 @@ export interface Revision {
   /** What has failed, what a running revision waits for, or what is still wrong after a completed one. May be empty. */
   message: string
   endedAtMs?: number
+  /** Its services have run although it has not completed: after its failure, or just before the next revision. */
+  hasWorked?: boolean
   /** The changes in one short line. */
   summary: string
 }
@@ -78,6 +80,8 @@ export interface RevisionJson {
   Outcome: RevisionOutcome
   Message: string
   EndedAt?: string
+  /** Its services have run although it has not completed, so a rollback may lead to it. */
+  HasWorked?: boolean
   Summary: string
 }
 
@@ -139,6 +143,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     Outcome: revision.outcome,
     Message: revision.message,
     ...(endedAtMs !== undefined && { EndedAt: new Date(endedAtMs).toISOString() }),
+    ...(revision.hasWorked && { HasWorked: true }),
     Summary: revision.summary,
   }
 }

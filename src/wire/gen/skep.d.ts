@@ -528,6 +528,9 @@ export namespace skep {
             /** Service confinement. */
             confinement?: (skep.v1.Confinement.$Properties|null);
 
+            /** Service rollouts. */
+            rollouts?: (skep.v1.Rollouts.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -623,12 +626,163 @@ export namespace skep {
                 /** Service confinement */
                 confinement?: (skep.v1.Confinement.$Properties|null);
 
+                /** Service rollouts */
+                rollouts?: (skep.v1.Rollouts.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Service. */
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        /**
+         * Properties of a Rollouts.
+         * @deprecated Use skep.v1.Rollouts.$Properties instead.
+         */
+        interface IRollouts extends skep.v1.Rollouts.$Properties {
+        }
+
+        /** Represents a Rollouts. */
+        class Rollouts {
+
+            /**
+             * Constructs a new Rollouts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Rollouts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Rollouts recent. */
+            recent: skep.v1.RolloutRecord.$Properties[];
+
+            /**
+             * Creates a new Rollouts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Rollouts instance
+             */
+            static create(properties: skep.v1.Rollouts.$Shape): skep.v1.Rollouts & skep.v1.Rollouts.$Shape;
+            static create(properties?: skep.v1.Rollouts.$Properties): skep.v1.Rollouts;
+
+            /**
+             * Encodes the specified Rollouts message. Does not implicitly {@link skep.v1.Rollouts.verify|verify} messages.
+             * @param message Rollouts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Rollouts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Rollouts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Rollouts & skep.v1.Rollouts.$Shape} Rollouts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Rollouts & skep.v1.Rollouts.$Shape;
+        }
+
+        namespace Rollouts {
+
+            /** Properties of a Rollouts. */
+            interface $Properties {
+
+                /** Rollouts recent */
+                recent?: (skep.v1.RolloutRecord.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Rollouts. */
+            type $Shape = skep.v1.Rollouts.$Properties;
+        }
+
+        /**
+         * Properties of a RolloutRecord.
+         * @deprecated Use skep.v1.RolloutRecord.$Properties instead.
+         */
+        interface IRolloutRecord extends skep.v1.RolloutRecord.$Properties {
+        }
+
+        /** Represents a RolloutRecord. */
+        class RolloutRecord {
+
+            /**
+             * Constructs a new RolloutRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RolloutRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RolloutRecord id. */
+            id: number;
+
+            /** RolloutRecord outcome. */
+            outcome: string;
+
+            /** RolloutRecord message. */
+            message: string;
+
+            /** RolloutRecord taskId. */
+            taskId?: (string|null);
+
+            /**
+             * Creates a new RolloutRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RolloutRecord instance
+             */
+            static create(properties: skep.v1.RolloutRecord.$Shape): skep.v1.RolloutRecord & skep.v1.RolloutRecord.$Shape;
+            static create(properties?: skep.v1.RolloutRecord.$Properties): skep.v1.RolloutRecord;
+
+            /**
+             * Encodes the specified RolloutRecord message. Does not implicitly {@link skep.v1.RolloutRecord.verify|verify} messages.
+             * @param message RolloutRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RolloutRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RolloutRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RolloutRecord & skep.v1.RolloutRecord.$Shape} RolloutRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RolloutRecord & skep.v1.RolloutRecord.$Shape;
+        }
+
+        namespace RolloutRecord {
+
+            /** Properties of a RolloutRecord. */
+            interface $Properties {
+
+                /** RolloutRecord id */
+                id?: (number|null);
+
+                /** RolloutRecord outcome */
+                outcome?: (string|null);
+
+                /** RolloutRecord message */
+                message?: (string|null);
+
+                /** RolloutRecord taskId */
+                taskId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RolloutRecord. */
+            type $Shape = skep.v1.RolloutRecord.$Properties;
         }
 
         /**
@@ -6913,6 +7067,9 @@ export namespace skep {
             /** Revision isScaling. */
             isScaling?: (boolean|null);
 
+            /** Revision hasWorked. */
+            hasWorked?: (boolean|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -6977,6 +7134,9 @@ export namespace skep {
 
                 /** Revision isScaling */
                 isScaling?: (boolean|null);
+
+                /** Revision hasWorked */
+                hasWorked?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10388,6 +10548,9 @@ export namespace skep {
             /** UpdateStatus failure. */
             failure?: (string|null);
 
+            /** UpdateStatus tolerated. */
+            tolerated?: (skep.v1.ToleratedFailures.$Properties|null);
+
             /**
              * Creates a new UpdateStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -10435,12 +10598,80 @@ export namespace skep {
                 /** UpdateStatus failure */
                 failure?: (string|null);
 
+                /** UpdateStatus tolerated */
+                tolerated?: (skep.v1.ToleratedFailures.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an UpdateStatus. */
             type $Shape = skep.v1.UpdateStatus.$Properties;
+        }
+
+        /**
+         * Properties of a ToleratedFailures.
+         * @deprecated Use skep.v1.ToleratedFailures.$Properties instead.
+         */
+        interface IToleratedFailures extends skep.v1.ToleratedFailures.$Properties {
+        }
+
+        /** Represents a ToleratedFailures. */
+        class ToleratedFailures {
+
+            /**
+             * Constructs a new ToleratedFailures.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ToleratedFailures.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ToleratedFailures slots. */
+            slots: string[];
+
+            /**
+             * Creates a new ToleratedFailures instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ToleratedFailures instance
+             */
+            static create(properties: skep.v1.ToleratedFailures.$Shape): skep.v1.ToleratedFailures & skep.v1.ToleratedFailures.$Shape;
+            static create(properties?: skep.v1.ToleratedFailures.$Properties): skep.v1.ToleratedFailures;
+
+            /**
+             * Encodes the specified ToleratedFailures message. Does not implicitly {@link skep.v1.ToleratedFailures.verify|verify} messages.
+             * @param message ToleratedFailures message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ToleratedFailures.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ToleratedFailures message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ToleratedFailures & skep.v1.ToleratedFailures.$Shape} ToleratedFailures
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ToleratedFailures & skep.v1.ToleratedFailures.$Shape;
+        }
+
+        namespace ToleratedFailures {
+
+            /** Properties of a ToleratedFailures. */
+            interface $Properties {
+
+                /** ToleratedFailures slots */
+                slots?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ToleratedFailures. */
+            type $Shape = skep.v1.ToleratedFailures.$Properties;
         }
 
         /**
@@ -20595,6 +20826,9 @@ export namespace skep {
             /** AppliedChange warnings. */
             warnings: string[];
 
+            /** AppliedChange rollout. */
+            rollout?: (number|null);
+
             /**
              * Creates a new AppliedChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -20641,6 +20875,9 @@ export namespace skep {
 
                 /** AppliedChange warnings */
                 warnings?: (string[]|null);
+
+                /** AppliedChange rollout */
+                rollout?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -714,6 +714,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.specChangedAtMs = null;
             Service.prototype.replaces = null;
             Service.prototype.confinement = null;
+            Service.prototype.rollouts = null;
 
             let $oneOfFields;
 
@@ -788,6 +789,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ReplacedServices.encode(message.replaces, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.confinement != null)
                     $root.skep.v1.Confinement.encode(message.confinement, writer.uint32(402).fork(), _depth + 1).ldelim();
+                if (message.rollouts != null)
+                    $root.skep.v1.Rollouts.encode(message.rollouts, writer.uint32(482).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -956,6 +959,12 @@ export const skep = $root.skep = (() => {
                             message.confinement = $root.skep.v1.Confinement.decode(reader, reader.size(), $undefined, _depth + 1, message.confinement);
                             continue;
                         }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.rollouts = $root.skep.v1.Rollouts.decode(reader, reader.size(), $undefined, _depth + 1, message.rollouts);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -974,6 +983,221 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.Rollouts = (function() {
+
+            const Rollouts = function (properties) {
+                this.recent = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Rollouts.prototype.recent = $util.emptyArray;
+
+            Rollouts.create = function(properties) {
+                return new Rollouts(properties);
+            };
+
+            Rollouts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.recent != null && message.recent.length)
+                    for (let i = 0; i < message.recent.length; ++i)
+                        $root.skep.v1.RolloutRecord.encode(message.recent[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Rollouts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Rollouts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.recent && message.recent.length))
+                                message.recent = [];
+                            message.recent.push($root.skep.v1.RolloutRecord.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Rollouts;
+        })();
+
+        v1.RolloutRecord = (function() {
+
+            const RolloutRecord = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RolloutRecord.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RolloutRecord.prototype.outcome = "";
+            RolloutRecord.prototype.message = "";
+            RolloutRecord.prototype.taskId = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RolloutRecord.prototype, "_taskId", {
+                get: $util.oneOfGetter($oneOfFields = ["taskId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            RolloutRecord.create = function(properties) {
+                return new RolloutRecord(properties);
+            };
+
+            RolloutRecord.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(8).uint64(message.id);
+                if (message.outcome != null && message.outcome !== "")
+                    writer.uint32(18).string(message.outcome);
+                if (message.message != null && message.message !== "")
+                    writer.uint32(26).string(message.message);
+                if (message.taskId != null)
+                    writer.uint32(34).string(message.taskId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RolloutRecord.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RolloutRecord();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.outcome = value;
+                            else
+                                delete message.outcome;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.taskId = reader.stringVerify();
+                            message._taskId = "taskId";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RolloutRecord;
         })();
 
         v1.ReplacedServices = (function() {
@@ -10533,6 +10757,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.endedAtMs = null;
             Revision.prototype.summary = null;
             Revision.prototype.isScaling = null;
+            Revision.prototype.hasWorked = null;
 
             let $oneOfFields;
 
@@ -10563,6 +10788,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Revision.prototype, "_isScaling", {
                 get: $util.oneOfGetter($oneOfFields = ["isScaling"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Revision.prototype, "_hasWorked", {
+                get: $util.oneOfGetter($oneOfFields = ["hasWorked"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -10599,6 +10830,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.summary);
                 if (message.isScaling != null)
                     writer.uint32(88).bool(message.isScaling);
+                if (message.hasWorked != null)
+                    writer.uint32(160).bool(message.hasWorked);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10716,6 +10949,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isScaling = reader.bool();
                             message._isScaling = "isScaling";
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasWorked = reader.bool();
+                            message._hasWorked = "hasWorked";
                             continue;
                         }
                     }
@@ -15921,6 +16161,7 @@ export const skep = $root.skep = (() => {
             UpdateStatus.prototype.completedAtMs = null;
             UpdateStatus.prototype.message = "";
             UpdateStatus.prototype.failure = null;
+            UpdateStatus.prototype.tolerated = null;
 
             let $oneOfFields;
 
@@ -15963,6 +16204,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.message);
                 if (message.failure != null)
                     writer.uint32(42).string(message.failure);
+                if (message.tolerated != null)
+                    $root.skep.v1.ToleratedFailures.encode(message.tolerated, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16035,6 +16278,12 @@ export const skep = $root.skep = (() => {
                             message._failure = "failure";
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.tolerated = $root.skep.v1.ToleratedFailures.decode(reader, reader.size(), $undefined, _depth + 1, message.tolerated);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -16053,6 +16302,93 @@ export const skep = $root.skep = (() => {
             };
 
             return UpdateStatus;
+        })();
+
+        v1.ToleratedFailures = (function() {
+
+            const ToleratedFailures = function (properties) {
+                this.slots = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ToleratedFailures.prototype.slots = $util.emptyArray;
+
+            ToleratedFailures.create = function(properties) {
+                return new ToleratedFailures(properties);
+            };
+
+            ToleratedFailures.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slots != null && message.slots.length)
+                    for (let i = 0; i < message.slots.length; ++i)
+                        writer.uint32(10).string(message.slots[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ToleratedFailures.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ToleratedFailures();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.slots && message.slots.length))
+                                message.slots = [];
+                            message.slots.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ToleratedFailures;
         })();
 
         v1.JobStatus = (function() {
@@ -31462,6 +31798,15 @@ export const skep = $root.skep = (() => {
             AppliedChange.prototype.id = "";
             AppliedChange.prototype.action = "";
             AppliedChange.prototype.warnings = $util.emptyArray;
+            AppliedChange.prototype.rollout = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AppliedChange.prototype, "_rollout", {
+                get: $util.oneOfGetter($oneOfFields = ["rollout"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AppliedChange.create = function(properties) {
                 return new AppliedChange(properties);
@@ -31485,6 +31830,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(42).string(message.warnings[i]);
+                if (message.rollout != null)
+                    writer.uint32(160).uint64(message.rollout);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31560,6 +31907,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            message.rollout = reader.uint64();
+                            message._rollout = "rollout";
                             continue;
                         }
                     }

@@ -26,6 +26,7 @@ import { ScalesByLoad } from './autoscaling.js'
 import { DeploymentsAreWhole } from './deployments.js'
 import { OneOffRunsOnce } from './one-offs.js'
 import { Traffic } from './traffic.js'
+import { HasOneVerdict } from './verdicts.js'
 import { KeepsWorkingVersion } from './worked-versions.js'
 import { RunsOnce } from './schedules.js'
 import { MovesAreSafe } from './task-moves.js'
@@ -101,7 +102,7 @@ export class SimCluster {
     const alertSender = new AlertReceiver(log, violation)
     const checks = [
       ...[oneWriter, staysWithVolume, writes, promotions, this.sleep, this.requests, this.deployments, this.versions],
-      ...[MovesAreSafe, RunsOnce, CanaryStaysSmall, OneOffRunsOnce].map((Check) => new Check(violation)),
+      ...[MovesAreSafe, RunsOnce, CanaryStaysSmall, OneOffRunsOnce, HasOneVerdict].map((Check) => new Check(violation)),
       new ScalesByLoad(this),
       alertSender,
     ]

@@ -24,6 +24,7 @@ import { LeaderTracker } from '#manager/leadership/leader-tracker.js'
 import { WriteOnce } from '#manager/leadership/write-once.js'
 import { RestartSupervisor } from '#manager/orchestrator/restart/supervisor.js'
 import type { NewTask } from '#manager/orchestrator/task-factory.js'
+import type { Plan } from '#manager/orchestrator/plan.js'
 import { UpdateSupervisor } from '#manager/orchestrator/update/supervisor.js'
 import { RaftNode } from '#manager/raft/node.js'
 import { constraintFilter } from '#manager/scheduler/filters/constraint.js'
@@ -37,6 +38,7 @@ import { AddressRange } from '#model/networks/address-range.js'
 import { isEarlierVersion } from '#model/services/file-version.js'
 import type { NodeId } from '#model/ids.js'
 import type { Service } from '#model/service.js'
+import type { Stack } from '#model/stacks/stack-record.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { ManagerRole } from '#node/manager-role.js'
@@ -47,6 +49,7 @@ import { replaceMethod, type PlantedFault } from './fault.js'
 import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
 import type { Feature } from '../cluster/features.js'
 import { fillsNode } from '../cluster/full-node.js'
+import { survivesLeaderAtEveryStep } from '../cluster/interrupted-rollouts.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { pausesAtTakenPort } from '../cluster/refused-rollback.js'
 import { arrivesAfterRefusal, deploysAfterRemoval, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
@@ -197,6 +200,37 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'an update replaces nothing',
     plant: () => replaceMethod(UpdateSupervisor.prototype, 'isDirty', () => () => false),
     check: life(10),
+  },
+  {
+    name: 'a new leader takes over only the slots that have an old task',
+    plant: () =>
+      replaceMethod(
+        UpdateSupervisor.prototype,
+        'update',
+        (original) =>
+          function (this: unknown, tx: WriteTx, owner: Service, slots: Plan['update']) {
+            const old = slots.filter(({ tasks }) => tasks.some(({ specVersion }) => specVersion !== owner.specVersion))
+            return original.call(this, tx, owner, old)
+          },
+      ),
+    check: () => survivesLeaderAtEveryStep('app'),
+  },
+  {
+    name: 'the next revision replaces the verdict on the one before it',
+    plant: () =>
+      replaceMethod(
+        Transaction.prototype,
+        'update',
+        (original) =>
+          function (this: Transaction, table: string, object: Stack) {
+            if (table !== 'stack') return original.call(this, table, object)
+            const revisions = object.revisions.map((one, at, all) =>
+              at === all.length - 2 ? { ...one, outcome: 'superseded' } : one,
+            )
+            return original.call(this, table, { ...object, revisions })
+          },
+      ),
+    check: () => survivesLeaderAtEveryStep('app'),
   },
   {
     name: 'a node is not told that its task was removed',

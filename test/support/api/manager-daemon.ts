@@ -5,6 +5,7 @@ import type { Control } from '#model/control.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'
 import { FakeDaemon, fakeDeps } from './fake-backends.js'
+import { swarmsByHost } from './swarms-by-host.js'
 import { TestManager } from '../cluster/manager-loops.js'
 import { controlFixture } from '../../unit/manager/control/fixture.js'
 
@@ -36,12 +37,14 @@ export async function startManagerDaemon(
   // In real time, because the reader is a client that cannot move the manual clock.
   deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)
   const daemon = await FakeDaemon.start(deps, reviewer)
+  swarmsByHost.set(daemon.host, manager)
   return {
     host: daemon.host,
     manager,
     control,
     backends: deps,
     async [Symbol.asyncDispose]() {
+      swarmsByHost.delete(daemon.host)
       await daemon[Symbol.asyncDispose]()
       await manager[Symbol.asyncDispose]()
     },

@@ -69,7 +69,8 @@ export function matchesPage(printed: string, shown: string): boolean {
   return matchesFrom(0, 0)
 }
 
-const progressBar = /^((overall|job) progress:|active tasks:|(\d+\/\d+|[a-z0-9]{12}): |verify: Waiting)/
+const progressBar =
+  /^((overall|job) progress:|active tasks:|(\d+\/\d+|[a-z0-9]{12}): |verify: Waiting|\S+: (rolling back update: |\d+ out of \d+ |waiting for (new )?tasks))/
 
 /** Pages leave progress bars out. */
 export function withoutProgressBars(output: string): string {

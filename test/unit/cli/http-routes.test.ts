@@ -44,7 +44,10 @@ describe('HTTP routes on the command line', () => {
     await fail(`${create} --http a.test=1 --http A.test=2 x:1`, /a.test is given twice/)
     const { stdout, stderr } = await run(`${create} --http 'a.test=80 sticky' -l skep.http=b.test/api=81 x:1`)
     assert.match(stdout, /^\w+\n$/, 'scripts read only the id')
-    assert.match(stderr, /Service web answers at https:\/\/b.test\/api\nService web answers at https:\/\/a.test\n$/)
+    assert.match(
+      stderr,
+      /Service web will answer at https:\/\/b.test\/api\nService web will answer at https:\/\/a.test\n$/,
+    )
     await succeed('service update -d --http-add A.test.=90 --http-add c.test=80 --http-rm B.test/api/ web')
     assert.equal(await labelOf('web'), 'A.test.=90, c.test=80')
     await fail('service update -d --http-rm d.test web', /no HTTP route d.test: it has a.test, c.test/)
@@ -93,7 +96,7 @@ secrets: {users: {content: "ann:$$6$$salt$$${'h'.repeat(86)}"}}`
     await fail(deploy, /services.web.x-http: invalid HTTP route "b.test"/, file('b.test'))
     await fail(deploy, /services.web.x-http: undefined secret "staff"/, file('b.test=80 basic-auth=staff'))
     const stdout = await succeed(deploy, file('b.test=80 basic-auth=users'))
-    assert.match(stdout, /Service shop_web answers at https:\/\/b.test\n$/)
+    assert.match(stdout, /Service shop_web will answer at https:\/\/b.test\n$/)
     assert.equal(await labelOf('shop_web'), 'a.test=80, b.test=80 basic-auth=shop_users')
     // A rollback still needs the secret.
     await succeed(deploy.replace('-c', '--prune -c'), 'services: {web: {image: x, x-http: a.test=80}}')

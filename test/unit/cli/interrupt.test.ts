@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import type { Context } from '#cli/context.js'
-import { followAll, followConvergence } from '#cli/progress/converge.js'
+import { followChanges } from '#cli/progress/converge.js'
 import { systemClock } from '#sys/system-clock.js'
 import { bufferedText } from '../../support/buffered-text.js'
 
@@ -25,10 +25,10 @@ describe('Ctrl-C while a service converges', () => {
   })
 
   it('ends the command but not the operation, even if the daemon does not answer', async () => {
-    const followed = followConvergence(context, 'web', false)
+    const followed = followChanges(context, [{ ref: 'web' }], {})
     handler?.('SIGWINCH')
     handler?.('SIGINT')
-    await followed
+    await assert.rejects(followed, { code: 130 })
     assert.equal(handler, undefined, 'the signal handler is removed')
     assert.match(
       bufferedText(stdout),
@@ -37,9 +37,9 @@ describe('Ctrl-C while a service converges', () => {
   })
 
   it('ends the wait for all services of a stack', async () => {
-    const followed = followAll(context, ['web', 'db'], false)
-    handler?.('SIGINT')
-    assert.equal(await followed, 0)
+    const followed = followChanges(context, [{ ref: 'web' }, { ref: 'db' }], {})
+    handler?.('SIGTERM')
+    await assert.rejects(followed, { code: 143 })
     assert.deepEqual(bufferedText(stdout).match(/service ps \w+/g), ['service ps web'])
   })
 })

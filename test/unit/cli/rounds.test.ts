@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import type { Context } from '#cli/context.js'
-import { followAll } from '#cli/progress/converge.js'
+import { followChanges } from '#cli/progress/converge.js'
 import { ManualClock } from '../../support/clocks/manual-clock.js'
 
 /** Follows services of one running task each, on a manual clock. Returns the whole seconds that it took. */
@@ -29,11 +29,10 @@ async function secondsToFollow(
     },
     takeSignals: () => ({ [Symbol.dispose]: () => undefined }),
   } as unknown as Context
-  const followed = followAll(context, names, true).then((code) => ({ code, atMs: clock.monotonicMs() }))
+  const changes = names.map((ref) => ({ ref }))
+  const followed = followChanges(context, changes, { quiet: true }).then(() => clock.monotonicMs())
   await clock.advance(120_000)
-  const { code, atMs } = await followed
-  assert.equal(code, 0)
-  return Math.floor(atMs / 1000)
+  return Math.floor((await followed) / 1000)
 }
 
 describe('following several services', () => {

@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import type { RolloutRecord } from '#model/services/rollout-record.js'
 import type { Cluster } from '#model/cluster.js'
 import type { CsiDriver } from '#model/data/csi.js'
 import type { Decision, Decisions } from '#model/services/decision.js'
@@ -188,7 +189,9 @@ export const anyService = record<Service>(
         completedAtMs: timeMs,
         message: text,
         failure: text,
+        tolerated: record({ slots: list(text) }),
       },
+      'tolerated',
       'startedAtMs',
       'completedAtMs',
     ),
@@ -197,6 +200,14 @@ export const anyService = record<Service>(
       { readyVersion: count, waitsFor: text, followed: map(count) },
       'readyVersion',
     ),
+    rollouts: record<NonNullable<Service['rollouts']>>({
+      recent: list(
+        record<RolloutRecord>(
+          { id: count, outcome: fc.constantFrom('running', 'failed'), message: text, taskId: text },
+          'taskId',
+        ),
+      ),
+    }),
     worked: record<NonNullable<Service['worked']>>({ current: flag, previous: flag }),
     rollbackVersion: count,
     specChangedAtMs: count,
@@ -217,6 +228,7 @@ export const anyService = record<Service>(
     sleep: record<SleepPhase>({ kind: fc.constantFrom('dozing', 'waking', 'failed'), specVersion: count }),
   },
   'confinement',
+  'rollouts',
   'worked',
   'rollbackVersion',
   'specChangedAtMs',

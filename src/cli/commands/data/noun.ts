@@ -15,7 +15,8 @@ import {
   printListing,
   type Listing,
 } from '../../formatter.js'
-import { followAll } from '../../progress/converge.js'
+import { followChanges } from '../../progress/converge.js'
+import { waitFlags } from '../../progress/wait-flags.js'
 import { labelsOf } from '../../options/key-value.js'
 import { planFlags } from '../../plan-flags.js'
 import { reviewOnRequest } from '../../stack/review.js'
@@ -124,6 +125,7 @@ function updateVerb(kind: Kind) {
     flags: {
       detach: flag.bool('Exit immediately instead of waiting for the services to converge', { short: 'd' }),
       ...planFlags,
+      ...waitFlags,
       quiet: flag.bool('Suppress progress output', { short: 'q' }),
     },
     async run({ context, args: [ref = '', file], flags }) {
@@ -133,24 +135,36 @@ function updateVerb(kind: Kind) {
       const next = { ...spec, Data: data }
       const code = await reviewOnRequest(context, kind === 'secret' ? { Secrets: [next] } : { Configs: [next] }, flags)
       if (code !== undefined) return code
+      const before = new Map((await context.api.services.list()).map((service) => [service.ID, service]))
       const now = await client.change(id, version?.Index ?? 0, next)
       context.stdout.write(`${ref}\n`)
       if (now === id) {
         context.stderr.write(`The ${kind} has this content already\n`)
         return 0
       }
-      const updated = (await context.api.services.list()).filter((service) => updatedFor(service, kind, now))
+      // A service may have been rolled back already.
+      const updated = (await context.api.services.list()).filter(
+        (service) => updatedFor(service, kind, now) || updatedFor(before.get(service.ID) ?? {}, kind, id),
+      )
       for (const { ID: service = '', Spec: { Name: name = '' } = {} } of updated)
         context.stderr.write(`Updating service ${name} (id: ${service})\n`)
-      return flags.detach
-        ? 0
-        : followAll(
-            context,
-            updated.map(({ Spec: service }) => service?.Name ?? ''),
-            flags.quiet,
-          )
+      const changes = updated.map((service) => ({
+        ref: service.Spec?.Name ?? '',
+        rollout: firstRolloutSince(before, service),
+      }))
+      if (!flags.detach) await followChanges(context, changes, { ...flags, isSummary: true })
+      return 0
     },
   })
+}
+
+/** The id of a change is at least the version that the service had before it. */
+function firstRolloutSince(
+  before: ReadonlyMap<unknown, SwarmService>,
+  { ID: id, Skep }: SwarmService,
+): number | undefined {
+  const version = before.get(id)?.Version?.Index ?? 0
+  return Skep?.Rollouts?.find(({ ID }) => ID >= version)?.ID
 }
 
 /** Whether the service uses the object. Jobs only get it with their next run. */

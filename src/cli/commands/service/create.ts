@@ -34,15 +34,21 @@ export const create = verb({
     if (container && secrets.length > 0) container.Secrets = secrets
     if (container && configs.length > 0) container.Configs = configs
     const unpinned = flags['no-resolve-image'] ? [] : await pinImage(context, spec)
-    const { ID: id = '', Warnings: warnings } = await api.services.create(
-      spec,
-      await sentAuth(context, spec, flags['with-registry-auth']),
-    )
+    const {
+      ID: id = '',
+      Warnings: warnings,
+      Skep: own,
+    } = await api.services.create(spec, await sentAuth(context, spec, flags['with-registry-auth']))
     context.stdout.write(`${id}\n`)
-    await warnAndFollow(context, id, [...(warnings ?? []), ...(await unlessPinned(context, id, unpinned))], flags)
+    await warnAndFollow(
+      context,
+      { ref: id, rollout: own?.Rollout },
+      [...(warnings ?? []), ...(await unlessPinned(context, id, unpinned))],
+      flags,
+    )
     // Scripts read the id from the output of a detached command.
     const closing = flags.detach ? context.stderr : context.stdout
-    if (!flags.quiet) closing.write(await routeLines(api, [spec]))
+    if (!flags.quiet) closing.write(await routeLines(api, [spec], flags))
   },
 })
 

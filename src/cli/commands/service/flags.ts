@@ -9,6 +9,7 @@ import { settingFlags } from '../../options/setting-flags.js'
 import { genericResource, parseCpus } from '../../options/formats.js'
 import { parseUlimit } from '#model/containers/ulimit.js'
 import { extensionCreateFlags, extensionFlags, extensionUpdateFlags } from './extension-flags.js'
+import { waitFlags } from '../../progress/wait-flags.js'
 
 /** Throws `invalid` for a negative duration. */
 function positiveDuration(text: string): void {
@@ -50,6 +51,7 @@ const commonFlags = {
   'no-resolve-image': flag.bool('Do not query the registry to resolve image digest and supported platforms'),
   'oom-score-adj': flag.int("Tune host's OOM preferences (-1000 to 1000)"),
   quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  ...waitFlags,
   'read-only': flag.bool("Mount the container's root filesystem as read only"),
   replicas: flag.int('Number of tasks', { valueName: 'uint' }),
   'replicas-max-per-node': flag.int('Maximum number of tasks per node (default 0 = unlimited)', { valueName: 'uint' }),

@@ -1,6 +1,7 @@
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { warnAndFollow } from '../../progress/converge.js'
+import { waitFlags } from '../../progress/wait-flags.js'
 
 export const promote = verb({
   name: 'promote',
@@ -10,10 +11,12 @@ export const promote = verb({
   flags: {
     detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
     quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    ...waitFlags,
   },
   async run({ context, args: [ref = ''], flags }) {
+    const canary = flags.detach ? undefined : (await context.api.services.inspect(ref)).Skep?.Rollouts?.at(-1)
     await context.api.services.promote(ref)
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, ref, [], flags)
+    await warnAndFollow(context, { ref, rollout: canary?.Outcome === 'running' ? canary.ID : undefined }, [], flags)
   },
 })

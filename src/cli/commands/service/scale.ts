@@ -1,12 +1,13 @@
-import { invalid, messageOf } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseReplicas, prepareScaling, submitUpdate } from '#client/service-updates.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
 import { printServiceHints } from '../../service-hints.js'
-import { followConvergence } from '../../progress/converge.js'
-import { Rounds } from '../../progress/rounds.js'
+import { followChanges } from '../../progress/converge.js'
+import type { FollowedChange } from '../../progress/follower.js'
+import { waitFlags } from '../../progress/wait-flags.js'
 
 export const scale = verb({
   name: 'scale',
@@ -14,17 +15,20 @@ export const scale = verb({
   usage: 'SERVICE=REPLICAS [SERVICE=REPLICAS...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }) },
+  flags: {
+    detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
+    ...waitFlags,
+  },
   async run({ context, args, flags }) {
     const wanted = args.map(scaleArgument)
-    const scaled: string[] = []
+    const scaled: FollowedChange[] = []
     let failed = 0
     let errors = ''
     for (const { ref, replicas } of wanted) {
       try {
-        await setReplicas(context, ref, replicas)
+        const rollout = await setReplicas(context, ref, replicas)
         context.stdout.write(`${ref} scaled to ${replicas}\n`)
-        scaled.push(ref)
+        scaled.push({ ref, rollout })
       } catch (thrown) {
         failed++
         const line = `${ref}: ${errorText(thrown)}\n`
@@ -33,18 +37,7 @@ export const scale = verb({
       }
     }
     await printServiceHints(context, errors)
-    if (!flags.detach) {
-      const rounds = new Rounds(context, scaled)
-      for (const ref of scaled) {
-        try {
-          await followConvergence(context, ref, false, false, rounds, false)
-        } catch (thrown) {
-          failed++
-          context.stderr.write(`${ref}: ${messageOf(thrown)}\n`)
-        }
-        if (rounds.isInterrupted) break
-      }
-    }
+    if (!flags.detach) await followChanges(context, scaled, { timeout: flags.timeout, awaitsCanary: false })
     return failed > 0 ? 1 : 0
   },
 })
@@ -60,8 +53,10 @@ function scaleArgument(text: string): { ref: string; replicas: number } {
   return { ref: text.slice(0, at), replicas: parseReplicas(text.slice(at + 1)) }
 }
 
-async function setReplicas(context: Context, ref: string, replicas: number): Promise<void> {
+/** Returns the id of the change. */
+async function setReplicas(context: Context, ref: string, replicas: number): Promise<number | undefined> {
   const service = await context.api.services.inspect(ref)
-  for (const warning of await submitUpdate(context.api, prepareScaling(service, replicas)))
-    context.stderr.write(`${warning}\n`)
+  const { warnings, rollout } = await submitUpdate(context.api, prepareScaling(service, replicas))
+  for (const warning of warnings) context.stderr.write(`${warning}\n`)
+  return rollout
 }

@@ -9,13 +9,14 @@ import { networkAttachment } from './create.js'
 import { updateFlags, type UpdateFlagValues } from './flags.js'
 import { planFlags } from '../../plan-flags.js'
 import { warnAndFollow } from '../../progress/converge.js'
+import { waitFlags } from '../../progress/wait-flags.js'
 import { routeLines } from '../../route-urls.js'
 import { reviewOnRequest } from '../../stack/review.js'
 import { configReferences, secretReferences } from './references.js'
 import { editList, updatedSpec } from './update-spec.js'
 
 /** Flags that may be combined with `--rollback`. */
-const besideRollback = new Set(['rollback', 'detach', 'quiet', 'plan', 'if-plan'])
+const besideRollback = new Set(['rollback', 'detach', 'quiet', 'timeout', 'plan', 'if-plan'])
 
 export const update = verb({
   name: 'update',
@@ -43,11 +44,12 @@ export const update = verb({
       : { service, spec, ...(await sentAuth(context, spec, flags['with-registry-auth'])) }
     const code = await reviewOnRequest(context, changesOf(prepared), flags)
     if (code !== undefined) return code
-    const warnings = await submitUpdate(api, prepared)
+    const { warnings, rollout } = await submitUpdate(api, prepared)
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, ref, [...warnings, ...(await unlessPinned(context, id, unpinned))], flags)
+    await warnAndFollow(context, { ref, rollout }, [...warnings, ...(await unlessPinned(context, id, unpinned))], flags)
     const closing = flags.detach ? context.stderr : context.stdout
-    if (!flags.quiet && (given.has('http') || given.has('http-add'))) closing.write(await routeLines(api, [spec]))
+    if (!flags.quiet && (given.has('http') || given.has('http-add')))
+      closing.write(await routeLines(api, [spec], flags))
     return 0
   },
 })
@@ -102,11 +104,12 @@ export const rollback = verb({
   flags: {
     detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
     quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    ...waitFlags,
   },
   async run({ context, args: [ref = ''], flags }) {
     const service = await context.api.services.inspect(ref)
-    const warnings = await submitUpdate(context.api, { service, spec: 'previous' })
+    const { warnings, rollout } = await submitUpdate(context.api, { service, spec: 'previous' })
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, ref, warnings, { ...flags, rollback: true })
+    await warnAndFollow(context, { ref, rollout }, warnings, { ...flags, rollback: true })
   },
 })

@@ -6,7 +6,7 @@ import { readTextStream } from '#sys/read-text.js'
 import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { applyFlags, followStack } from '../../stack/apply.js'
+import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
@@ -39,7 +39,7 @@ export const deploy = verb({
     ),
     'with-registry-auth': flag.bool('Send registry authentication details to Swarm agents'),
   },
-  async run({ context, args: [given], flags }) {
+  async run({ context, args: [given], flags, given: givenFlags }) {
     if (given !== undefined) checkStackName(given)
     const resolveImage = resolutions.find((one) => one === flags['resolve-image'])
     if (!resolveImage) throw invalid(`Invalid option ${flags['resolve-image']} for flag --resolve-image`)
@@ -52,7 +52,7 @@ export const deploy = verb({
     checkStackName(stack)
     context.stderr.write(ignoredOptions(project, impliedNames(project.services), flags.build))
     warnOfIgnoredAddresses(context, project)
-    const specs = await deployStack(context, stack, project, {
+    const deployed = await deployStack(context, stack, project, {
       prune: flags.prune,
       resolveImage,
       withRegistryAuth: flags['with-registry-auth'],
@@ -61,7 +61,8 @@ export const deploy = verb({
       ifPlan: flags['if-plan'],
       yes: flags.yes,
     })
-    return typeof specs === 'number' ? specs : followStack(context, specs, flags)
+    if (typeof deployed === 'number') return deployed
+    return followStack(context, deployed, { ...flags, detach: isDetached(flags, givenFlags) })
   },
 })
 

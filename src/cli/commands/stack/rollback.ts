@@ -4,7 +4,7 @@ import { parseRevision } from '#client/stacks.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { isJob } from '../../progress/task-states.js'
-import { applyChanges, applyFlags, followStack, printChanges } from '../../stack/apply.js'
+import { applyChanges, applyFlags, followStack, isDetached, printChanges } from '../../stack/apply.js'
 import { ofStack, scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan } from '../../stack/review.js'
 import { inStartOrder } from '../../stack/service-order.js'
@@ -22,7 +22,7 @@ export const rollback = verb({
       valueName: 'revision',
     }),
   },
-  async run({ context, args: [stack = '', misplaced], flags }) {
+  async run({ context, args: [stack = '', misplaced], flags, given }) {
     checkStackName(stack)
     if (misplaced !== undefined)
       throw invalid(`'skep stack rollback' takes one stack: to name a revision, write --to ${misplaced}`)
@@ -42,6 +42,14 @@ export const rollback = verb({
     const services = await api.services.list({ filters: ofStack(stack) })
     // A rollback runs no job, so it does not depend on how the last run has ended.
     const specs = services.flatMap((service) => (isJob(service) ? [] : (service.Spec ?? [])))
-    return followStack(context, inStartOrder(specs, new Map()), flags)
+    // A service that has failed once may have recovered, which only its tasks show.
+    const earlier = new Map(
+      services.map(({ Spec, Skep }) => {
+        const last = Skep?.Rollouts?.at(-1)
+        return [Spec?.Name ?? '', last?.Outcome === 'failed' ? undefined : last?.ID] as const
+      }),
+    )
+    const deployed = { stack, specs: inStartOrder(specs, new Map()), applied, earlier }
+    return followStack(context, deployed, { ...flags, detach: isDetached(flags, given) })
   },
 })

@@ -27,6 +27,10 @@ export function isUpdateOpen(service: SwarmService): boolean {
 
 /** Undefined if the last change replaced no task. */
 export function updateHealth({ UpdateStatus, Skep }: SwarmService): Health | undefined {
+  // For Docker's clients, an update is completed also if it has passed over tasks that fail.
+  const verdict = UpdateStatus?.State === 'completed' ? Skep?.Rollouts?.at(-1)?.Outcome : undefined
+  if (verdict === 'failed') return { tone: 'bad', label: 'failed' }
+  if (verdict === 'running') return states['updating']
   return canaryStates[Skep?.Canary?.State ?? ''] ?? states[UpdateStatus?.State ?? '']
 }
 

@@ -72,7 +72,7 @@ async function prepare({ api, environment }: OperationContext, { id, action }: A
   const lookupNotes = unpinned.length > 0 ? ['No registry has answered with a digest for this image.'] : []
   return {
     plan: { ...(await api.plans.make(changesOf(update))), Warnings: [...warnings, ...lookupNotes] },
-    apply: async () => [...(await submitUpdate(api, update)), ...(await unlessPinned(deps, id, unpinned))],
+    apply: async () => [...(await submitUpdate(api, update)).warnings, ...(await unlessPinned(deps, id, unpinned))],
   }
 }
 

@@ -6,6 +6,7 @@ import type { Context, OutputStream } from '#cli/context.js'
 import { runProgram } from '#cli/program.js'
 import { sections } from '#cli/tree.js'
 import { splitWords } from '#base/words.js'
+import { swarmsByHost, type TimedSwarm } from '#test/support/api/swarms-by-host.js'
 
 /** A clock whose timers fire at once, and advance it by their delay. */
 export class JumpingClock implements Clock {
@@ -41,12 +42,33 @@ class Collector extends Writable {
   }
 }
 
+/** A command's clock under which the swarm's time passes while the command waits. */
+class SwarmClock extends JumpingClock {
+  constructor(private readonly manager: TimedSwarm) {
+    super()
+  }
+  override setTimer(delayMs: number, callback: () => void): { cancel(): void } {
+    let timer: { cancel(): void } | undefined
+    let isCancelled = false
+    void this.manager
+      .pass(delayMs, delayMs)
+      .then(() => (timer = isCancelled ? undefined : super.setTimer(delayMs, callback)))
+    return {
+      cancel() {
+        isCancelled = true
+        timer?.cancel()
+      },
+    }
+  }
+}
+
 export interface LineOptions {
   host?: string
   stdin?: string
   terminal?: boolean
   environment?: NodeJS.ProcessEnv
   clock?: Clock
+  takeSignals?: Context['takeSignals']
 }
 
 /** Runs one command line (without `skep`) in this process. */
@@ -54,11 +76,9 @@ export async function runLine(
   line: string | readonly string[],
   options: LineOptions = {},
 ): Promise<{ code: number; stdout: string; stderr: string }> {
-  const {
-    host = 'unix:///nowhere/skep.sock',
-    environment = { DOCKER_CONFIG: '/nowhere' },
-    clock = new JumpingClock(),
-  } = options
+  const { host = 'unix:///nowhere/skep.sock', environment = { DOCKER_CONFIG: '/nowhere' } } = options
+  const swarm = swarmsByHost.get(host)
+  const clock = options.clock ?? (swarm ? new SwarmClock(swarm) : new JumpingClock())
   const stdout = new Collector(options.terminal ?? false)
   const stderr = new Collector(options.terminal ?? false)
   const stdin = Object.assign(new PassThrough(), options.terminal === true && { isTTY: true })
@@ -78,7 +98,7 @@ export async function runLine(
       environment,
       clock,
       signal: new AbortController().signal,
-      takeSignals: () => ({ [Symbol.dispose]: () => undefined }),
+      takeSignals: options.takeSignals ?? (() => ({ [Symbol.dispose]: () => undefined })),
     }),
   )
   return { code, stdout: stdout.text, stderr: stderr.text }

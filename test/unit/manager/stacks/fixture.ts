@@ -52,7 +52,7 @@ export async function startShop() {
     spec.container?.image === 'bad' ? 'fail' : jobIteration === undefined ? 'run' : 'complete'
   const settle = async (): Promise<void> => {
     await manager.quiet()
-    await manager.pass(14_000, 1_000)
+    await manager.pass(24_000, 1_000)
   }
   /** Applies the changes, and lets them take their course. */
   const deploy = async (given: Partial<ChangeRequest>): Promise<ApplyResult> => {

@@ -94,7 +94,8 @@ describe('the history of a stack', () => {
     assert.match((await shop.control.getStack('shop')).revisions[4]?.message ?? '', /^new: /)
     shop.manager.agent.behave = () => 'run'
     await shop.manager.pass(120_000, 2_000)
-    assert.equal(shop.outcomes()?.at(-1), '5 deploy completed')
+    const { outcome, hasWorked } = (await shop.control.getRevision('shop', 5)).revision
+    assert.deepEqual([outcome, hasWorked], ['failed', true], 'the verdict stays, and a rollback may lead there')
   })
 
   it('has a service that went back by itself as it is, in the next revision', async () => {
@@ -115,10 +116,11 @@ describe('the history of a stack', () => {
       await control.createService(member(name, 'x:1'), socket)
       await shop.manager.pass(6_000, 1_000)
     }
-    assert.deepEqual(shop.outcomes(), ['1 requests completed'])
+    assert.deepEqual(shop.outcomes(), ['1 requests running'], 'a further request may join it')
     assert.equal((await shop.changesOf(1)).length, 4)
     await shop.update(member('a', 'x:1'))
     await control.createService(member('d', 'x:1'), socket)
+    assert.equal(shop.outcomes()?.[0], '1 requests completed')
     await shop.update(member('b', 'x:2'))
     await shop.settle()
     await shop.update(member('c', 'x:2'))

@@ -157,6 +157,38 @@ describe('a rolling update that fails', () => {
     )
   })
 
+  it('watches the replacement of a new task that has lost its node', async () => {
+    await using manager = await web(1, config())
+    manager.agent.behave = (task) => (task.spec.container?.image === 'b' ? 'hang' : 'run')
+    await manager.updateSpec('web', toImage('b'))
+    const made = () =>
+      manager.tasks('web').find((task) => task.desiredState <= TaskState.running && task.specVersion === 2)!
+    await manager.setNode(made().nodeId, (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+    await manager.pass(5_000, 500)
+    assert.equal(status(manager), 'updating: update in progress')
+    await manager.agent.end(made().id, TaskState.failed)
+    await manager.quiet()
+    assert.match(status(manager) ?? '', /^paused/)
+  })
+
+  it('counts the failures that the last leader has tolerated', async () => {
+    await using manager = await web(4, config({ maxFailureRatio: 0.25, delayNs: 5e9 }))
+    const failNewest = async (): Promise<void> => {
+      const made = manager.running('web').filter((task) => task.spec.container?.image === 'b')
+      await manager.agent.end(made.sort((a, b) => b.slot - a.slot)[0]!.id, TaskState.failed)
+    }
+    await manager.updateSpec('web', toImage('b'))
+    await failNewest()
+    await manager.pass(3_000, 500)
+    assert.equal(status(manager), 'updating: update in progress')
+    await manager.stop()
+    manager.start()
+    await manager.pass(200)
+    await failNewest()
+    await manager.pass(20_000, 1_000)
+    assert.match(status(manager) ?? '', /^paused/)
+  })
+
   it('pauses a rollback that fails', async () => {
     await using manager = await web(2, config({ failureAction: 'rollback' }), config())
     const first = new Set(manager.running('web').map(({ id }) => id))

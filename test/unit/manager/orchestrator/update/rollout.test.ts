@@ -68,6 +68,7 @@ class SteppedRollout {
       task: (id) => this.tasks.get(id),
       isDirty: (one) => one.specVersion !== 2,
       isStopping: (one) => !isWanted(one) && one.status.state <= TaskState.running,
+      isHeard: () => true,
       withoutNode: () => 0,
       mustWait: () => false,
       make: (key) => {

@@ -1,0 +1,39 @@
+import { isOneOff } from '#model/jobs/one-off.js'
+import { isJobMode, type Service } from '#model/service.js'
+import { openRolloutOf, taskIdIn, withRolloutVerdict, type Rollouts } from '#model/services/rollout-record.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { isSameRevision } from '../stacks/rules/same-revision.js'
+import type { ReadTx } from '../store/store.js'
+
+/** A client reads its verdict within moments, so few are needed. */
+const rolloutsKept = 5
+
+/** The records of a new service. Nobody waits for the verdict on a job of `pre_start` or `service run`. */
+export function firstRollout(service: Pick<Service, 'spec'>): Pick<Service, 'rollouts'> {
+  if (isOneOff(service.spec) || preStartOwnerOf(service) !== undefined) return {}
+  return { rollouts: { recent: [{ id: 0, outcome: 'running', message: '' }] } }
+}
+
+/**
+ * The records of `next`, which is `old` after a change by a user or, with `failure`, after an automatic rollback. The
+ * change gives the one before it its verdict, unless it asks for the same version: then both share one.
+ */
+export function nextRollout(tx: ReadTx, old: Service, next: Service, failure?: string): Pick<Service, 'rollouts'> {
+  if (!firstRollout(next).rollouts) return {}
+  const isJoined = failure === undefined && openRolloutOf(old) && isSameRevision(old.spec, next.spec)
+  if (isJoined && old.rollouts) return { rollouts: old.rollouts }
+  const taskId = failure && taskIdIn(failure)
+  const verdict =
+    failure === undefined
+      ? ({ outcome: 'superseded', message: '' } as const)
+      : ({ outcome: 'rolled_back', message: failure, ...(taskId && { taskId }) } as const)
+  const { recent }: Rollouts = old.rollouts ? withRolloutVerdict(old.rollouts, verdict) : { recent: [] }
+  // The version goes on rising when a manager of 0.3.0 has dropped the records. A write that is under way has none yet.
+  const id = Math.max(old.meta.version > 0 ? old.meta.version : tx.index, (recent.at(-1)?.id ?? 0) + 1)
+  return { rollouts: { recent: [...recent.slice(1 - rolloutsKept), { id, outcome: 'running', message: '' }] } }
+}
+
+/** Whether a write with this cause has nothing to roll out that anybody waits for. */
+export function isWithoutRollout(cause: string, { spec }: Service): boolean {
+  return cause === 'scale' || cause === 'restart' || (cause === 'new-file' && isJobMode(spec.mode))
+}

@@ -1,0 +1,72 @@
+import { NodeState } from '#model/node.js'
+import { UpdateState, type Service } from '#model/service.js'
+import { hasActivity } from '#model/services/activity.js'
+import { taskIdIn } from '#model/services/rollout-record.js'
+import { isAsleep } from '#model/services/sleep.js'
+import { startFailures, waitingMaxMs } from '#model/services/start-limits.js'
+import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { waitsForPreStart } from '#model/task.js'
+import { findUnmet } from '../orchestrator/start-order/conditions.js'
+import type { ReadTx } from '../store/store.js'
+import { completed, judgeTasks, type Verdict } from './task-verdict.js'
+import type { Watch } from './watch.js'
+
+/**
+ * Whether a service runs as its spec says, has failed to, or is on its way. `waiters` are the services that wait for it,
+ * when it is judged for their sake.
+ */
+export function judgeService(tx: ReadTx, service: Service, watch: Watch, waiters: readonly string[] = []): Verdict {
+  const { spec, updateStatus } = service
+  if (hasActivity(service, 'failed')) {
+    const message = updateStatus?.message ?? ''
+    const taskId = taskIdIn(message)
+    return { outcome: 'failed', message, ...(taskId && { taskId }) }
+  }
+  if (service.runs || isAsleep(spec)) return service.canary ? waitsAtCanary : completed
+  if (hasActivity(service, 'held')) return judgeHeld(tx, service, watch, waiters)
+  if (service.canary) return waitsAtCanary
+  // The rollout decides whether its tasks have failed, by the service's failure action.
+  if (hasActivity(service, 'update')) return { outcome: 'running', message: 'is being updated' }
+  const verdict = judgeTasks(tx, service, watch)
+  // A node that has yet to report to this leader gets its task only then.
+  if (verdict.outcome === 'completed' && spec.mode.kind.startsWith('global'))
+    if (tx.list('node').some(({ status }) => status.state === NodeState.unknown))
+      return { outcome: 'running', message: 'waits for a node to report', isUp: true }
+  return verdict
+}
+
+const waitsAtCanary: Verdict = { outcome: 'running', message: 'its canary is not promoted yet' }
+
+/** A version may wait for as long as its dependencies and its `pre_start` are on their way. */
+function judgeHeld(tx: ReadTx, service: Service, watch: Watch, waiters: readonly string[]): Verdict {
+  const waitsFor = service.startOrder?.waitsFor ?? ''
+  const waiting: Verdict = { outcome: 'running', message: waitsFor || 'waits to start' }
+  // The start order may yet find that there is nothing to wait for.
+  if (waitsFor === '') return waiting
+  const isStuck = (why: string): boolean => watch.hasHeld(`${service.id} ${why}`, waitingMaxMs)
+  const failed = (message: string, { taskId }: Partial<Verdict> = {}): Verdict => ({
+    outcome: 'failed',
+    message,
+    ...(taskId && { taskId }),
+  })
+  const unmet = waiters.includes(service.id) ? [] : findUnmet(tx, service)
+  for (const name of unmet) {
+    const other = tx.byName('service', name)
+    if (!other) {
+      if (isStuck(name)) return failed(startFailures.missingDependency(name))
+      continue
+    }
+    if (other.updateStatus?.state.startsWith('rollback')) return failed(startFailures.rolledBackDependency(name))
+    const verdict = judgeService(tx, other, watch, [...waiters, service.id])
+    if (verdict.outcome !== 'failed') continue
+    const isPaused = other.updateStatus?.state === UpdateState.paused
+    return failed(startFailures[isPaused ? 'pausedDependency' : 'failedDependency'](name, verdict.message), verdict)
+  }
+  if (unmet.length > 0) return waiting
+  const job = waitsFor === waitsForPreStart ? tx.byName('service', preStartJobName(service)) : undefined
+  if (!job || preStartOwnerOf(job) !== service.id) return isStuck(waitsFor) ? failed(`it ${waitsFor}`) : waiting
+  const verdict = judgeTasks(tx, job, watch)
+  return verdict.outcome === 'failed'
+    ? failed(startFailures.failedDependency(job.spec.name, verdict.message), verdict)
+    : waiting
+}

@@ -1,0 +1,181 @@
+import { defaults } from '#model/defaults.js'
+import { Availability, NodeState } from '#model/node.js'
+import { UpdateState, type Service } from '#model/service.js'
+import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
+import * as limits from '#model/services/start-limits.js'
+import { TaskState, isFailure } from '#model/task-state.js'
+import { waitsForStartOrder, type Task } from '#model/task.js'
+import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted } from '../orchestrator/slots.js'
+import { isTaskDirty } from '../orchestrator/task-factory.js'
+import type { ReadTx } from '../store/store.js'
+import type { Watch } from './watch.js'
+
+export interface Verdict {
+  outcome: 'running' | 'completed' | 'failed' | 'rolled_back'
+  message: string
+  /** The task that shows the failure. */
+  taskId?: string
+  /** Whether it has all the tasks that it can have, although it has not completed. */
+  isUp?: boolean
+}
+
+export const completed: Verdict = { outcome: 'completed', message: '' }
+
+const { startFailures } = limits
+const monitorDefaultMs = defaults.monitorNs / 1e6
+/** A program that crashes soon after each start runs now and then, so a task that follows many failed ones has to last longer. */
+const steadyAfterMs = 30_000
+/** The orchestrator fills a slot again in a later step if the spec is new. */
+const refillMaxMs = 1_000
+
+/**
+ * Completed once each slot has a task of the present spec that has run through the monitoring period, or has ended as it
+ * should. A task runs, in the managers' sense, while it is healthy.
+ */
+export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict {
+  const job = isJob(service)
+  // A program that has ended well counts unless it was meant to go on.
+  const mayEnd = job || (service.spec.task.restart?.condition ?? 'any') !== 'any'
+  const hasFailed = ({ status: { state } }: Task): boolean =>
+    isFailure(state) || (!mayEnd && state === TaskState.complete)
+  const monitorMs = monitorMsOf(service)
+  const slots = slotsOf(tx, service)
+  const needed = countNeeded(service, slots.size)
+  const counts = { up: 0, proven: 0 }
+  let failure: Verdict | undefined
+  let obstacle: string | undefined
+  for (const [key, { current, hasOld }] of slots) {
+    const isDone = mayEnd && current.some(({ status }) => status.state === TaskState.complete)
+    const up = job ? undefined : current.find((task) => isWanted(task) && task.status.state === TaskState.running)
+    const failed = current.filter(hasFailed).sort(byStatusTime)
+    if (!hasOld && (isDone || up)) counts.up++
+    if (!hasOld && (isDone || (up && hasLasted(tx, up, trialMsOf(up, failed, monitorMs), watch)))) counts.proven++
+    else if (!isDone) failure ??= findFailure(service, { key, current, failed, hasOld }, watch)
+    obstacle ??= current.find((task) => isWanted(task) && task.status.err !== '')?.status.err
+  }
+  if (slots.size === 0 && isGlobal(service)) {
+    const hasNoNode = watch.hasHeld(`${service.id} no task`, limits.missingMaxMs)
+    return { outcome: hasNoNode ? 'failed' : 'running', message: startFailures.noNode, isUp: true }
+  }
+  const hasOld = [...slots.values()].some((slot) => slot.hasOld)
+  if (hasOld || counts.proven < needed) {
+    if (failure) return failure
+    if (counts.up < needed || hasOld)
+      return { outcome: 'running', message: obstacle ?? `${counts.up} of ${needed} tasks are ready` }
+    return { outcome: 'running', message: 'its tasks have just started', isUp: true }
+  }
+  // Nodes need a moment for a change that starts no task, such as a new route or fewer replicas.
+  const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
+  const leftMs = job ? 0 : Math.min(monitorMs, monitorDefaultMs) - watch.ageMs(changedAtMs)
+  if (leftMs <= 0) return completed
+  watch.lookAgainIn(leftMs)
+  return { outcome: 'running', message: 'it has just changed', isUp: true }
+}
+
+/** A period of 0 holds only for a rollout. Without one, no new task would be watched at all. */
+function monitorMsOf({ spec, updateStatus }: Service): number {
+  const config = updateStatus?.state === UpdateState.rollbackCompleted ? spec.rollback : spec.update
+  const monitorMs = (config?.monitorNs ?? defaults.monitorNs) / 1e6
+  return updateStatus ? monitorMs : monitorMs || monitorDefaultMs
+}
+
+function trialMsOf(task: Task, failed: readonly Task[], monitorMs: number): number {
+  const last = failed.at(-1)?.status
+  const followsFailure = last && Math.abs(task.meta.createdAtMs - (last.appliedAtMs ?? 0)) < steadyAfterMs
+  return followsFailure && failed.length >= limits.failuresMin ? Math.max(monitorMs, steadyAfterMs) : monitorMs
+}
+
+function hasLasted(tx: ReadTx, task: Task, durationMs: number, watch: Watch): boolean {
+  const node = tx.get('node', task.nodeId)
+  // The daemon of a node may take minutes to restart. Its tasks have run until it stopped.
+  if (node?.status.state === NodeState.disconnected)
+    return node.meta.updatedAtMs - (task.status.appliedAtMs ?? Infinity) >= durationMs
+  if (node?.status.state !== NodeState.ready) return false
+  const leftMs = durationMs - watch.lastingMs(task)
+  if (leftMs > 0) watch.lookAgainIn(leftMs)
+  return leftMs <= 0
+}
+
+/** The replicas that autoscaling adds are no part of a change, and must not keep it open for ever. */
+function countNeeded({ spec }: Service, slotCount: number): number {
+  const { mode } = spec
+  if (mode.kind === 'replicatedJob') return mode.totalCompletions
+  if (mode.kind !== 'replicated') return slotCount
+  const autoscale = autoscaleOf(spec)
+  return autoscale ? Math.min(mode.replicas, awakeReplicasMin(autoscale)) : mode.replicas
+}
+
+interface JudgedSlot {
+  /** The tasks of the present spec, or of a job's last run, with their history. */
+  current: Task[]
+  /** Whether a task of another spec should still run. */
+  hasOld: boolean
+}
+
+function slotsOf(tx: ReadTx, service: Service): Map<string, JudgedSlot> {
+  const job = isJob(service)
+  const isCurrent = (task: Task): boolean =>
+    job
+      ? task.jobIteration === service.jobStatus?.jobIteration
+      : !isTaskDirty(service, task, tx.get('node', task.nodeId))
+  const kept = tx.tasksByService(service.id).filter(({ desiredState }) => desiredState !== TaskState.remove)
+  const slots = new Map<string, JudgedSlot>()
+  for (const [key, tasks] of groupBySlot(service, kept)) {
+    const current = tasks.filter(isCurrent)
+    const hasOld = !job && tasks.some((task) => isWanted(task) && !current.includes(task))
+    if (current.length === 0 && !hasOld) continue
+    if (!isGlobal(service) || takesPart(tx, key, { current, hasOld })) slots.set(key, { current, hasOld })
+  }
+  return slots
+}
+
+/** A node that is down, drained or no longer meets the constraints has no part in a global service. A paused one is not updated. */
+function takesPart(tx: ReadTx, nodeId: string, { current, hasOld }: JudgedSlot): boolean {
+  const node = tx.get('node', nodeId)
+  if (!node || node.status.state === NodeState.down) return false
+  if (hasOld) return node.spec.availability !== Availability.pause
+  const newest = current.toSorted(byCreation).at(-1)?.status.state ?? TaskState.shutdown
+  const hasEnded = isFailure(newest) || newest === TaskState.complete
+  return current.some(isWanted) || (hasEnded && node.spec.availability !== Availability.drain)
+}
+
+/** The failure of a slot that has no prospect of a task that works. `failed` is sorted by time. */
+function findFailure(
+  service: Service,
+  { key, current, failed, hasOld }: JudgedSlot & { key: string; failed: Task[] },
+  watch: Watch,
+): Verdict | undefined {
+  const slot = `${service.id} ${service.specVersion} ${key}`
+  const failure = (message: string, task: Task | undefined): Verdict => ({
+    outcome: 'failed',
+    message,
+    ...(task && { taskId: task.id }),
+  })
+  const latest = failed.at(-1)
+  const wanted = current.filter(isWanted)
+  if (wanted.length === 0 && !hasOld) {
+    const newest = current.toSorted(byCreation).at(-1)
+    const isOver = watch.hasHeld(`${slot} empty`, newest === latest ? refillMaxMs : limits.missingMaxMs)
+    return isOver ? failure(startFailures.ended, latest ?? newest) : undefined
+  }
+  const waiting = wanted.find(
+    ({ status }) => status.err !== '' && status.state < TaskState.running && status.message !== waitsForStartOrder,
+  )
+  if (waiting) {
+    const { state } = waiting.status
+    const startPeriodNs = state === TaskState.starting ? waiting.spec.container?.healthCheck?.startPeriodNs : 0
+    if (watch.hasHeld(`${slot} waiting`, limits.waitingMaxMs + (startPeriodNs ?? 0) / 1e6))
+      return failure(state === TaskState.pending ? startFailures.unscheduled : startFailures.blocked, waiting)
+  }
+  // A job with a limit of attempts comes to an end by itself.
+  const { maxAttempts = 0, windowNs = 0 } = service.spec.task.restart ?? {}
+  if (isJob(service) && maxAttempts > 0 && windowNs === 0) return undefined
+  const { count, hasNew } = watch.countFailures(slot, failed)
+  if (count === 0) return undefined
+  const failsForLong = watch.hasHeld(`${slot} failing`, limits.failingMinMs)
+  const awaitsRestart = wanted.every(({ desiredState }) => desiredState === TaskState.ready)
+  const waitsForLong = awaitsRestart && watch.hasHeld(`${slot} delayed`, limits.restartWaitMaxMs)
+  // An attempt that is under way may be the one that works.
+  const isHopeless = failsForLong && count >= limits.failuresMin && (awaitsRestart || hasNew)
+  return waitsForLong || isHopeless ? failure(startFailures.restarted(count), latest) : undefined
+}

@@ -1,0 +1,150 @@
+import { kindOf, messageOf } from '#base/errors.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { RolloutJson } from '#model/services/rollout-record.js'
+import type { Context } from '../context.js'
+import { CanaryWatch } from './canary-watch.js'
+import { DependencyWatch } from './dependency-watch.js'
+import { describeSetback, type Setback } from './failure-report.js'
+import type { ProgressLines } from './lines.js'
+import { OwnJudgement } from './own-judgement.js'
+import type { Rounds } from './rounds.js'
+import { ServiceProgress } from './service-progress.js'
+import { isJob } from './task-states.js'
+import type { Snapshot } from './updater.js'
+
+/** A change that a command has made. */
+export interface FollowedChange {
+  /** The service's name or id. */
+  ref: string
+  /** Its `ID` in the service's `Skep.Rollouts`. Undefined if the managers have named none. */
+  rollout?: number | undefined
+}
+
+export interface FollowOptions {
+  /** The user has asked for the rollback, so it is no failure. */
+  wantsRollback: boolean
+  /** Whether to wait for figures that decide about a canary. */
+  awaitsCanary: boolean
+  /** One line with its name for each service, instead of one for each task. */
+  isSummary: boolean
+}
+
+export interface Result {
+  /** The closing line. */
+  text?: string
+  failure?: string
+  /** It has no verdict yet, because it waits for a user's decision. */
+  isAtCanary?: boolean
+}
+
+/** Follows one change of a service to its verdict. */
+export class Follower {
+  readonly ref: string
+  result: Result | undefined
+  /** Whether the leader gives verdicts. One of 0.3.0 does not, and may take over at any time. */
+  hasVerdicts = false
+  private readonly shown: ServiceProgress
+  private readonly canary: CanaryWatch
+  private readonly dependencies: DependencyWatch
+  private judgement: OwnJudgement | undefined
+
+  constructor(
+    private readonly context: Context,
+    private readonly rounds: Rounds,
+    lines: ProgressLines,
+    private readonly change: FollowedChange,
+    private readonly options: FollowOptions,
+  ) {
+    this.ref = change.ref
+    this.shown = new ServiceProgress(lines, options.isSummary)
+    this.canary = new CanaryWatch(context, lines, options.awaitsCanary, options.isSummary)
+    this.dependencies = new DependencyWatch(rounds)
+  }
+
+  /** `web: 1 out of 2 tasks, waits until db is healthy` */
+  get progress(): string | undefined {
+    return this.shown.summary
+  }
+
+  /** Reads and shows the state of this round. Throws if the daemon does not answer. */
+  async advance(): Promise<void> {
+    const read = await this.rounds.service(this.ref).catch((thrown: unknown) => {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+    })
+    if (!read) return void (this.result = { failure: `Service ${this.ref} was removed.` })
+    const { service, atMs } = read
+    const judgement = (this.judgement ??= new OwnJudgement(service, this.options.wantsRollback))
+    const records = this.change.rollout === undefined ? undefined : service.Skep?.Rollouts
+    this.hasVerdicts = records !== undefined
+    const at = records?.findIndex(({ ID }) => ID === this.change.rollout) ?? -1
+    const [own, next] = at < 0 ? [] : (records?.slice(at) ?? [])
+    // A record that is gone has had many successors.
+    if (records ? !own || own.Outcome === 'superseded' : judgement.isSuperseded(service))
+      return this.fail(service, { kind: 'superseded' })
+    const isOpen = !own || own.Outcome === 'running'
+    if (isOpen && service.Skep?.Canary?.State === 'waiting') return this.followCanary(service)
+    if (service.Skep?.Schedule && own?.Outcome !== 'failed') {
+      const { NextRun: nextRun = 'never' } = service.Skep.Schedule
+      const text = `${service.Spec?.Name ?? this.ref} runs on its schedule. Next run: ${nextRun}`
+      return void (this.result = { text })
+    }
+    const [tasks, activeNodes] = await Promise.all([
+      this.rounds.currentTasks(service.ID ?? this.ref),
+      this.rounds.activeNodes(),
+    ])
+    const snapshot = {
+      service,
+      tasks,
+      activeNodes,
+      rollback: service.UpdateStatus?.State?.startsWith('rollback') === true,
+    }
+    const stableForMs = this.shown.update(snapshot, atMs)
+    const verdict = own
+      ? await this.readVerdict(own, next, snapshot, atMs)
+      : await judgement.check(snapshot, stableForMs, atMs, this.dependencies)
+    if (verdict === 'completed') this.complete(service)
+    else if (verdict) await this.fail(service, verdict)
+  }
+
+  /** `next` is the record after the command's own. After an automatic rollback, the command waits for that too. */
+  private async readVerdict(
+    own: RolloutJson,
+    next: RolloutJson | undefined,
+    snapshot: Snapshot,
+    nowMs: number,
+  ): Promise<'completed' | Setback | undefined> {
+    const { Outcome: outcome, Message: message = '', TaskID: task } = own
+    if (outcome === 'completed') return 'completed'
+    if (outcome === 'failed') return { kind: 'failed', message, task }
+    if (outcome === 'running') {
+      const stop = await this.dependencies.check(snapshot, nowMs, { onlyCanaries: true })
+      return stop && { kind: 'failed', message: stop.text }
+    }
+    if (next?.Outcome === 'running') return undefined
+    return next?.Outcome === 'failed'
+      ? { kind: 'failed', message: next.Message ?? '', task: next.TaskID, rolledBack: message }
+      : { kind: 'rolled-back', message, isOver: next?.Outcome === 'completed' }
+  }
+
+  private followCanary(service: SwarmService): void {
+    try {
+      if (!this.canary.shouldWait(service)) this.result = { isAtCanary: true }
+    } catch (thrown) {
+      this.result = { failure: messageOf(thrown) }
+    }
+  }
+
+  private complete(service: SwarmService): void {
+    const what = isJob(service) ? `Job ${this.ref} complete` : `Service ${this.ref} converged`
+    this.shown.end(service, what, 'done')
+    this.result = this.options.isSummary ? { text: `verify: ${what}` } : {}
+  }
+
+  private async fail(service: SwarmService, setback: Setback): Promise<void> {
+    const failure = await describeSetback(this.context, service, setback)
+    const isBack = setback.kind === 'rolled-back' && setback.isOver
+    this.shown.end(service, isBack ? `Service ${this.ref} converged` : undefined, setback.kind.replace('-', ' '))
+    const isNamed = !this.options.isSummary || failure.split('\n', 1)[0]?.includes(` ${this.ref} `)
+    this.result = { failure: isNamed ? failure : `${this.ref}: ${failure}` }
+  }
+}
