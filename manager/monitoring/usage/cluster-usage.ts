@@ -56,7 +56,7 @@ export class ClusterUsage implements Disposable {
     this.current = new CurrentUsage(deps)
     this.requests = new RequestFigures({ ...deps, oldestFreshMs: () => this.current.oldestFreshMs() })
     this.hosts = new HostFigures({ ...deps, current: this.current })
-    this.history = new UsageHistory({ ...deps, current: this.current })
+    this.history = new UsageHistory({ ...deps, current: this.current, requests: this.requests })
   }
 
   readonly handlers: Handlers<UsageMethods> = {

@@ -5,7 +5,7 @@ export const historyMs = 3_600_000
 
 /**
  * A new series gets the first step that has room, and none if all are full. With six values in a point, the steps take
- * at most 6, 16 and 60 MB.
+ * at most 6, 16 and 60 MB. Services have eight.
  */
 const resolutions = [
   { stepMs: 15_000, seriesMax: 1_000 },

@@ -19,10 +19,12 @@ import {
   type UsageSum,
 } from './current-usage.js'
 import { History } from './history.js'
+import type { RequestFigures } from './request-figures.js'
 import type { Store } from '../../store/store.js'
 
 /** The values of a point. */
 const columns = ['Tasks', 'MeasuredTasks', ...Object.values(usageFigures)] as const
+const serviceColumns = [...columns, 'RequestsPerSecond', 'FailedRequestsPerSecond'] as const
 const seriesInChunk = 50
 
 /** The tasks of a slot share a series, so a crash loop takes no more memory than a task that keeps running. */
@@ -32,9 +34,9 @@ export const slotKey = ({ serviceId, slot, nodeId }: Task): string => `${service
 export class UsageHistory {
   private readonly scopes: Record<UsageScope, History>
 
-  constructor(private readonly deps: { store: Store; clock: Clock; current: CurrentUsage }) {
+  constructor(private readonly deps: { store: Store; clock: Clock; current: CurrentUsage; requests: RequestFigures }) {
     const create = (): History => new History(deps.clock, columns.length)
-    this.scopes = { services: create(), tasks: create(), nodes: create() }
+    this.scopes = { services: new History(deps.clock, serviceColumns.length), tasks: create(), nodes: create() }
   }
 
   /** Adds the current figures, in one pass over the tasks. `periodMs` is the time between two calls. */
@@ -42,10 +44,15 @@ export class UsageHistory {
     const { store, current } = this.deps
     const view = store.view()
     const slice = new TimeSlice()
-    const add = (scope: UsageScope, key: string, { started, measured, usage }: Omit<UsageSum, 'placed'>): void => {
+    const add = (
+      scope: UsageScope,
+      key: string,
+      { started, measured, usage }: Omit<UsageSum, 'placed'>,
+      more: readonly number[] = [],
+    ): void => {
       const reading = [started, measured]
       for (const name of usageFigureNames) reading.push(usage[name] ?? Number.NaN)
-      this.scopes[scope].record(key, reading, periodMs)
+      this.scopes[scope].record(key, [...reading, ...more], periodMs)
     }
     const services = new Map(view.list('service').map(({ id }) => [id as string, emptySum()]))
     const nodes = new Map(
@@ -65,8 +72,11 @@ export class UsageHistory {
       }
       await slice.pause()
     }
+    const routed = new Set<string>(view.servicesWithRoute('any', '').map(({ id }) => id))
+    const requests = routed.size > 0 ? this.deps.requests.read() : undefined
     for (const [id, sum] of services) {
-      add('services', id, finishSum(sum))
+      const load = requests?.hasReports && routed.has(id) ? requests.ofService(id) : undefined
+      add('services', id, finishSum(sum), load && [load.perSecond, load.failedPerSecond])
       await slice.pause()
     }
     for (const { node, sum } of nodes.values()) {
@@ -92,7 +102,7 @@ export class UsageHistory {
   read(scope: UsageScope, key: string): UsageHistoryJson | undefined {
     const series = this.scopes[scope].read(key)
     if (!series) return undefined
-    const lists = columns.map((name, column) => [
+    const lists = (scope === 'services' ? serviceColumns : columns).map((name, column) => [
       name,
       series.values.filter((_, at) => at % series.width === column).map(roundFigure),
     ])

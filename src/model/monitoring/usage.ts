@@ -69,6 +69,9 @@ export interface AmountsJson {
 export interface UsageHistoryJson extends Record<FigureJson | 'Tasks' | 'MeasuredTasks', (number | null)[]> {
   Start: string
   StepSeconds: number
+  /** Only services have these two. They are null without an HTTP route. */
+  RequestsPerSecond?: (number | null)[]
+  FailedRequestsPerSecond?: (number | null)[]
 }
 
 /** A service, task or node. */

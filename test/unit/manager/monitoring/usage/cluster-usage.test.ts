@@ -325,6 +325,20 @@ describe('the requests of a swarm', () => {
     assert.equal(cluster.log.length, entries)
   })
 
+  it('are in the history of a service with a route', async () => {
+    const { clock, reportProxy, setRoutes, read } = await startSwarm()
+    await setRoutes('a.test=80')
+    for (let round = 0; round < 5; round++) {
+      await reportProxy('w1', busy(String(round), 't1'))
+      await clock.advance(2_000)
+    }
+    const history = (await read('services', { history: true })).Items[0]?.History
+    assert.deepEqual(
+      [history?.RequestsPerSecond?.find(Boolean), history?.FailedRequestsPerSecond?.find(Boolean)],
+      [4, 1],
+    )
+  })
+
   it('count attempts without an answer as failures of the task alone', async () => {
     const { manager, reportProxy, setRoutes } = await startSwarm()
     await setRoutes('a.test=80')
