@@ -142,17 +142,21 @@ export function createControl(deps: ControlDeps): Control {
       yield* deps.serviceLogs(resolveSelector(deps, selector), options, signal)
     },
     mergedLogs: async function* (selector, options, signal) {
-      yield* deps.mergedLogs(resolveSelector(deps, selector), options, signal)
+      yield* deps.mergedLogs(resolveSelector(deps, selector, options.removed), options, signal)
     },
   }
   return withHiddenNames(control, store)
 }
 
-/** The selector with ids in place of its references. */
-function resolveSelector({ store }: ControlDeps, selector: LogSelector): LogSelector {
+/** The selector with ids in place of its references. `withRemoved` admits the ids of removed services. */
+function resolveSelector({ store }: ControlDeps, selector: LogSelector, withRemoved = false): LogSelector {
   const view = store.view()
+  const events = withRemoved ? view.list('event').map(({ event }) => event) : []
+  const removedIds = new Set(
+    events.flatMap(({ table, action, id }) => (table === 'service' && action === 'remove' ? id : [])),
+  )
   return {
-    serviceIds: selector.serviceIds.map((ref) => resolve(view, 'service', ref).id),
+    serviceIds: selector.serviceIds.map((ref) => (removedIds.has(ref) ? ref : resolve(view, 'service', ref).id)),
     taskIds: selector.taskIds.map((ref) => resolve(view, 'task', ref).id),
     nodeIds: selector.nodeIds.map((ref) => resolve(view, 'node', ref).id),
   }

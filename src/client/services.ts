@@ -92,6 +92,9 @@ export class ServicesClient {
       task: string[]
       grep?: string
       removed?: boolean
+      /** The names of removed services, and a stack whose removed services are read too. */
+      'removed-service'?: string[]
+      'removed-from'?: string
     },
     signal?: AbortSignal,
   ): Promise<AsyncIterable<MergedLogJson>> {

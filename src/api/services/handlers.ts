@@ -21,7 +21,7 @@ import { noticesFor } from './notices.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
-type Deps = Pick<ApiDeps, 'swarm' | 'randomName'> & CompletionDeps
+type Deps = Pick<ApiDeps, 'swarm' | 'events' | 'randomName'> & CompletionDeps
 
 export function serviceRoutes(deps: Deps, loggedTasks: LoggedTasks): Route[] {
   const handlers = serviceHandlers(deps)
@@ -36,7 +36,7 @@ export function serviceRoutes(deps: Deps, loggedTasks: LoggedTasks): Route[] {
     { method: 'GET', path: '/tasks/:id/logs', handle: logs.ofTask },
     { method: 'POST', path: '/skep/v1/services/:id/run', handle: handlers.run },
     { method: 'POST', path: '/skep/v1/services/:id/promote', handle: handlers.promote },
-    { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps.swarm, loggedTasks) },
+    { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps, loggedTasks) },
     ...oneOffRoutes(deps),
   ]
 }

@@ -1,30 +1,38 @@
-import { invalid, messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import type { LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
+import type { ApiDeps } from '../backends.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
 import type { Handler } from '../route.js'
-import type { SwarmBackend } from '../swarm/backend.js'
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
+import { selectRemovedServices } from './removed-services.js'
 import { resumeAtNextLeader } from './resumed-logs.js'
 
 /**
  * Not in Docker's API: `GET /skep/v1/logs?service=REF&task=REF&grep=PATTERN` answers with the logs of any number of
  * services and tasks, merged by time, as lines of `MergedLogJson`.
  */
-export function mergedLogHandler(swarm: SwarmBackend, loggedTasks: LoggedTasks): Handler {
+export function mergedLogHandler(
+  { swarm, events }: Pick<ApiDeps, 'swarm' | 'events'>,
+  loggedTasks: LoggedTasks,
+): Handler {
   return async (exchange) => {
     const { query, signal } = exchange
     const control = swarm.control()
     const selector: LogSelector = { serviceIds: query.all('service'), taskIds: query.all('task'), nodeIds: [] }
-    if (selector.serviceIds.length + selector.taskIds.length === 0)
+    const removedNames = selectRemovedServices(events, exchange)
+    const hasPresent = selector.serviceIds.length + selector.taskIds.length > 0
+    if (!hasPresent && removedNames.size === 0)
       throw invalid('the query parameters service and task are missing: name at least one service or task')
     const { stdout, stderr, follow, details = false, tail = -1, sinceMs } = readLogsOptions(query)
     const grep = query.text('grep')
-    const removed = query.text('removed') === undefined ? Boolean(sinceMs) : query.flag('removed')
+    const removed =
+      removedNames.size > 0 || (query.text('removed') === undefined ? Boolean(sinceMs) : query.flag('removed'))
     const options: LogOptions = {
       stdout,
       stderr,
-      follow,
+      // A removed service writes no more.
+      follow: follow && hasPresent,
       // The details are variables and labels.
       details: details && (exchange.scope?.seesValues ?? true),
       tail,
@@ -32,13 +40,31 @@ export function mergedLogHandler(swarm: SwarmBackend, loggedTasks: LoggedTasks):
       ...(grep !== undefined && { grep }),
       ...(removed && { removed }),
     }
-    const batches = resumeAtNextLeader((from) => control.mergedLogs(selector, from, signal), options, signal)
+    const read = (serviceIds: readonly string[]) =>
+      resumeAtNextLeader(
+        (from) => control.mergedLogs({ ...selector, serviceIds: [...serviceIds] }, from, signal),
+        options,
+        signal,
+      )
+    async function* readBatches(): AsyncGenerator<MergedLogBatch> {
+      try {
+        yield* read([...selector.serviceIds, ...removedNames.keys()])
+      } catch (thrown) {
+        // A leader of 0.3.0 knows no removed services.
+        if (!exchange.open || !hasPresent || removedNames.size === 0 || kindOf(thrown) !== 'notFound') throw thrown
+        let warnings = ['the logs of removed services need skep 0.4.0 on the leader']
+        for await (const batch of read(selector.serviceIds)) {
+          yield { ...batch, warnings: [...warnings, ...batch.warnings] }
+          warnings = []
+        }
+      }
+    }
     try {
-      for await (const batch of batches) {
+      for await (const batch of readBatches()) {
         // The first batch says that the leader accepts the request. Until then, an error gets its status code.
         if (exchange.open) exchange.startStream('application/x-ndjson')
         loggedTasks.record(batch.messages)
-        await exchange.write(encodeBatch(batch))
+        await exchange.write(encodeBatch(batch, removedNames))
       }
     } catch (thrown) {
       if (signal.aborted || exchange.open) throw thrown
@@ -49,13 +75,14 @@ export function mergedLogHandler(swarm: SwarmBackend, loggedTasks: LoggedTasks):
 }
 
 /** Lines of `MergedLogJson`. The ids of a task are encoded once, because a whole object for each line is slow. */
-function encodeBatch({ messages, warnings }: MergedLogBatch): string {
+function encodeBatch({ messages, warnings }: MergedLogBatch, removedNames: ReadonlyMap<string, string>): string {
   const idsByTask = new Map<string, string>()
   let text = warnings.map((Warning) => encodeLine({ Warning })).join('')
-  for (const { timestamp, serviceId, taskId, nodeId, stream, data, details } of messages) {
+  for (const { timestamp, serviceId, taskId, nodeId, stream, data, details, slot } of messages) {
     let ids = idsByTask.get(taskId)
     if (ids === undefined) {
-      ids = JSON.stringify({ ServiceID: serviceId, TaskID: taskId, NodeID: nodeId }).slice(1, -1)
+      const ofRemoved = removedNames.has(serviceId) && { ServiceName: removedNames.get(serviceId), Slot: slot }
+      ids = JSON.stringify({ ServiceID: serviceId, TaskID: taskId, NodeID: nodeId, ...ofRemoved }).slice(1, -1)
       idsByTask.set(taskId, ids)
     }
     const base64 = Buffer.from(data).toString('base64')

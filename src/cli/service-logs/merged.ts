@@ -11,12 +11,22 @@ import { idsOf, type LogSource } from './sources.js'
 
 const newline = Buffer.from('\n')
 
-/** Prints the logs of services and tasks, merged by time. Fails at the end if the lines of a node are missing. */
-export async function printMergedLogs(context: Context, sources: readonly LogSource[], flags: LogFlags): Promise<void> {
+/**
+ * Prints the logs of services and tasks, merged by time. Fails at the end if the lines of a node are missing. With
+ * `--since`, the services that were removed from `stack` count too.
+ */
+export async function printMergedLogs(
+  context: Context,
+  sources: readonly LogSource[],
+  flags: LogFlags,
+  stack?: string,
+): Promise<void> {
   const { follow, tail, details, since, grep } = flags
   const query = {
     service: idsOf(sources, 'service'),
     task: idsOf(sources, 'task'),
+    'removed-service': idsOf(sources, 'removed'),
+    ...(stack !== undefined && since !== undefined && { 'removed-from': stack }),
     stdout: true,
     stderr: true,
     follow,
@@ -25,6 +35,8 @@ export async function printMergedLogs(context: Context, sources: readonly LogSou
     ...(since !== undefined && { since: timeQuery(since, context.clock.nowMs()) }),
     ...(grep !== undefined && { grep }),
   }
+  for (const name of query['removed-service'])
+    context.stderr.write(`${escapeInLines(name)} was removed. These lines are from its last tasks.\n`)
   const lines = await context.api.services.mergedLogs(query, context.signal)
   await writeOutput(context, formatLines(lines, new Prefixes(context, sources, flags), flags))
 }
@@ -43,7 +55,8 @@ async function* formatLines(
     }
     let prefix = raw ? '' : prefixByTask.get(line.TaskID)
     if (prefix === undefined) {
-      prefix = `${await prefixes.of({ taskId: line.TaskID, serviceId: line.ServiceID, nodeId: line.NodeID })}    | `
+      const { TaskID: taskId, ServiceID: serviceId, NodeID: nodeId, ServiceName: serviceName, Slot: slot } = line
+      prefix = `${await prefixes.of({ taskId, serviceId, nodeId, serviceName, slot })}    | `
       prefixByTask.set(line.TaskID, prefix)
     }
     const details = line.Details === undefined ? '' : formatDetails(attributesOf(line.Details))

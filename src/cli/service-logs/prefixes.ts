@@ -14,6 +14,9 @@ interface Origin {
   taskId: string
   serviceId: string | undefined
   nodeId: string | undefined
+  /** Known only for a removed service. */
+  serviceName?: string | undefined
+  slot?: number | undefined
 }
 
 /** The attributes that `--details` shows, with a space after them. */
@@ -68,13 +71,15 @@ export class Prefixes {
 
   private async make({ taskId: id, ...origin }: Origin): Promise<string> {
     const [resolve, taskIds, trunc] = [!this.flags['no-resolve'], !this.flags['no-task-ids'], !this.flags['no-trunc']]
-    const task = await this.task(id)
+    const task = origin.serviceName === undefined ? await this.task(id) : undefined
+    const slot = origin.slot ?? task?.Slot ?? 0
     const nodeId = origin.nodeId ?? task?.NodeID ?? ''
-    const service = await this.names.service(origin.serviceId ?? task?.ServiceID ?? '')
-    let name = `${service}.${task?.Slot ? String(task.Slot) : nodeId}`
+    const service =
+      (resolve && origin.serviceName) || (await this.names.service(origin.serviceId ?? task?.ServiceID ?? ''))
+    let name = `${service}.${slot || nodeId}`
     if (taskIds) name += `.${trunc ? shortId(id) : id}`
     const digits = Math.max(...this.sources.map((source) => source.digits))
-    const padding = ' '.repeat(Math.max(0, digits - String(task?.Slot ?? 0).length))
+    const padding = ' '.repeat(Math.max(0, digits - String(slot).length))
     const node = await this.names.node(nodeId)
     return `${name}@${resolve || !trunc ? node : shortId(node)}${padding}`
   }

@@ -4,7 +4,8 @@ import type { Context } from '../context.js'
 
 /** A service or task whose log is read. */
 export interface LogSource {
-  kind: 'service' | 'task'
+  kind: 'service' | 'task' | 'removed'
+  /** For a removed service, the name that the user gave. */
   id: string
   tty: boolean
   /** The number of digits of the highest slot, to which slots are padded. */
@@ -16,8 +17,9 @@ export function serviceSource({ ID: id = '', Spec: spec }: SwarmService): LogSou
   return { kind: 'service', id, tty: spec?.TaskTemplate?.ContainerSpec?.TTY ?? false, digits: String(replicas).length }
 }
 
-/** The service with this name or id, or else the task. */
-export async function findSource({ api }: Context, ref: string): Promise<LogSource> {
+/** The service with this name or id, or else the task, or else a removed service. */
+export async function findSource(context: Context, ref: string): Promise<LogSource> {
+  const { api } = context
   try {
     return serviceSource(await api.services.inspect(ref))
   } catch (thrown) {
@@ -33,7 +35,19 @@ export async function findSource({ api }: Context, ref: string): Promise<LogSour
     }
   } catch (thrown) {
     if (kindOf(thrown) !== 'notFound') throw thrown
+    if (await wasRemoved(context, ref)) return { kind: 'removed', id: ref, tty: false, digits: 1 }
     throw notFound(`no such task or service: ${ref}`, thrown)
+  }
+}
+
+/** The daemon accepts a request for the logs only of a removed service that it knows. */
+async function wasRemoved({ api }: Context, ref: string): Promise<boolean> {
+  const query = { service: [], task: [], 'removed-service': [ref], stdout: true, tail: '0' }
+  try {
+    for await (const _ of await api.services.mergedLogs(query)) break
+    return true
+  } catch {
+    return false
   }
 }
 

@@ -5,6 +5,9 @@ export interface LogLineJson {
   ServiceID: string
   TaskID: string
   NodeID: string
+  /** Only the lines of a removed service have these two, because nothing else knows them. A global service has slot 0. */
+  ServiceName?: string
+  Slot?: number
   Stream: 'stdout' | 'stderr'
   /** In base64: one line with its newline, or a part of a line. */
   Data: string

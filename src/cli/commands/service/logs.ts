@@ -19,7 +19,7 @@ export const logs = verb({
   async run({ context, args: [ref = '', ...otherRefs], flags }) {
     const { api } = context
     const source = await findSource(context, ref)
-    if (otherRefs.length > 0 || flags.grep !== undefined) {
+    if (otherRefs.length > 0 || flags.grep !== undefined || source.kind === 'removed') {
       const others = await Promise.all(otherRefs.map((other) => findSource(context, other)))
       return printMergedLogs(context, [source, ...others], flags)
     }
