@@ -1,6 +1,6 @@
 /**
  * Makes the README's picture, docs/dashboard.png, from a swarm of three hosts on this machine. It needs root and
- * `scripts/setup.sh --long`.
+ * `scripts/setup.sh --long`. The picture shows the machine's load, so let nothing else run.
  *     node --import tsx scripts/dashboard-picture.ts
  */
 import { join } from 'node:path'
@@ -10,9 +10,10 @@ import { repositoryRoot } from '#test/lab/lab-paths.js'
 import { openDashboard } from '#test/support/dashboard/dashboard.js'
 
 const idle = 'exec sleep 1d'
+const checked = ['--health-cmd=true', '--health-interval=5s']
 const services: readonly [name: string, flags: string[], script: string][] = [
-  ['shop_web', ['--replicas=4'], idle],
-  ['shop_api', ['--replicas=2'], idle],
+  ['shop_web', ['--replicas=4', ...checked], idle],
+  ['shop_api', ['--replicas=2', ...checked], idle],
   ['shop_db', ['--mount=type=volume,src=shop_data,dst=/data'], idle],
   [
     'shop_worker',
@@ -21,8 +22,8 @@ const services: readonly [name: string, flags: string[], script: string][] = [
   ],
   ['monitoring_agent', ['--mode=global'], idle],
   ['monitoring_charts', [], idle],
-  ['wiki_app', [], idle],
-  ['wiki_search', ['--constraint=node.labels.disk==ssd'], idle],
+  ['wiki_app', checked, idle],
+  ['wiki_search', checked, idle],
 ]
 
 const lab = await startSwarm({ hosts: 3, managers: 3 })
@@ -48,8 +49,15 @@ try {
   await using session = await openDashboard(`unix://${manager.socketPath}`, { viewport })
   const { page } = session
   page.setDefaultTimeout(120_000)
-  await page.getByText('12 of 14 tasks running').waitFor()
-  await page.locator('.problem[data-tone=bad]').nth(1).waitFor()
+  await page.getByText('13 of 14 tasks running').waitFor()
+  await page.locator('.problem', { hasText: 'shop_worker is down' }).waitFor()
+  // Each badge has to agree with the problems above it.
+  for (const [stack, status] of Object.entries({
+    shop: '1 of 4 with problems',
+    monitoring: 'running',
+    wiki: 'healthy',
+  }))
+    await page.locator('.stack .card-title', { hasText: stack }).getByText(status, { exact: true }).waitFor()
   await page.locator('.node-meters', { hasText: '–' }).first().waitFor({ state: 'detached' })
   await page.screenshot({ path: join(repositoryRoot, 'docs/dashboard.png'), fullPage: true })
 } finally {

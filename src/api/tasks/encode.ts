@@ -39,6 +39,7 @@ export function encodeTask(task: Task): SwarmTask {
 }
 
 export function encodeTaskSummary(task: Task, service: Service | undefined): TaskSummary {
+  const [check = 'NONE'] = task.spec.container?.healthCheck?.test ?? []
   return {
     ...encodeMeta(task.id, task.meta),
     ...omitEmpty({ ServiceID: task.serviceId, Slot: shownSlot(task), NodeID: task.nodeId }),
@@ -47,6 +48,7 @@ export function encodeTaskSummary(task: Task, service: Service | undefined): Tas
     ...(task.jobIteration !== undefined && { JobIteration: { Index: task.jobIteration } }),
     Image: task.spec.container?.image ?? '',
     UpToDate: isUpToDate(task, service),
+    ...(check !== 'NONE' && { HasHealthCheck: true }),
   }
 }
 

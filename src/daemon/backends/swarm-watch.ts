@@ -41,7 +41,7 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
       changed = new ChangedIds()
       yield* encodeObjects(store, round)
       const before = findings
-      if (!findings || round.hasProblems) findings = listWatchFindings(store.view())
+      if (!findings || round.hasProblems || round.services.size > 0) findings = listWatchFindings(store.view())
       const isNew = !deepEqual(findings, before)
       yield { ...(isNew && { Findings: findings }), HasProblemSet: true, HasLeader: hasLeader }
       last = { atMs: clock.monotonicMs(), hasLeader }

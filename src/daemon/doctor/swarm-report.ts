@@ -59,7 +59,7 @@ export function swarmReport(
   return {
     Hosts,
     Between: [...passedBetween(tx, Hosts, between), ...between],
-    Services: isTrafficBroken ? services : [...passedOfServices(tx, services), ...services],
+    Services: isTrafficBroken ? services : [...passedOfServices(tx, services, faults), ...services],
   }
 }
 
@@ -74,10 +74,14 @@ function passedBetween(tx: ReadTx, hosts: readonly HostReport[], found: readonly
   return passed
 }
 
-function passedOfServices(tx: ReadTx, found: readonly Finding[]): Finding[] {
+function passedOfServices(tx: ReadTx, found: readonly Finding[], faults: readonly JudgedFault[]): Finding[] {
   const passed: Finding[] = []
   if (
     tx.count('service') > 0 &&
+    // Such a problem marks a service on the dashboard, whichever section shows it here.
+    !faults.some(
+      ({ level, subject }) => level === 'problem' && ['service', 'volume', 'route'].includes(subject.kind),
+    ) &&
     found.every(({ Check, Subject }) => routeChecks.has(Check) || Subject?.Kind === 'swarm')
   ) {
     const asleep = tx.list('service').flatMap(({ spec }) => (isAsleep(spec) ? spec.name : []))

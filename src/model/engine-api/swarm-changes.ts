@@ -20,10 +20,17 @@ export interface TaskSummary
   Image: string
   /** Whether the task has its service's current spec. */
   UpToDate: boolean
+  /** Set if its spec has a health check, which a task that runs has passed. */
+  HasHealthCheck?: true
 }
 
 /** A finding with the object that it is about, if there is one. */
-export type ObjectFinding = Finding & { ServiceID?: string; NodeID?: string }
+export type ObjectFinding = Finding & {
+  ServiceID?: string
+  NodeID?: string
+  /** The ids of the services that use its volume or route. */
+  UsedBy?: string[]
+}
 
 /** A line of the answer of `GET /skep/v1/watch`. Objects replace earlier ones with their id. */
 export interface SwarmChanges {

@@ -133,7 +133,8 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await page.getByRole('figure', { name: 'Memory' }).waitFor()
     await page
       .getByRole('region', { name: 'Host' })
-      .getByText(/iB free of/)
+      .getByText(/iB of /)
+      .last()
       .waitFor()
     await checkLooks('node')
 
@@ -184,6 +185,15 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .getByText(/^[1-9]/)
       .waitFor()
     await checkLooks('routes')
+    await page.goto('/services/shop')
+    await page.getByRole('figure', { name: 'Requests' }).waitFor()
+    await checkLooks('service')
+    await page.getByRole('link', { name: 'shop.1', exact: true }).first().click()
+    await page.getByText(/^[\d.]+ \(skep-http\)$/).waitFor()
+    await page.getByText('none', { exact: true }).waitFor()
+    await checkLooks('task')
+    await openPage('Routes')
+    await findRow('old.localhost').waitFor()
     await manager.skep('service', 'update', '-d', '--no-resolve-image', '--http-rm', 'old.localhost', 'shop')
     await findRow('old.localhost').waitFor({ state: 'detached' })
   })
@@ -199,6 +209,9 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await problem.getByRole('link', { name: 'Open the logs' }).click()
     await page.getByText('no database').first().waitFor()
     await manager.skep('service', 'rm', 'loop')
+    await page.goto('/services/loop')
+    await page.getByRole('link', { name: 'its last logs' }).click()
+    await page.getByText('no database').first().waitFor()
   })
 
   it('lists networks, secrets and configs with their services and without contents, and the images of all hosts', async () => {
@@ -227,6 +240,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await followProblem(/has 0\.3 GB free/)
     await page.getByRole('heading', { level: 1, name: third.name }).waitFor()
     await page.getByText('skep system prune').waitFor()
+    await page.locator('.page-header .badge', { hasText: /^ready, \d (problem|warning)/ }).waitFor()
     rmSync(filler)
     await findButton('Check again').click()
     await page.getByText('skep system prune').waitFor({ state: 'detached' })
@@ -275,6 +289,8 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .getByRole('row', { name: /files .* \d+ (s|min) standby copy on/ })
       .waitFor()
     await checkLooks('volumes')
+    await page.goto('/resources/secrets')
+    await findRow('restic', 'files').waitFor()
   })
 
   it('shows a dead leader as down, and leads from its overdue backup to the volume', async () => {
@@ -293,6 +309,8 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await checkLooks('down')
     await openPage('Overview')
     await page.getByRole('link', { name: 'loses its quorum if one more manager fails' }).waitFor()
+    await page.getByTitle(`files.1: waits for ${first.name}`).waitFor()
+    await page.getByTitle('files.1: node down').waitFor()
     await checkLooks('overview')
     await followProblem(/The backup of volume files on \S+ which is down, (is overdue|has failed)/)
     await findRow('files', first.name, 'down', /(overdue|failed).*backups/).waitFor()

@@ -120,7 +120,7 @@ describe("the dashboard's services on three hosts", function () {
     await section('Update').getByText('1 of 2 tasks replaced').waitFor()
     await section('Update').getByRole('row', { name: 'Image web:1 web:2' }).waitFor()
     await section('Tasks').getByText('canary', { exact: true }).waitFor()
-    await section('Usage').getByText('Requests').waitFor()
+    await section('Usage').getByText('Requests', { exact: true }).waitFor()
     await checkLooks(page)
     await confirm(await openDialog('Roll back'), /image web:2 → web:1 \(restarts 1 task/, 'rollback web')
     await section('Last update').getByText('rolled back', { exact: true }).waitFor()

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
@@ -78,6 +79,38 @@ describe('the main path of monitoring', function () {
     assert.match(stdout, /PROBLEM .*\bshop\b/)
     assert.equal(code, 1)
     assert.match((await manager.trySkep('service', 'logs', 'shop')).stderr, /cannot start/)
+  })
+
+  it('lists a stack by its problems, and reads the logs of the service that a rollback has removed', async () => {
+    const file = join(lab.folder, 'blog.json')
+    const deploy = (more: object, ...flags: string[]): Promise<string> => {
+      writeFileSync(file, JSON.stringify({ services: { web: { image: 'web:1' }, ...more } }))
+      return manager.skep('stack', 'deploy', ...flags, '--resolve-image', 'never', '-c', file, 'blog')
+    }
+    const waitForStatus = (status: string): Promise<boolean> =>
+      eventually(
+        `the stack is "${status}"`,
+        async () => (await manager.skep('stack', 'ls', '--format', '{{.Status}}')) === status,
+        { timeoutMs: 60_000, everyMs: 500 },
+      )
+    await deploy({}, '--detach=false')
+    await deploy({ worker: { image: 'web:broken', deploy: { restart_policy: { condition: 'none' } } } }, '--detach')
+    await waitForStatus('1 of 2 with problems')
+    await manager.skep('stack', 'rollback', '--to', '1', 'blog')
+    await eventually(
+      'the worker is gone',
+      async () => (await manager.skep('ps', '-aq', '-f', 'name=blog_worker')) === '',
+    )
+    for (const command of [
+      'service logs blog_worker',
+      'service logs -f --since 1h blog_worker',
+      'stack logs --since 1h blog',
+    ]) {
+      const { code, stderr } = await manager.trySkep(...command.split(' '))
+      assert.match(stderr, /^blog_worker\.1\.\w+@h1 +\| cannot start$/m, command)
+      assert.equal(code, 0)
+    }
+    await manager.skep('stack', 'rm', 'blog')
   })
 
   it('resolves the alert once the service is repaired, and shows that in the metrics', async () => {

@@ -206,6 +206,27 @@ describe("the dashboard's log operations", () => {
     assert.deepEqual(textsOf(buffer.window.entries), ['1', '2', '3'])
   })
 
+  it('do not say that there are no lines while a slow node still reads them', async () => {
+    const { theControl } = daemon.deps.swarm
+    serveLines([1])
+    const answer = theControl.mergedLogs.bind(theControl)
+    const slowNode = new Queue<never>(0)
+    theControl.mergedLogs = async function* (selector, options, signal) {
+      yield { messages: [], warnings: [] }
+      // The lines come only after the dashboard has begun to wonder.
+      if (!options.follow) {
+        slowNode.close()
+        await new Promise((resolve) => signal.addEventListener('abort', resolve))
+      }
+      for await (const _ of slowNode);
+      yield* answer(selector, options, signal)
+    }
+    const query = { source, search: '', tail: 10, positions: [] }
+    const batches = logOperations['logs.follow'].run(context, query, new Queue<never>(0))
+    for await (const { entries } of batches) return assert.deepEqual(textsOf(entries), ['1'])
+    assert.fail('no batch')
+  })
+
   it('look back until a moment has enough lines before it', async () => {
     const seconds = Array.from({ length: 1_000 }, (_, index) => index * 60)
     serveLines(seconds)

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { chooseTimeRange, listPoints } from '#dashboard/page/components/chart-points.js'
-import { serviceHealth } from '#dashboard/page/live/objects.js'
+import { serviceHealth } from '#model/monitoring/health.js'
 import { listTaskRows, listTroubles } from '#dashboard/page/services/task-rows.js'
 import { countProgress, isUpdateOpen } from '#dashboard/page/services/update-progress.js'
 import { compareSpecs } from '#dashboard/server/spec-changes.js'

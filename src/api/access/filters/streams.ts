@@ -1,4 +1,4 @@
-import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
+import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { SubjectJson } from '#model/monitoring/problem-json.js'
 import type { Scope } from '../scope.js'
@@ -52,6 +52,8 @@ function filterHostEvent(scope: Scope, event: EventMessage): EventMessage | unde
 /** An object that an admin moves to another stack is reported as removed. */
 export async function* filterChanges(scope: Scope, lines: AsyncIterable<SwarmChanges>): AsyncIterable<SwarmChanges> {
   const sentIds = new Set<string>()
+  const withOwnUsers = (finding: ObjectFinding): ObjectFinding =>
+    finding.UsedBy ? { ...finding, UsedBy: finding.UsedBy.filter((id) => scope.sees('service', id)) } : finding
   for await (const line of lines) {
     const { Nodes, Services, Tasks, Findings } = line
     const Removed = (line.Removed ?? []).filter((id) => sentIds.delete(id))
@@ -67,7 +69,7 @@ export async function* filterChanges(scope: Scope, lines: AsyncIterable<SwarmCha
       ...pick(line, 'Nodes', 'HasProblemSet', 'HasLeader'),
       ...(services && { Services: services.map((service) => filterService(scope, service)) }),
       ...(tasks && { Tasks: filterTexts(scope, filterMessages(scope, tasks)) }),
-      ...(Findings && { Findings: filterFindings(scope, Findings) }),
+      ...(Findings && { Findings: filterFindings(scope, Findings).map(withOwnUsers) }),
       ...(Removed.length > 0 && { Removed }),
     }
   }

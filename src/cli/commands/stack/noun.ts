@@ -1,9 +1,9 @@
 import { flag } from '#base/flags.js'
-import { checkStackName, stackLabel } from '#model/stacks/stack.js'
+import { checkStackName } from '#model/stacks/stack.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
-import { filterValues, listFlags, listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { filterValues, listFlags, printListing } from '../../formatter.js'
 import { logFlags } from '../../service-logs/flags.js'
 import { printMergedLogs } from '../../service-logs/merged.js'
 import { serviceSource } from '../../service-logs/sources.js'
@@ -15,39 +15,9 @@ import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
 import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
+import { ls } from './ls.js'
 import { rollback } from './rollback.js'
 import { withConfiguredFormat } from '../../options/configured.js'
-
-interface Row {
-  name: string
-  services: number
-}
-
-const listing: Listing<Row> = {
-  columns: {
-    Name: { header: 'NAME', value: ({ name }) => name },
-    Services: { header: 'SERVICES', value: ({ services }) => String(services) },
-  },
-  table: ['Name', 'Services'],
-}
-
-const ls = verb({
-  name: 'ls',
-  aliases: ['list'],
-  summary: 'List stacks',
-  flags: { format: flag.string(listFormatHelp) },
-  async run({ context, flags }) {
-    const counts = new Map<string, number>()
-    for (const { Spec: spec } of await context.api.services.list({ filters: { label: [stackLabel] } })) {
-      const name = spec?.Labels?.[stackLabel] ?? ''
-      counts.set(name, (counts.get(name) ?? 0) + 1)
-    }
-    const rows = [...counts]
-      .map(([name, services]) => ({ name, services }))
-      .sort((a, b) => naturalOrder(a.name, b.name))
-    printListing(context, rows, listing, flags)
-  },
-})
 
 const services = verb({
   name: 'services',
@@ -98,7 +68,7 @@ const logs = verb({
     checkStackName(stack)
     const found = await context.api.services.list({ filters: ofStack(stack) })
     if (found.length === 0) throw new ExitError(1, `nothing found in stack: ${stack}`)
-    await printMergedLogs(context, found.map(serviceSource), flags)
+    await printMergedLogs(context, found.map(serviceSource), flags, stack)
   },
 })
 

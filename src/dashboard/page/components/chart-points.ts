@@ -11,11 +11,11 @@ export function chooseTimeRange(times: readonly number[]): [number, number] | [n
 /** The times and values of a figure, from its first known point on. */
 export function listPoints(
   history: UsageHistoryJson | null | undefined,
-  figure: 'CPUs' | 'MemoryBytes',
+  figure: 'CPUs' | 'MemoryBytes' | 'RequestsPerSecond',
 ): { times: number[]; values: (number | null)[] } {
-  const first = history?.[figure].findIndex((value) => value !== null) ?? -1
+  const first = history?.[figure]?.findIndex((value) => value !== null) ?? -1
   if (!history || first < 0) return { times: [], values: [] }
-  const values = history[figure].slice(first)
+  const values = history[figure]?.slice(first) ?? []
   const startSeconds = Date.parse(history.Start) / 1000
   return { times: values.map((_value, index) => startSeconds + (first + index) * history.StepSeconds), values }
 }

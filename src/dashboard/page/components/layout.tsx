@@ -55,6 +55,15 @@ export function Empty(props: { title: string; command?: string; children?: Compo
   )
 }
 
+/** Stands in for data that has not arrived, which must not look like none. */
+export function Loading({ what }: { what: string }): VNode {
+  return (
+    <p class="muted" aria-busy="true">
+      Loading {what}…
+    </p>
+  )
+}
+
 /** Names with values. Those without a value are left out. */
 export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChildren>> }): VNode {
   const given = Object.entries(facts).filter(([, value]) => value != null && value !== '' && value !== false)

@@ -1,8 +1,8 @@
 import './status.css'
 import type { VNode } from 'preact'
-import type { Health, Tone } from '../live/objects.js'
+import type { Health, Tone } from '#model/monitoring/health.js'
 
-/** A state as a coloured word: `<Badge {...nodeHealth(node)} />`. */
+/** A state as a coloured word: `<Badge {...nodeState(node)} />`. */
 export function Badge({ tone, label }: Health): VNode {
   return (
     <span class="badge" data-tone={tone}>
@@ -39,12 +39,14 @@ interface MeterProps {
   /** A line at this share, such as the reservations. */
   mark?: number | undefined
   text: string
+  /** The share from which it is amber. */
+  warnsFrom?: number
 }
 
-export function Meter({ label, share = 0, mark, text }: MeterProps): VNode {
+export function Meter({ label, share = 0, mark, text, warnsFrom = 0.75 }: MeterProps): VNode {
   const toWidth = (part: number): string => `${Math.min(100, part * 100)}%`
   return (
-    <div class="meter" data-tone={share >= 0.9 ? 'bad' : share >= 0.75 ? 'warning' : 'idle'}>
+    <div class="meter" data-tone={share >= 0.9 ? 'bad' : share >= warnsFrom ? 'warning' : 'idle'}>
       <span>{label}</span>
       <span>{text}</span>
       <div class="meter-track">

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { messageOf } from '#base/errors.js'
 import { call, reachesDaemon, type CallName, type InputOf, type ResultOf } from './connection.js'
+import { withNodeNames } from './state.js'
 
 const retryMs = 3_000
 
@@ -46,7 +47,11 @@ export function useCall<Name extends CallName>(
         if (everyMs !== undefined && !signal.aborted) repeatAfter(everyMs)
       } catch (thrown) {
         if (signal.aborted) return
-        setState((old) => ({ key, value: old.key === key ? old.value : undefined, error: messageOf(thrown) }))
+        setState((old) => ({
+          key,
+          value: old.key === key ? old.value : undefined,
+          error: withNodeNames(messageOf(thrown)),
+        }))
         repeatAfter(retryMs)
       }
     }

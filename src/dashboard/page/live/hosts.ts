@@ -3,7 +3,7 @@ import { shortId } from '#base/short-id.js'
 import type { HostAnswer, Hosts } from '../../server/ask-hosts.js'
 import { nodeName } from './objects.js'
 import { isAdmin } from './rights.js'
-import { host, nodes } from './state.js'
+import { host, nodes, withNodeNames } from './state.js'
 
 export function selectHosts(): Hosts {
   const ownId = host.value?.nodeId ?? ''
@@ -23,6 +23,8 @@ export function listMissingHosts(answers: readonly HostAnswer<object>[] = []): s
   const down = [...nodes.value.values()].filter(({ Status }) => Status?.State === 'down')
   return [
     ...down.map((node) => `${nodeName(node)} (down)`),
-    ...answers.flatMap((answer) => ('error' in answer ? `${nameHost(answer.nodeId)} (${answer.error})` : [])),
+    ...answers.flatMap((answer) =>
+      'error' in answer ? `${nameHost(answer.nodeId)} (${withNodeNames(answer.error)})` : [],
+    ),
   ]
 }

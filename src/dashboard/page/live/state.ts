@@ -5,11 +5,12 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding, SwarmChanges, TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
+import { judgeServices, listLostTasks, type ServiceHealth } from '#model/monitoring/health.js'
 import type { HostFacts, StateItem } from '../../server/operations/state.js'
 import { readNowMs, setDaemonTime } from '../components/time.js'
 import { daemonError } from './connection.js'
 import { followStream } from './follow-stream.js'
-import { serviceHealth, serviceName, type ServiceHealth } from './objects.js'
+import { nodeName, serviceName } from './objects.js'
 
 /** The daemon sends something every 4 s. */
 const silenceMaxMs = 10_000
@@ -34,19 +35,33 @@ export const currentAtMs = signal<number | undefined>(undefined)
 export const tasksByNode = groupTasks((task) => task.NodeID ?? '')
 export const tasksByService = groupTasks((task) => task.ServiceID ?? '')
 
-export const healthByService: ReadonlySignal<ReadonlyMap<string, ServiceHealth>> = computed(() => {
-  const found = groupBy(findings.value, ({ ServiceID }) => ServiceID)
-  return new Map(
-    [...services.value].map(([id, service]) => [
-      id,
-      serviceHealth(service, tasksByService.value.get(id) ?? [], found.get(id) ?? [], nodes.value),
-    ]),
-  )
-})
+export const healthByService: ReadonlySignal<ReadonlyMap<string, ServiceHealth>> = computed(() =>
+  judgeServices({
+    nodes: nodes.value,
+    services: services.value,
+    tasksByService: tasksByService.value,
+    findings: findings.value,
+  }),
+)
+
+/** The tasks of nodes that are down, until a replacement has a node. */
+export const lostTasks: ReadonlySignal<readonly TaskSummary[]> = computed(() =>
+  [...nodes.value.values()].some(({ Status }) => Status?.State === 'down')
+    ? [...tasksByService.value.values()].flatMap((own) => listLostTasks(own, nodes.value))
+    : [],
+)
 
 /** By name or id. */
 export function findService(reference: string): SwarmService | undefined {
   return services.value.get(reference) ?? [...services.value.values()].find((one) => serviceName(one) === reference)
+}
+
+/** The daemon's errors say `node ID`, or `node ID (NAME)`, as Docker's do. */
+export function withNodeNames(message: string): string {
+  return message.replaceAll(/\bnode (\w{25})\b(?: \([\w.-]+\))?/g, (whole, id: string) => {
+    const node = nodes.peek().get(id)
+    return node ? nodeName(node) : whole
+  })
 }
 
 /** Keeps the signals current for as long as the page lives. */

@@ -1,12 +1,13 @@
 import './log-rows.css'
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo } from 'preact/hooks'
+import type { Tone } from '#model/monitoring/health.js'
 import { hashLine, hashText } from '../../log-text.js'
 import { parseJsonLine, type JsonLine } from '../../json-line.js'
 import type { LogEntry } from '../../server/logs/backlog.js'
 import type { LogLine } from '../../server/logs/line-joiner.js'
 import { formatBytes, formatCount } from '../format.js'
-import type { Tone } from '../live/objects.js'
+import { withNodeNames } from '../live/state.js'
 import { paths } from '../paths.js'
 import { splitColors, splitMatches, type Span } from './line-parts.js'
 import { describeOrigin, type Selection } from './selection.js'
@@ -61,7 +62,7 @@ function Row(props: RowOptions & { entry: LogEntry; startsDay: boolean; isMarked
   const { entry, startsDay, isMarked, selection, search, isRaw } = props
   // Preact skips a row whose nodes are unchanged.
   return useMemo(() => {
-    if ('warning' in entry) return <LogNote tone="warning">{entry.warning}</LogNote>
+    if ('warning' in entry) return <LogNote tone="warning">{withNodeNames(entry.warning)}</LogNote>
     if ('leftOut' in entry)
       return (
         <LogNote tone="warning">

@@ -2,10 +2,12 @@ import './logs.css'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
+import { stackOf, type Health } from '#model/monitoring/health.js'
 import { Empty, PageHeader } from '../components/layout.js'
 import { Tile } from '../components/status.js'
+import { readNowMs } from '../components/time.js'
 import { compareNames } from '../format.js'
-import { containerHealth, containerName, serviceName, stackOf, type Health } from '../live/objects.js'
+import { containerHealth, containerName, serviceName } from '../live/objects.js'
 import { containers, healthByService, host, services } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
@@ -28,6 +30,7 @@ interface SubjectGroup {
 function Logs({ query }: PageProps): VNode {
   const [isRaw, setRaw] = useState(false)
   const shownKey = useRef('')
+  const [openedAt] = useState(() => new Date(readNowMs()).toISOString())
   const kind = selectionKinds.findLast((one) => query.get(one))
   if (!kind) return <Subjects />
   const selection: Selection = { kind, reference: query.get(kind) ?? '' }
@@ -38,6 +41,7 @@ function Logs({ query }: PageProps): VNode {
   const options = { selection, search, isRaw }
   // The lines stay on the page when their subject is removed.
   if (source) shownKey.current = key
+  const isGone = !source && (at !== null || shownKey.current !== key)
   return (
     <div class="logs-page">
       <PageHeader
@@ -57,9 +61,11 @@ function Logs({ query }: PageProps): VNode {
           Raw JSON
         </label>
       </PageHeader>
-      {!source && (at || shownKey.current !== key) ? (
+      {isGone && kind === 'service' ? (
+        <MomentLog key={key} at={at ?? openedAt} line={query.get('line')} {...options} />
+      ) : isGone ? (
         <Empty title={`There is no ${kind} ${name}`}>
-          {kind === 'task' ? 'The log of its service may still have its lines.' : 'Its logs were removed with it.'}{' '}
+          {kind === 'container' ? 'Its logs were removed with it.' : 'The log of a service may still have its lines.'}{' '}
           <a href={paths.logs()}>Choose another log</a>.
         </Empty>
       ) : at ? (

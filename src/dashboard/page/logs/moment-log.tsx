@@ -2,6 +2,7 @@ import type { VNode } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { hashLine } from '../../log-text.js'
 import { useCall } from '../live/hooks.js'
+import { withNodeNames } from '../live/state.js'
 import { paths } from '../paths.js'
 import { LogNote, LogRows, momentPath, type RowOptions } from './log-rows.js'
 import { resolveSelection } from './selection.js'
@@ -9,7 +10,7 @@ import { resolveSelection } from './selection.js'
 /** The lines around a time, with a mark on the one whose hash is `line`, or else on the first from that time on. */
 export function MomentLog({ at, line, ...options }: RowOptions & { at: string; line: string | null }): VNode {
   const { selection, search } = options
-  const { source = { container: '' } } = resolveSelection(selection)
+  const { source = { services: [], tasks: [], removedService: selection.reference } } = resolveSelection(selection)
   const { value: moment, error } = useCall('logs.moment', { source, search, at })
   const scroller = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
@@ -24,7 +25,7 @@ export function MomentLog({ at, line, ...options }: RowOptions & { at: string; l
       <a href={momentPath(selection, time ?? at, search)}>{label}</a>
     </LogNote>
   )
-  const problem = error ?? moment?.warnings.join('; ')
+  const problem = error ?? withNodeNames(moment?.warnings.join('; ') ?? '')
   return (
     <div class="log-frame card">
       <div class="log-status">

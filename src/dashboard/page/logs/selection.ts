@@ -1,6 +1,7 @@
 import { shortId } from '#base/short-id.js'
+import { hasEnded, stackOf } from '#model/monitoring/health.js'
 import type { LogSource } from '../../server/logs/chunks.js'
-import { containerName, hasEnded, nodeName, serviceName, stackOf, taskName } from '../live/objects.js'
+import { containerName, nodeName, serviceName, taskName } from '../live/objects.js'
 import { containers, findService, nodes, services, tasks, tasksByService } from '../live/state.js'
 
 export const selectionKinds = ['stack', 'service', 'task', 'container'] as const
@@ -42,7 +43,7 @@ export function resolveSelection({ kind, reference }: Selection): ResolvedSelect
   if (ids.length === 0) return missing
   return {
     name: service ? serviceName(service) : reference,
-    source: { services: ids, tasks: [] },
+    source: { services: ids, tasks: [], ...(kind === 'stack' && { stack: reference }) },
     origins: ids.reduce((sum, id) => sum + (tasksByService.value.get(id)?.length ?? 0), 0),
     hasEnded: false,
   }

@@ -10,7 +10,8 @@ import {
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
 import type { Node } from '#model/engine-api/swarm.js'
-import { nodeName, type Tone } from '../live/objects.js'
+import type { Tone } from '#model/monitoring/health.js'
+import { nodeName } from '../live/objects.js'
 
 /** A line of a plan, or of its progress. */
 export interface Step {

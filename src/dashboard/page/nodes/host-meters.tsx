@@ -12,9 +12,11 @@ const readings = {
   }),
   Disk: ({ DiskFreeBytes: free, DiskTotalBytes: total }) => ({
     share: total > 0 ? 1 - free / total : 0,
-    text: `${formatBytes(free)} free of ${formatBytes(total)}`,
+    text: `${formatBytes(total - free)} of ${formatBytes(total)}`,
+    // The doctor objects to a disk from there on.
+    warnsFrom: 0.9,
   }),
-} satisfies Record<string, (host: HostUsageJson) => { share: number; text: string }>
+} satisfies Record<string, (host: HostUsageJson) => { share: number; text: string; warnsFrom?: number }>
 
 type HostResource = keyof typeof readings
 export const hostResources = Object.keys(readings) as HostResource[]
@@ -36,6 +38,6 @@ export function HostMeters({ host }: { host: HostUsageJson | undefined }): VNode
 /** One meter for a table, whose column names the resource. */
 export function HostMeterCell({ resource, host }: { resource: HostResource; host: HostUsageJson | undefined }): VNode {
   if (!host) return <span class="muted">–</span>
-  const { share, text } = readings[resource](host)
-  return <Meter label={text} share={share} text="" />
+  const reading = readings[resource](host)
+  return <Meter {...reading} label={reading.text} text="" />
 }

@@ -1,11 +1,12 @@
 import type { VNode } from 'preact'
 import type { Node } from '#model/engine-api/swarm.js'
+import { nodeHealth, nodeState } from '#model/monitoring/health.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
 import { Empty, Facts, PageHeader, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Time } from '../components/time.js'
-import { nodeHealth, nodeName, nodeRole } from '../live/objects.js'
-import { nodes } from '../live/state.js'
+import { nodeName, nodeRole } from '../live/objects.js'
+import { findings, nodes } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { AvailabilityButtons, DrainProgress } from './availability.js'
@@ -27,8 +28,8 @@ function NodePage({ reference }: PageProps): VNode {
       </>
     )
   const id = node.ID ?? ''
-  const health = nodeHealth(node)
-  const isInTrouble = health.tone === 'bad' || health.tone === 'warning'
+  const health = nodeHealth(node, findings.value)
+  const isInTrouble = ['bad', 'warning'].includes(nodeState(node).tone)
   return (
     <>
       <PageHeader

@@ -1,6 +1,7 @@
 import './nodes.css'
 import type { VNode } from 'preact'
 import type { Node } from '#model/engine-api/swarm.js'
+import { isCurrent, nodeHealth } from '#model/monitoring/health.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
 import { Empty, PageHeader } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -8,9 +9,9 @@ import { Table, type Column } from '../components/table.js'
 import { usageEveryMs } from '../components/usage-charts.js'
 import { compareNames, formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
-import { isCurrent, nodeHealth, nodeName, nodeRole } from '../live/objects.js'
+import { nodeName, nodeRole } from '../live/objects.js'
 import { isAdmin } from '../live/rights.js'
-import { nodes, tasksByNode } from '../live/state.js'
+import { findings, nodes, tasksByNode } from '../live/state.js'
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
 import { listSwarmFindings } from './node-findings.js'
@@ -22,12 +23,12 @@ function Nodes(): VNode {
   const query = { scope: 'nodes', services: [], nodes: [], history: false } as const
   const { value, error } = useCall('state.usage', query, { everyMs: usageEveryMs })
   const usage = new Map(error === undefined ? value?.Items.map((item) => [item.ID, item]) : [])
-  const rankOf = (node: Node): number => (['bad', 'warning'].includes(nodeHealth(node).tone) ? 0 : 1)
+  const rankOf = (node: Node): number => (['bad', 'warning'].includes(nodeHealth(node, findings.value).tone) ? 0 : 1)
   const rows = [...nodes.value.values()].sort((a, b) => rankOf(a) - rankOf(b) || compareNames(nodeName(a), nodeName(b)))
   const managers = rows.filter(({ Spec }) => Spec?.Role === 'manager').length
   const columns: Column<Node>[] = [
     { title: 'Node', render: (node) => <a href={paths.node(node.ID ?? '')}>{nodeName(node)}</a> },
-    { title: 'State', render: (node) => <Badge {...nodeHealth(node)} /> },
+    { title: 'State', render: (node) => <Badge {...nodeHealth(node, findings.value)} /> },
     { title: 'Role', render: nodeRole },
     { title: 'Address', isOptional: true, render: ({ Status }) => Status?.Addr },
     { title: 'Version', isOptional: true, render: ({ Description }) => Description?.Engine?.EngineVersion },

@@ -4,12 +4,13 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { UsageItemJson } from '#model/monitoring/usage.js'
+import { nodeHealth } from '#model/monitoring/health.js'
 import { Section } from '../components/layout.js'
 import { Badge, Tile } from '../components/status.js'
 import { compareNames, formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
-import { nodeHealth, nodeName, nodeRole } from '../live/objects.js'
-import { nodes, services, tasksByNode } from '../live/state.js'
+import { nodeName, nodeRole } from '../live/objects.js'
+import { findings, lostTasks, nodes, services, tasksByNode } from '../live/state.js'
 import { HostMeters } from '../nodes/host-meters.js'
 import { paths } from '../paths.js'
 import { listTiles, restartingTaskIds, type TaskTile } from './task-tiles.js'
@@ -34,7 +35,8 @@ export function NodeColumns(): VNode {
   const usage = new Map(error === undefined ? value?.Items.map((item) => [item.ID, item]) : [])
   const isDense = nodes.value.size > namedNodesMax
   // Among many nodes, those in trouble would be hard to find.
-  const rankOf = (node: Node): number => (isDense && ['bad', 'warning'].includes(nodeHealth(node).tone) ? 0 : 1)
+  const rankOf = (node: Node): number =>
+    isDense && ['bad', 'warning'].includes(nodeHealth(node, findings.value).tone) ? 0 : 1
   const sorted = [...nodes.value].sort(
     ([, a], [, b]) => rankOf(a) - rankOf(b) || compareNames(nodeName(a), nodeName(b)),
   )
@@ -72,7 +74,7 @@ function NodeHeader({ node, usage }: { node: Node; usage: UsageItemJson | undefi
           <h3 class="truncate">
             <a href={paths.node(node.ID ?? '')}>{nodeName(node)}</a>
           </h3>
-          <Badge {...nodeHealth(node)} />
+          <Badge {...nodeHealth(node, findings.value)} />
         </div>
         <p class="node-facts truncate">{[nodeRole(node), node.Status?.Addr].filter(Boolean).join(' · ')}</p>
       </div>
@@ -87,16 +89,18 @@ function Tiles(props: { tasks: readonly TaskSummary[] | undefined; node: Node | 
   const { tasks, node, isDense } = props
   const restarting = restartingTaskIds.value
   const ownRestarting = tasks?.flatMap(({ ID = '' }) => (restarting.has(ID) ? ID : [])).join()
+  const lost = lostTasks.value.map(({ ID }) => ID).join()
   // A service's name never changes, so other changes of services need not draw the tiles again.
   const named: ReadonlyMap<string, SwarmService> = services.peek()
   return useMemo(
-    () => drawTiles(listTiles(tasks ?? [], node, named, restarting), isDense),
-    [tasks, node, isDense, ownRestarting],
+    () => drawTiles(listTiles(tasks ?? [], node, named, restarting), isDense, node),
+    [tasks, node, isDense, ownRestarting, lost],
   )
 }
 
-function drawTiles(tiles: readonly TaskTile[], isDense: boolean): VNode {
-  if (tiles.length === 0) return <p class="node-facts">No tasks</p>
+function drawTiles(tiles: readonly TaskTile[], isDense: boolean, node: Node | undefined): VNode {
+  if (tiles.length === 0)
+    return <p class="node-facts">{node?.Status?.State === 'down' ? 'No task waits for this node' : 'No tasks'}</p>
   const isCrowded = isDense || tiles.length > namedTilesMax
   const named = isCrowded ? tiles.filter(({ tone }) => tone === 'bad' || tone === 'warning').slice(0, 4) : tiles
   const squares = tiles.filter((tile) => !named.includes(tile))

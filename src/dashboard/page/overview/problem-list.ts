@@ -55,8 +55,8 @@ export const isBetweenHosts = (finding: ObjectFinding): boolean =>
 
 function findPage(finding: ObjectFinding): string | undefined {
   const { Check, Subject, NodeID } = finding
-  if (routeChecks.has(Check)) return paths.routes
-  if (volumeChecks.has(Check)) return paths.volumes
+  if (routeChecks.has(Check) || Subject?.Kind === 'route') return paths.routes
+  if (volumeChecks.has(Check) || Subject?.Kind === 'volume') return paths.volumes
   if (Subject?.Kind === 'stack') return paths.stack(Subject.Name)
   if (NodeID) return paths.node(NodeID)
   return isBetweenHosts(finding) ? paths.nodes : undefined
@@ -96,7 +96,8 @@ export function listFindingsAbout(
   report: DoctorReport | undefined,
 ): Finding[] {
   const all = [...live, ...(report?.Services ?? []), ...(report?.Hosts.flatMap(({ Findings }) => Findings) ?? [])]
-  return all.filter(({ Check }) => (kind === 'routes' ? routeChecks : volumeChecks).has(Check))
+  const [checks, subject] = kind === 'routes' ? [routeChecks, 'route'] : [volumeChecks, 'volume']
+  return all.filter(({ Check, Subject }) => checks.has(Check) || Subject?.Kind === subject)
 }
 
 function describeContainer(container: ContainerSummary): Problem[] {

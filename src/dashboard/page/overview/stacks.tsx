@@ -2,16 +2,16 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
 import { withoutStack } from '#model/stacks/revision-text.js'
+import { stackHealth, stackOf, type ServiceHealth } from '#model/monitoring/health.js'
 import { Empty, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { compareNames, formatCount } from '../format.js'
-import { serviceName, stackOf, type Health, type ServiceHealth, type Tone } from '../live/objects.js'
-import { healthByService, services } from '../live/state.js'
+import { serviceName } from '../live/objects.js'
+import { findings, healthByService, services } from '../live/state.js'
 import { paths } from '../paths.js'
 
 const servicesShownMax = 8
 const stacksPerStep = 48
-const worstFirst: readonly Tone[] = ['bad', 'warning', 'busy', 'good', 'idle']
 
 interface ServiceRow extends ServiceHealth {
   name: string
@@ -24,7 +24,8 @@ export function Stacks(): VNode {
     const health = healthByService.value.get(id)
     return health ? [{ ...health, name: serviceName(service), stack: stackOf(service) }] : []
   })
-  rows.sort((a, b) => Number(isTroubled(b)) - Number(isTroubled(a)) || compareNames(a.name, b.name))
+  const rankOf = ({ tone }: ServiceRow): number => (tone === 'bad' ? 0 : tone === 'warning' ? 1 : 2)
+  rows.sort((a, b) => rankOf(a) - rankOf(b) || compareNames(a.name, b.name))
   const stacks = [...groupBy(rows, ({ stack }) => stack)]
   return (
     <Section title="Stacks">
@@ -56,7 +57,7 @@ function Stack({ name, rows }: { name: string; rows: readonly ServiceRow[] }): V
         <h3 class="truncate">
           <a href={href}>{name === '' ? 'Without a stack' : name}</a>
         </h3>
-        <Badge {...stackHealth(rows)} />
+        <Badge {...stackHealth(name, rows, findings.value)} />
       </div>
       <ul>
         {rows.slice(0, servicesShownMax).map((row) => (
@@ -83,15 +84,4 @@ function Stack({ name, rows }: { name: string; rows: readonly ServiceRow[] }): V
       </ul>
     </div>
   )
-}
-
-function isTroubled({ tone }: Health): boolean {
-  return tone === 'bad' || tone === 'warning'
-}
-
-function stackHealth(rows: readonly ServiceRow[]): Health {
-  const tone = worstFirst.find((one) => rows.some((row) => row.tone === one)) ?? 'idle'
-  const troubled = rows.filter(isTroubled).length
-  if (troubled > 0) return { tone, label: `${troubled} of ${rows.length} with problems` }
-  return { tone, label: tone === 'busy' ? 'changing' : tone === 'good' ? 'running' : 'idle' }
 }

@@ -3,9 +3,10 @@ import { groupBy } from '#base/group.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
+import { hasEnded, isCurrent, taskHealth, type Health } from '#model/monitoring/health.js'
 import { compareNames } from '../format.js'
-import { hasEnded, isCurrent, taskHealth, taskName, type Health } from '../live/objects.js'
-import { healthByService, tasksByService } from '../live/state.js'
+import { nodeName, taskName } from '../live/objects.js'
+import { healthByService, lostTasks, nodes, tasksByService } from '../live/state.js'
 
 export interface TaskTile extends Health {
   id: string
@@ -50,7 +51,15 @@ export function listTiles(
   restarting: ReadonlySet<string>,
 ): TaskTile[] {
   const isDown = node?.Status?.State === 'down'
+  const lost = lostTasks.peek()
+  const describe = (task: TaskSummary): Health => {
+    if (lost.includes(task)) return { tone: 'bad', label: 'node down' }
+    const before = lost.find(({ ServiceID, Slot }) => ServiceID === task.ServiceID && Slot === task.Slot)
+    const home = node ? undefined : nodes.peek().get(before?.NodeID ?? '')
+    return home && task.Status?.Err ? { tone: 'warning', label: `waits for ${nodeName(home)}` } : taskHealth(task, node)
+  }
   const isShown = (task: TaskSummary): boolean => {
+    if (lost.includes(task)) return true
     if (restarting.has(task.ID ?? '')) return hasEnded(task)
     return isCurrent(task) || (!isDown && task.Status?.State === 'running')
   }
@@ -59,7 +68,7 @@ export function listTiles(
     .map((task) => ({
       id: task.ID ?? '',
       name: taskName(task, services.get(task.ServiceID ?? '')),
-      ...taskHealth(task, node),
+      ...describe(task),
     }))
     .sort((a, b) => compareNames(a.name, b.name))
 }

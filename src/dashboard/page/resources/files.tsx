@@ -17,7 +17,11 @@ function createPage(kind: 'secret' | 'config'): Page {
     { title: 'Name', render: ({ name }) => <span class="cell-name">{name}</span> },
     {
       title: 'Services',
-      render: ({ name }) => <UsedBy uses={(service) => listFileNames(service, kind).includes(name)} />,
+      render: ({ name, neededBy }) => (
+        <UsedBy
+          uses={(service) => neededBy.includes(service.ID ?? '') || listFileNames(service, kind).includes(name)}
+        />
+      ),
     },
     { title: 'Changed', render: ({ updatedAt }) => <Time at={updatedAt} /> },
   ]

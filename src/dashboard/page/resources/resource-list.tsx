@@ -2,7 +2,7 @@ import './resources.css'
 import type { ComponentChildren, VNode } from 'preact'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { FilterField, filterRows } from '../components/filter.js'
-import { Empty, ErrorNote, PageHeader } from '../components/layout.js'
+import { Empty, ErrorNote, Loading, PageHeader } from '../components/layout.js'
 import { LinkList } from '../components/link-list.js'
 import { Table, type Column } from '../components/table.js'
 import { compareNames, formatCount } from '../format.js'
@@ -56,7 +56,7 @@ export function ResourceList<Row extends { id: string; name: string }>(props: Re
       </PageHeader>
       <ErrorNote error={error} />
       {children}
-      {!all && error === undefined && <p class="muted">Loading {kind}s…</p>}
+      {!all && error === undefined && <Loading what={`${kind}s`} />}
       {all?.length === 0 && <Empty title={`No ${kind}s yet`} command={command} />}
       {all && all.length > 0 && rows.length === 0 && <Empty title={`No ${kind} matches`} />}
       {rows.length > 0 && <Table isStacked label={titles[kind]} columns={columns} rows={rows} keyOf={({ id }) => id} />}

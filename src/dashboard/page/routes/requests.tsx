@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { RequestsJson } from '#model/monitoring/request-figures.js'
 import type { UsageItemJson } from '#model/monitoring/usage.js'
-import { ErrorNote, Section } from '../components/layout.js'
+import { ErrorNote, Loading, Section } from '../components/layout.js'
 import { Table, type Column } from '../components/table.js'
 import { formatPercent } from '../format.js'
 import { useCall } from '../live/hooks.js'
@@ -34,7 +34,8 @@ export function Requests({ serviceIds }: { serviceIds: ReadonlySet<string> }): V
   return (
     <Section title="Requests" aside="All routes of a service together">
       <ErrorNote error={error} />
-      {error === undefined && (
+      {!value && error === undefined && <Loading what="requests" />}
+      {value && error === undefined && (
         <Table label="Requests by service" columns={columns} rows={rows} keyOf={({ ID }) => ID} />
       )}
     </Section>

@@ -1,11 +1,15 @@
+import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
 import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http/http-status.js'
-import type { Health } from '../live/objects.js'
+import { withFindings, type Health } from '#model/monitoring/health.js'
 
-export function routeHealth({ Error: error, Asleep, HealthyTasks, DesiredTasks }: HttpRouteStatus): Health {
+/** `findings` are those of the route's service. Those of a volume or route have badges of their own. */
+export function routeHealth(route: HttpRouteStatus, findings: readonly ObjectFinding[] = []): Health {
+  const { Error: error, Asleep, HealthyTasks, DesiredTasks } = route
   if (error !== undefined) return { tone: 'bad', label: 'not served' }
   if (Asleep) return { tone: 'idle', label: 'asleep' }
   const tone = HealthyTasks === 0 ? 'bad' : HealthyTasks < DesiredTasks ? 'warning' : 'good'
-  return { tone, label: `${HealthyTasks} of ${DesiredTasks}` }
+  const problems = findings.filter(({ Level, UsedBy }) => Level === 'problem' && !UsedBy)
+  return withFindings({ tone, label: `${HealthyTasks} of ${DesiredTasks}` }, problems)
 }
 
 /** As grave as the doctor finds it. */

@@ -4,7 +4,7 @@ import { listSome } from '#base/list-some.js'
 import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http/http-status.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
 import { FilterField, filterRows } from '../components/filter.js'
-import { Empty, ErrorNote, PageHeader } from '../components/layout.js'
+import { Empty, ErrorNote, Loading, PageHeader } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'
@@ -52,7 +52,10 @@ function Routes({ query }: PageProps): VNode {
   ).sort((a, b) => Number(hasFault(b)) - Number(hasFault(a)) || compareNames(a.Name + a.Path, b.Name + b.Path))
   const columns: Column<HttpRouteStatus>[] = [
     { title: 'Route', render: (route) => <RouteName {...route} /> },
-    { title: 'Tasks', render: (route) => <Badge {...routeHealth(route)} /> },
+    {
+      title: 'Tasks',
+      render: (route) => <Badge {...routeHealth(route, healthByService.value.get(route.ServiceID)?.findings)} />,
+    },
     {
       title: 'Certificate',
       render: ({ Name, Certificates }) =>
@@ -69,6 +72,7 @@ function Routes({ query }: PageProps): VNode {
         {routes?.length ? <FilterField label="Filter routes" /> : undefined}
       </PageHeader>
       <ErrorNote error={error} />
+      {!routes && error === undefined && <Loading what="routes" />}
       {[...groupBy(problems, ({ Error: text }) => text)].map(([text, same]) => (
         <ErrorNote key={text} error={`The proxy on ${listSome(same.map(({ NodeName }) => NodeName))}: ${text}`} />
       ))}

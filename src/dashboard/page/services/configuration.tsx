@@ -2,7 +2,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { joinWords } from '#base/words.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { ErrorNote, Facts, Section } from '../components/layout.js'
+import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { LinkList } from '../components/link-list.js'
 import { Time } from '../components/time.js'
 import { formatBytes } from '../format.js'
@@ -19,13 +19,14 @@ export function Configuration({ service }: { service: SwarmService }): VNode {
   const networkIds = listNetworkIds(service)
   const networks = useCall('networks.list', undefined, { version: networkIds.join(), skip: networkIds.length === 0 })
   const networkNames = networkIds.map((id) => networks.value?.find((one) => one.id === id)?.name ?? id)
+  const areNamesLoading = networkIds.length > 0 && !networks.value && networks.error === undefined
   const linkAll = (kind: 'network' | 'secret' | 'config', names: readonly string[]): VNode | false =>
     names.length > 0 && <LinkList names={names} hrefOf={(name) => paths.resources(kind, name)} />
   const facts = {
     Routes: routes && <a href={paths.routes}>{routes}</a>,
     Ports: listPorts(service).join(', '),
     Mounts: mounts,
-    Networks: linkAll('network', networkNames),
+    Networks: areNamesLoading ? <Loading what="their names" /> : linkAll('network', networkNames),
     Secrets: linkAll('secret', listFileNames(service, 'secret')),
     Configs: linkAll('config', listFileNames(service, 'config')),
     'Reserved for each task': describeAmounts(task.Resources?.Reservations),
@@ -68,7 +69,8 @@ export function Variables({ service }: { service: SwarmService }): VNode | null 
 /** The page has the values only for as long as this is drawn. */
 function Values({ service }: { service: SwarmService }): VNode {
   const { value, error } = useCall('service.variables', service.ID ?? '', { version: service.Version?.Index })
-  return value ? <VariableList variables={value} /> : <ErrorNote error={error} />
+  if (value) return <VariableList variables={value} />
+  return error === undefined ? <Loading what="the values" /> : <ErrorNote error={error} />
 }
 
 function VariableList({ variables }: { variables: readonly { name: string; value?: string }[] }): VNode {

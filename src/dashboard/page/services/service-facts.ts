@@ -1,6 +1,6 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { currentNameOf } from '#model/services/file-version.js'
-import { isJob } from '../live/objects.js'
+import { isJob } from '#model/monitoring/health.js'
 
 export function imageOf({ Spec }: SwarmService): string {
   return Spec?.TaskTemplate?.ContainerSpec?.Image ?? ''

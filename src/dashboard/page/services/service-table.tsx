@@ -2,12 +2,13 @@ import './services.css'
 import type { VNode } from 'preact'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { UsageItemJson } from '#model/monitoring/usage.js'
+import { hasProblem, type ServiceHealth } from '#model/monitoring/health.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'
 import { compareNames, formatBytes, formatCount, formatImage, formatPercent } from '../format.js'
 import { useCall } from '../live/hooks.js'
-import { serviceName, type ServiceHealth } from '../live/objects.js'
+import { serviceName } from '../live/objects.js'
 import { hasProblemSet, healthByService } from '../live/state.js'
 import { paths } from '../paths.js'
 import { describeMode, imageOf } from './service-facts.js'
@@ -86,6 +87,6 @@ export function summarizeServices(services: readonly SwarmService[]): string {
 }
 
 function isTroubled({ ID: id = '' }: SwarmService): boolean {
-  const tone = healthByService.value.get(id)?.tone
-  return tone === 'bad' || tone === 'warning'
+  const health = healthByService.value.get(id)
+  return health !== undefined && hasProblem(health)
 }

@@ -2,12 +2,13 @@ import './services.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { stackOf } from '#model/monitoring/health.js'
 import { Empty, PageHeader, RefusalNote } from '../components/layout.js'
 import { ActionWarnings } from '../components/plan.js'
 import { Badge } from '../components/status.js'
 import { Time } from '../components/time.js'
 import { formatCount, formatImage } from '../format.js'
-import { serviceName, stackOf } from '../live/objects.js'
+import { serviceName } from '../live/objects.js'
 import { useRefusals } from '../live/rights.js'
 import { findService, healthByService, tasksByService } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
@@ -33,7 +34,8 @@ function ServiceByName({ reference }: PageProps): VNode {
     <>
       <PageHeader title={reference} />
       <Empty title="No service has this name">
-        It may have been removed. See <a href={paths.services}>all services</a>.
+        It may have been removed. See <a href={paths.logs({ service: reference })}>its last logs</a>, or{' '}
+        <a href={paths.services}>all services</a>.
       </Empty>
     </>
   )

@@ -2,7 +2,7 @@ import { groupBy } from '#base/group.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
-import { hasEnded, hasFailed, isCurrent, isJob, taskHealth, type Health, type Tone } from '../live/objects.js'
+import { hasEnded, hasFailed, isCurrent, isJob, taskHealth, worstFirst, type Health } from '#model/monitoring/health.js'
 import { replicasOf } from './service-facts.js'
 
 export interface ServiceProps {
@@ -26,7 +26,6 @@ export interface Trouble {
   slots: number
 }
 
-const worstFirst: readonly Tone[] = ['bad', 'warning', 'busy', 'good', 'idle']
 /** A task that runs for less than this after a failure may be in a crash loop. */
 const provenAfterMs = 60_000
 

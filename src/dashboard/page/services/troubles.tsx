@@ -5,7 +5,7 @@ import { nowMs, Time } from '../components/time.js'
 import { formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { nodeName, taskName } from '../live/objects.js'
-import { findings, nodes } from '../live/state.js'
+import { healthByService, nodes, withNodeNames } from '../live/state.js'
 import { ProblemRow } from '../overview/problems.js'
 import { paths } from '../paths.js'
 import { hasLog, listTroubles, type ServiceProps, type Trouble } from './task-rows.js'
@@ -19,8 +19,8 @@ const coarseNowMs = computed(() => nowMs.value - (nowMs.value % 10_000))
 /** The service's problems, and why its tasks fail or wait, with the last lines that a failed one wrote. */
 export function Troubles({ service, tasks }: ServiceProps): VNode | null {
   // An update that is paused or waits has a section of its own.
-  const problems = findings.value.filter(
-    ({ ServiceID, Check }) => ServiceID === service.ID && !(Check === 'update' && isUpdateOpen(service)),
+  const problems = (healthByService.value.get(service.ID ?? '')?.findings ?? []).filter(
+    ({ Check }) => !(Check === 'update' && isUpdateOpen(service)),
   )
   const isTold = ({ kind, reason }: Trouble): boolean =>
     kind !== 'failed' && problems.some(({ Message }) => Message.endsWith(explainWait('A task', reason).cause))
@@ -77,7 +77,7 @@ function LastLines({ taskId }: { taskId: string }): VNode {
   const note = error ?? value?.warnings[0] ?? (value ? 'The task has no log output.' : 'Reading the log…')
   return (
     <div class="service-lines">
-      {lines ? <pre>{lines.join('\n')}</pre> : <p class="muted">{note}</p>}
+      {lines ? <pre>{lines.join('\n')}</pre> : <p class="muted">{withNodeNames(note)}</p>}
       <a class="muted" href={paths.logs({ task: taskId })}>
         Full log
       </a>

@@ -1,5 +1,5 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { isCurrent, isJob, type Health } from '../live/objects.js'
+import { isCurrent, isJob, type Health } from '#model/monitoring/health.js'
 import { replicasOf } from './service-facts.js'
 import { slotOf, type ServiceProps } from './task-rows.js'
 

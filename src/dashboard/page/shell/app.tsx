@@ -2,7 +2,7 @@ import './shell.css'
 import type { VNode } from 'preact'
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
 import { messageOf } from '#base/errors.js'
-import { Empty, ErrorNote, PageHeader } from '../components/layout.js'
+import { Empty, ErrorNote, Loading, PageHeader } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { isAdmin } from '../live/rights.js'
 import { host } from '../live/state.js'
@@ -55,7 +55,7 @@ export function App(): VNode {
         <StaleBanner />
       </header>
       <main ref={main} tabIndex={-1}>
-        {host.value && <CurrentPage key={pathname} />}
+        {host.value ? <CurrentPage key={pathname} /> : <Loading what="the state" />}
       </main>
     </>
   )

@@ -1,5 +1,6 @@
+import { hasEnded, stackOf } from '#model/monitoring/health.js'
 import { compareNames, formatImage } from '../format.js'
-import { containerName, hasEnded, nodeName, serviceName, stackOf, taskName } from '../live/objects.js'
+import { containerName, nodeName, serviceName, taskName } from '../live/objects.js'
 import { containers, nodes, services, tasks } from '../live/state.js'
 import type { SearchEntry } from '../page.js'
 import { paths } from '../paths.js'

@@ -9,13 +9,13 @@ import {
 } from '#model/stacks/revision-text.js'
 import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.js'
 import { describeRevisionMessage } from '#model/monitoring/failure-text.js'
-import { ErrorNote, Facts, Section } from '../components/layout.js'
+import type { Tone } from '#model/monitoring/health.js'
+import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'
 import { formatImage } from '../format.js'
 import { useCall } from '../live/hooks.js'
-import type { Tone } from '../live/objects.js'
 import { paths } from '../paths.js'
 
 const tones: Readonly<Record<RevisionOutcome, Tone>> = {
@@ -72,6 +72,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     <Section title={`Revision ${revision.Number}`} aside={children}>
       <ErrorNote error={error} />
       <Facts facts={facts} />
+      {!details && error === undefined && <Loading what="its changes" />}
     </Section>
   )
 }

@@ -2,12 +2,14 @@ import './stacks.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { StackJson } from '#model/stacks/stack-history.js'
-import { Empty, ErrorNote, Facts, PageHeader, Section } from '../components/layout.js'
+import { listFindingsOf, stackHealth, stackOf } from '#model/monitoring/health.js'
+import { Empty, ErrorNote, Facts, Loading, PageHeader, Section } from '../components/layout.js'
 import { ActionWarnings } from '../components/plan.js'
+import { Badge } from '../components/status.js'
 import { useCall } from '../live/hooks.js'
-import { stackOf } from '../live/objects.js'
 import { mayDeploy } from '../live/rights.js'
-import { services } from '../live/state.js'
+import { findings, healthByService, services } from '../live/state.js'
+import { ProblemRow } from '../overview/problems.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { ServiceTable, summarizeServices } from '../services/service-table.js'
@@ -24,6 +26,8 @@ function Stack({ reference: name, query }: PageProps): VNode {
   const [warnings, setWarnings] = useState<readonly string[]>([])
   const { value: stack, error } = useCall('stack.inspect', name, { everyMs: historyEveryMs })
   const own = [...services.value.values()].filter((service) => stackOf(service) === name)
+  const healths = own.flatMap(({ ID = '' }) => healthByService.value.get(ID) ?? [])
+  const problems = listFindingsOf('stack', name, findings.value)
   const revisions = stack?.Revisions ?? []
   const newest = revisions.at(-1)
   const chosen = revisions.find((one) => String(one.Number) === query.get('revision')) ?? newest
@@ -31,6 +35,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
     <>
       <PageHeader
         title={`Stack ${name}`}
+        badge={own.length > 0 && <Badge {...stackHealth(name, healths, problems)} />}
         summary={`${summarizeServices(own)}${newest ? ` · revision ${newest.Number}` : ''}`}
       >
         <a class="button" href={paths.logs({ stack: name })}>
@@ -43,6 +48,13 @@ function Stack({ reference: name, query }: PageProps): VNode {
         )}
       </PageHeader>
       <ActionWarnings warnings={warnings} onDismiss={() => setWarnings([])} />
+      {problems.length > 0 && (
+        <ul class="problems card" aria-label="What is wrong">
+          {problems.map((problem) => (
+            <ProblemRow key={problem.Message} {...problem} />
+          ))}
+        </ul>
+      )}
       <Section title="Services">
         {own.length > 0 ? <ServiceTable services={own} /> : <Empty title="No service is in this stack" />}
       </Section>
@@ -50,8 +62,10 @@ function Stack({ reference: name, query }: PageProps): VNode {
         <ErrorNote error={error} />
         {chosen ? (
           <History stack={name} revisions={revisions} chosen={chosen.Number} />
+        ) : stack ? (
+          <Empty title="No history">{stack.WhyNoHistory}</Empty>
         ) : (
-          stack && <Empty title="No history">{stack.WhyNoHistory}</Empty>
+          error === undefined && <Loading what="the history" />
         )}
       </Section>
       {chosen && (

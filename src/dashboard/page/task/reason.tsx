@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
+import type { Health, Tone } from '#model/monitoring/health.js'
 import type { ResultOf } from '../live/connection.js'
-import type { Health, Tone } from '../live/objects.js'
 
 export function Reason({ tone, text }: { tone: Tone; text: string | undefined }): VNode | null {
   return text ? (

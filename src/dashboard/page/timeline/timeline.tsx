@@ -132,7 +132,7 @@ function nameOf({ subject: { id, name } }: Row): string {
 }
 
 function pathOf({ subject: { kind, id, name }, revision }: Row): string | undefined {
-  if (kind === 'service') return findService(name) && paths.service(name)
+  if (kind === 'service') return findService(name) ? paths.service(name) : paths.logs({ service: name })
   if (kind === 'node') return nodes.value.has(id) ? paths.node(id) : undefined
   if (kind === 'stack') return paths.stack(name, revision)
   return kind === 'volume' ? paths.volumes : kind === 'route' ? paths.routes : undefined

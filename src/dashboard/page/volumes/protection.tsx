@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import { describeLoss, type DataProtection } from '#model/data/protection.js'
 import { filterRows } from '../components/filter.js'
-import { ErrorNote, Section } from '../components/layout.js'
+import { ErrorNote, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { useCall } from '../live/hooks.js'
@@ -28,8 +28,11 @@ const columns: Column<DataProtection>[] = [
 
 /** What the loss of a host would cost now, for the data of one service or of all. */
 export function Protection({ service, query }: { service?: string; query?: PageProps['query'] }): VNode | null {
-  const { value: all = [], error } = useCall('volumes.protection', { service }, { everyMs })
-  const rows = query ? filterRows(all, query, ({ Service, Data, NodeName }) => `${Data} ${NodeName} ${Service}`) : all
+  const { value: all, error } = useCall('volumes.protection', { service }, { everyMs })
+  if (!all && error === undefined) return <Loading what="the data at risk" />
+  const rows = query
+    ? filterRows(all ?? [], query, ({ Service, Data, NodeName }) => `${Data} ${NodeName} ${Service}`)
+    : (all ?? [])
   if (rows.length === 0 && error === undefined) return null
   return (
     <Section title="If a host is lost">

@@ -2,9 +2,9 @@ import type { BackupStatus } from '#model/data/backup-status.js'
 import type { StandbyStatus } from '#model/data/standby-status.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
 import type { VolumeStatusJson } from '#model/data/volume-status.js'
+import type { Health } from '#model/monitoring/health.js'
 import type { VolumeFacts } from '../../server/operations/volumes.js'
 import { compareNames } from '../format.js'
-import type { Health } from '../live/objects.js'
 
 export interface VolumeRow extends VolumeFacts {
   /** Undefined for a cluster volume. */

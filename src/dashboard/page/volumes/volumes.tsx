@@ -2,13 +2,14 @@ import type { VNode } from 'preact'
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
 import { describeMove } from '#model/data/volume-move-json.js'
+import { listFindingsOf, nodeState, withFindings } from '#model/monitoring/health.js'
 import { isAdmin } from '../live/rights.js'
 import { Protection } from './protection.js'
 import { isAnonymous, listVolumeRows, protectionHealth, type VolumeRow } from './volume-rows.js'
 import type { HostVolumes, VolumeFacts } from '../../server/operations/volumes.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
 import { FilterField, filterRows } from '../components/filter.js'
-import { Empty, ErrorNote, PageHeader } from '../components/layout.js'
+import { Empty, ErrorNote, Loading, PageHeader } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { Time } from '../components/time.js'
@@ -16,8 +17,8 @@ import { formatBytes, formatCount } from '../format.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
 import { listMissingHosts, nameHost, selectHosts } from '../live/hosts.js'
-import { nodeHealth, nodeName } from '../live/objects.js'
-import { hasLeader, host, nodes } from '../live/state.js'
+import { nodeName } from '../live/objects.js'
+import { findings, hasLeader, host, nodes } from '../live/state.js'
 import { listFindingsAbout } from '../overview/problem-list.js'
 import type { Page, PageProps, SearchEntry } from '../page.js'
 import { paths } from '../paths.js'
@@ -75,7 +76,10 @@ function Volumes({ query }: PageProps): VNode {
       for (const { name, bytes } of answer.sizes) sizes.set(`${answer.nodeId}/${name}`, formatBytes(bytes))
   const sizeColumn: Column<VolumeRow> = {
     title: 'Size',
-    render: ({ name, nodeId }) => sizes.get(`${nodeId}/${name}`) ?? <span class="muted">–</span>,
+    render: ({ name, nodeId }) =>
+      sizes.get(`${nodeId}/${name}`) ?? (
+        <span class="muted">{(measured.value ?? measured.error) ? '–' : 'measuring…'}</span>
+      ),
   }
   const isPartial = !isAdmin.value && nodes.value.size > 1
   const columns: Column<VolumeRow>[] = [
@@ -108,7 +112,7 @@ function Volumes({ query }: PageProps): VNode {
         />
       )}
       {all.length > 0 && rows.length === 0 && <Empty title="No volume matches" />}
-      {!list.value && list.error === undefined && all.length === 0 && <p class="muted">Loading volumes…</p>}
+      {!list.value && list.error === undefined && <Loading what="volumes" />}
       {all.length === 0 && list.value && missing.length === 0 && !isPartial && (
         <Empty
           title="No volumes yet"
@@ -127,11 +131,13 @@ function Volumes({ query }: PageProps): VNode {
 
 function VolumeName({ name, driver, isKeptAside, move }: VolumeRow): VNode {
   const notes = [isAnonymous(name) && 'anonymous', isKeptAside && 'old copy, kept aside', driver !== 'local' && driver]
+  const own = listFindingsOf('volume', name, findings.value)
   return (
     <>
       <span class="cell-name" title={name}>
         {isAnonymous(name) ? shortId(name) : name}
-      </span>
+      </span>{' '}
+      {own.length > 0 && <Badge {...withFindings({ tone: 'idle', label: '' }, own)} />}
       <p class="cell-note">{notes.filter(Boolean).join(' · ')}</p>
       {move && (
         <p class="cell-note" data-tone={move.Phase === 'failed' ? 'bad' : 'busy'}>
@@ -145,7 +151,7 @@ function VolumeName({ name, driver, isKeptAside, move }: VolumeRow): VNode {
 function Place({ nodeId }: VolumeRow): VNode {
   const node = nodes.value.get(nodeId ?? '')
   if (!node) return <span class="muted">{nameHost(nodeId)}</span>
-  const health = nodeHealth(node)
+  const health = nodeState(node)
   return (
     <>
       <a href={paths.node(node.ID ?? '')}>{nodeName(node)}</a> {health.tone !== 'good' && <Badge {...health} />}

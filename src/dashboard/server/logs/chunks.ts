@@ -4,8 +4,9 @@ import type { EngineApi } from '#client/engine.js'
 import type { Output } from '#client/streams.js'
 import { escapePattern } from '../../log-text.js'
 
-/** Ids. */
-export type LogSource = { services: string[]; tasks: string[] } | { container: string }
+/** Ids. A removed service is given by its name, and `stack` stands for all that were removed from it. */
+export type LogSource =
+  { services: string[]; tasks: string[]; removedService?: string; stack?: string } | { container: string }
 
 /** A line with its newline, or a part of a line. */
 export interface LogChunk extends Output {
@@ -43,8 +44,12 @@ export async function openChunks(
     return splitContainerLog(output, id)
   }
   const grep = toGrep(search)
+  const ofRemoved = removed && {
+    ...(source.removedService !== undefined && { 'removed-service': [source.removedService] }),
+    ...(source.stack !== undefined && { 'removed-from': source.stack }),
+  }
   const lines = await api.services.mergedLogs(
-    { ...query, removed, service: source.services, task: source.tasks, ...(grep && { grep }) },
+    { ...query, removed, ...ofRemoved, service: source.services, task: source.tasks, ...(grep && { grep }) },
     signal,
   )
   return (async function* () {

@@ -22,9 +22,16 @@ export const containerOperations = {
       OOMKilled,
       RestartCount,
       RestartPolicy: HostConfig?.RestartPolicy?.Name,
+      Health: Health?.Status,
+      LastCheck: Health?.Log?.at(-1)?.Output,
       FailedCheck: Health?.Status === 'unhealthy' ? (Health.Log?.at(-1)?.Output ?? '') : undefined,
     }
   }),
+  'task.addresses': defineCall('read', async ({ api }, { id }: { id: string }) =>
+    ((await api.tasks.inspect(id)).NetworksAttachments ?? []).flatMap(({ Network, Addresses }) =>
+      (Addresses ?? []).map((address) => `${address.replace(/\/\d+$/, '')} (${Network?.Spec?.Name ?? ''})`),
+    ),
+  ),
   'container.usage': defineStream(
     'read',
     async function* ({ api, signal }, { id }: { id: string }): AsyncGenerator<ContainerSample> {

@@ -82,15 +82,30 @@ async function* followLog({ api, clock, signal }: OperationContext, query: Follo
     // After a failure, the next run reads the unfinished lines again.
     for (const joined of joiner.takeStalled(0)) backlog.add(joined)
   }
+  // A stream that follows does not say when it has passed the old lines. One that does not follow ends there.
+  const awaitPast = async (): Promise<void> => {
+    try {
+      for await (const _ of await openChunks(api, source, { ...range, search, removed: false }, signal))
+        if (hasSent) return
+      await delay(clock, stalledRounds * roundMs, signal)
+    } catch {
+      // The stream that follows reports the same failure.
+    }
+  }
   const reading = readChunks()
   reading.finally(() => (hasEnded = true)).catch(() => undefined)
+  let hasSent = false
+  let isPastRead = false
   for (let round = 0, isLast = false; !isLast; round++) {
     await delay(clock, roundMs, signal)
     isLast = hasEnded
     if (!isLast) for (const joined of joiner.takeStalled(stalledRounds)) backlog.add(joined)
     const batch = backlog.take()
     // One batch is sent even if it is empty, so that the page can say that there are no lines.
-    if (batch.entries.length + batch.positions.length > 0 || round === stalledRounds || isLast) yield batch
+    if (batch.entries.length + batch.positions.length > 0 || (isPastRead && !hasSent) || isLast) {
+      hasSent = true
+      yield batch
+    } else if (!hasSent && round === stalledRounds) void awaitPast().then(() => (isPastRead = true))
   }
   await reading
 }

@@ -1,4 +1,9 @@
+import { groupBy } from '#base/group.js'
 import type { EngineApi } from '#client/engine.js'
+import { BackupLabel } from '#model/data/backup-labels.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
+import { stackOf } from '#model/monitoring/health.js'
 import { askHosts, type Hosts } from '../ask-hosts.js'
 import { defineCall } from '../operation.js'
 
@@ -18,6 +23,8 @@ export interface FileFacts {
   id: string
   name: string
   updatedAt: string | undefined
+  /** The ids of the services whose backups or routes need the secret. Their tasks do not get it. */
+  neededBy: string[]
 }
 
 export interface ImageFacts {
@@ -47,9 +54,30 @@ export const resourceOperations = {
   ),
   'files.list': defineCall('read', async ({ api }, kind: 'secret' | 'config'): Promise<FileFacts[]> => {
     const files = await (kind === 'secret' ? api.secrets : api.configs).list()
-    return files.map(({ ID = '', Spec, UpdatedAt }) => ({ id: ID, name: Spec?.Name ?? '', updatedAt: UpdatedAt }))
+    const names = new Set(files.map(({ Spec }) => Spec?.Name ?? ''))
+    const services = kind === 'secret' ? await api.services.list() : []
+    const needs = groupBy(
+      services.flatMap((service) => listNeededSecrets(service, names).map((name) => ({ name, id: service.ID ?? '' }))),
+      ({ name }) => name,
+    )
+    return files.map(({ ID = '', Spec: { Name: name = '' } = {}, UpdatedAt }) => ({
+      id: ID,
+      name,
+      updatedAt: UpdatedAt,
+      neededBy: needs.get(name)?.map(({ id }) => id) ?? [],
+    }))
   }),
   'images.list': defineCall('read', (context, hosts: Hosts) => askHosts(context, hosts, listImages)),
+}
+
+/** A stack's own secret comes before one that has the name without the stack's prefix. */
+function listNeededSecrets(service: SwarmService, existing: ReadonlySet<string>): string[] {
+  const { Labels: labels = {}, TaskTemplate: task } = service.Spec ?? {}
+  const mounts = task?.ContainerSpec?.Mounts ?? []
+  const ofBackups = mounts.flatMap(({ VolumeOptions }) => VolumeOptions?.Labels?.[BackupLabel.secret] ?? [])
+  return [...ofBackups, ...httpRoutesOf(labels).flatMap(secretsOf)].map((name) =>
+    existing.has(`${stackOf(service)}_${name}`) ? `${stackOf(service)}_${name}` : name,
+  )
 }
 
 async function listImages(api: EngineApi): Promise<{ images: ImageFacts[] }> {
