@@ -29,6 +29,8 @@ export interface StackOptions extends LoadSettings {
   environment: Readonly<Record<string, string | undefined>>
   /** The name of the stack, if it is known before the files are read. They see it as the name of a project. */
   stack?: string | undefined
+  /** Files of variables to read in place of `.env`. Later ones have priority. */
+  envFiles?: readonly string[]
 }
 
 /**
@@ -36,7 +38,7 @@ export interface StackOptions extends LoadSettings {
  * `invalid` with the file and line of each mistake.
  */
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
-  const { folder, files: absolute, environment: found } = findComposeFiles({ ...options, files, envFiles: [] })
+  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files })
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
   const named: [string, string][] = stack === undefined ? [] : [['COMPOSE_PROJECT_NAME', stack]]

@@ -20,6 +20,7 @@ const composeFile = flag.list(
     valueName: 'strings',
   },
 )
+const envFile = flag.list('Read the variables of the Compose file from this file instead of .env')
 const resolutions = ['always', 'changed', 'never'] as const
 
 export const deploy = verb({
@@ -31,6 +32,7 @@ export const deploy = verb({
   flags: {
     build: flag.bool('Build the images of services that have "build" before deploying'),
     'compose-file': composeFile,
+    'env-file': envFile,
     ...applyFlags,
     prune: flag.bool('Prune services that are no longer referenced'),
     'resolve-image': flag.string(
@@ -43,7 +45,7 @@ export const deploy = verb({
     if (given !== undefined) checkStackName(given)
     const resolveImage = resolutions.find((one) => one === flags['resolve-image'])
     if (!resolveImage) throw invalid(`Invalid option ${flags['resolve-image']} for flag --resolve-image`)
-    const project = await load(context, flags['compose-file'], true, given)
+    const project = await load(context, flags, true, given)
     const stack = given ?? (project.environment.get('COMPOSE_PROJECT_NAME') || project.name)
     if (stack === undefined)
       throw invalid(
@@ -71,11 +73,12 @@ export const config = verb({
   summary: 'Outputs the final config file, after doing merges and interpolations',
   flags: {
     'compose-file': composeFile,
+    'env-file': envFile,
     'skip-interpolation': flag.bool('Skip interpolation and output only merged config'),
   },
   async run({ context, flags }) {
     const interpolate = !flags['skip-interpolation']
-    const project = await load(context, flags['compose-file'], interpolate)
+    const project = await load(context, flags, interpolate)
     const text = await configText(project, interpolate)
     if (interpolate) warnOfIgnoredAddresses(context, project)
     if (interpolate) warn(context, wrongSettingValues(project))
@@ -85,7 +88,7 @@ export const config = verb({
 
 async function load(
   context: Context,
-  files: readonly string[],
+  { 'compose-file': files, 'env-file': envFiles }: Record<'compose-file' | 'env-file', readonly string[]>,
   interpolate: boolean,
   stack?: string,
 ): Promise<StackFile> {
@@ -94,6 +97,7 @@ async function load(
     {
       cwd: process.cwd(),
       environment: context.environment,
+      envFiles,
       home: context.environment['HOME'],
       interpolate,
       stack,
