@@ -5,6 +5,7 @@ import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
 import { withBackup } from '../data/rules/recorded-backups.js'
 import { resolve } from '../store/resolve.js'
@@ -70,9 +71,27 @@ export function hasSeries(tx: ReadTx, volume: string, series: string): boolean {
   return tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity).some(({ last }) => last?.series === series)
 }
 
-/** For each node with a volume of this name, the repository and secret of its schedule, or else of its last backup. */
-export function findRepositories(tx: ReadTx, volume: string): { nodeId: string; repository: string; secret: string }[] {
-  const records = tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity)
+/** The nodes on which the stack's services have used the volume. A task starts only with a volume that it may use. */
+export function findStackHomes(tx: ReadTx, volume: string, stack: string): string[] {
+  return tx
+    .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+    .filter(({ serviceId }) => tx.get('service', serviceId)?.spec.labels[stackLabel] === stack)
+    .map(({ nodeId }) => nodeId)
+}
+
+/**
+ * For each node with a volume of this name, the repository and secret of its schedule, or else of its last backup. With a
+ * stack, the records of other stacks' services are left out.
+ */
+export function findRepositories(
+  tx: ReadTx,
+  volume: string,
+  stack?: string,
+): { nodeId: string; repository: string; secret: string }[] {
+  const prefix = volumeLocationId(volume)
+  const isOfStack = ({ id }: BackupRecord): boolean =>
+    id === prefix || tx.byName('service', id.slice(prefix.length))?.spec.labels[stackLabel] === stack
+  const records = tx.byIdPrefix('volumeBackup', prefix, Infinity).filter((one) => stack === undefined || isOfStack(one))
   // A later record of a node replaces an earlier one.
   const ranked = records.toSorted(
     (a, b) => Number(!!a.schedule) - Number(!!b.schedule) || (a.last?.timeMs ?? 0) - (b.last?.timeMs ?? 0),

@@ -5,6 +5,7 @@ import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import type { ReadTx } from '../store/store.js'
+import { withoutSchedules } from './access/backups.js'
 import { checkNetworkPrefixes, checkServiceAccess } from './access/services.js'
 import { checkAutoscale } from './autoscale.js'
 import { checkBackupLabels, checkBackupSecrets } from './backups.js'
@@ -93,7 +94,8 @@ export function admit(tx: ReadTx, { spec: given, owner, actor, isFromFile, ...re
   checkNetworkPrefixes(tx, actor, given)
   const spec = withNetworkIds(tx, given)
   // A derived job has nothing that its service lacks, except labels that only skep may set.
-  checkServiceAccess(tx, actor, owner?.spec ?? spec, owner ?? rest.present)
+  const checked = owner ? { ...owner.spec, task: withoutSchedules(owner.spec.task) } : spec
+  checkServiceAccess(tx, actor, checked, owner ?? rest.present)
   const stored = old ?? owner?.spec
   // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
   const isFormAccepted = rest.isRollback || owner !== undefined

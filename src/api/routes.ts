@@ -71,5 +71,5 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...httpRoutes(deps),
     ...statsRoutes(deps),
   ]
-  return withAccessChecks(routes, { access: deps.access, volumes: deps.volumes, loggedTasks })
+  return withAccessChecks(routes, { access: deps.access, images: deps.images, volumes: deps.volumes, loggedTasks })
 }

@@ -7,6 +7,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { measureApparentBytes, measureTree } from '#engine/volume/tree-size.js'
 import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { grantCommand } from '#model/access/grant.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
 import {
   backedUpWithLabel,
@@ -19,6 +20,7 @@ import {
   type VolumeBackups,
 } from '#model/data/volume-backup.js'
 import { backupsBeforeLosses, lossesOf, withLosses } from '#model/data/volume-loss.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { checkLinkTargets } from './link-targets.js'
 import { readManifest } from './manifest.js'
 import { ResticRepository, type RepositoryDeps } from './repository.js'
@@ -38,6 +40,7 @@ import {
   type ManifestVolume,
   type StoredBackup,
 } from './snapshots.js'
+import { checkOfStack, selectStackBackups, type StackBackup } from './stack-backups.js'
 
 export interface HostBackupsDeps extends RepositoryDeps, RestorerDeps, CheckDeps {
   /** The repositories that this host has backed up to. One that is missing later is not created again unasked. */
@@ -78,6 +81,7 @@ export class HostBackups implements VolumeBackups {
     const { volumes } = this.deps
     const { volume } = request
     if (!volumes.has(volume)) throw notFound(`get ${volume}: no such volume`)
+    this.checkMayBackUp(request, [volume])
     const repository = await this.prepare(request)
     if (repository.name.startsWith('/') && `${resolve(repository.name)}/`.startsWith(`${volumes.root}/${volume}/`))
       throw invalid(`the repository is inside volume ${volume}: use a directory on another disk`)
@@ -85,14 +89,15 @@ export class HostBackups implements VolumeBackups {
       await this.ensureExists(repository, request)
       request.onProgress?.({ phase: 'capturing' })
       await using moment = await this.deps.moments.capture(volume, request.signal, this.findIdleCompanions(request))
-      for (const { name } of moment.volumes) await volumes.contents.measure(name, moment.signal)
+      const names = moment.volumes.map(({ name }) => name)
+      this.checkMayBackUp(request, names)
+      for (const name of names) await volumes.contents.measure(name, moment.signal)
       return await this.save(repository, moment, request)
     })
   }
 
   async list(request: BackupCall): Promise<VolumeBackup[]> {
-    const stored = await this.listStored(await this.prepare(request), request.volume)
-    return stored.filter(isComplete).map(({ backup }) => backup)
+    return (await this.listComplete(await this.prepare(request), request)).map(({ backup }) => backup)
   }
 
   /** The newest backup of this swarm in the series. Without one, it is the series that the node has backed up last. */
@@ -144,13 +149,19 @@ export class HostBackups implements VolumeBackups {
     if (request.as !== undefined) return this.restoreAs(request.as, request)
     const { volume } = request
     const repository = await this.prepare(request)
+    this.checkMayReplace(request, [volume])
     this.restorer.checkReplaceable(volume)
-    const all = (await this.listStored(repository, volume)).filter(isComplete)
+    const all = await this.listComplete(repository, request)
     // A volume that is here already is outdated if this host takes over, and may be of an earlier series.
     const ownSeries = request.takesOver ? undefined : this.labelsOf(volume)[backupSeriesLabel]
     const chosen = chooseBackup(all, request, ownSeries, this.deps.clock.nowMs())
     const { backup } = chosen
     const names = request.isAlone ? [volume] : (request.only ?? backup.Volumes.map(({ Name }) => Name))
+    if (chosen.hasOthers && !request.isAlone)
+      throw conflict(
+        `backup ${backup.ID.slice(0, 8)} also holds a volume that is not the stack's: restore only ${volume} with --alone, or ask an admin`,
+      )
+    this.checkMayReplace(request, names)
     const isSuccessor =
       !backup.Foreign && (request.takesOver || chosen.engineId === (await this.deps.identity()).engineId)
     const continuesSeries = (name: string): boolean =>
@@ -164,7 +175,7 @@ export class HostBackups implements VolumeBackups {
         )
     }
     if (request.isDryRun) return { Backup: backup, Volumes: names.map((name) => ({ Name: name })) }
-    const described = await readManifest(repository, chosen, names)
+    const described = await this.readVolumes(repository, chosen, names, request)
     // A schedule in the labels goes on by itself if the old node returns. Its backups must not count as this volume's.
     const hasRival = request.takesOver === true && described.some(({ labels }) => asksForBackups(labels))
     const volumes = described.map((one) => {
@@ -178,18 +189,22 @@ export class HostBackups implements VolumeBackups {
     return { Backup: backup, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
   }
 
-  /** The new volume has no labels: they would give it the original's schedule, series, standby copy and stack. */
+  /**
+   * The new volume has none of the original's labels, which would give it its schedule, series, standby copy and stack.
+   * Only a deployer's volume needs the last.
+   */
   private async restoreAs(name: string, request: RestoreRequest): Promise<RestoreResult> {
-    const { volume } = request
+    const { volume, stack } = request
     checkVolumeName(name)
     if (name === volume) throw invalid(`--as needs another name than ${volume}: leave it out to replace the volume`)
     this.restorer.checkNew(name)
     const repository = await this.prepare(request)
-    const all = (await this.listStored(repository, volume)).filter(isComplete)
+    const all = await this.listComplete(repository, request)
     const chosen = chooseBackup(all, request, this.labelsOf(volume)[backupSeriesLabel], this.deps.clock.nowMs())
     const result = { Backup: chosen.backup, Hostname: (await this.deps.identity()).hostname }
     if (request.isDryRun) return { ...result, Volumes: [{ Name: name }] }
-    const volumes = (await readManifest(repository, chosen, [volume])).map((one) => ({ ...one, labels: {} }))
+    const labels: Record<string, string> = stack === undefined ? {} : { [stackLabel]: stack }
+    const volumes = (await this.readVolumes(repository, chosen, [volume], request)).map((one) => ({ ...one, labels }))
     const source = { repository, snapshotId: chosen.backup.ID, volumes }
     return { ...result, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
   }
@@ -203,6 +218,41 @@ export class HostBackups implements VolumeBackups {
     const repository = await ResticRepository.prepare(this.deps, call)
     call.onProgress?.({ phase: 'opening' })
     return repository
+  }
+
+  private checkMayBackUp(request: BackupRequest, names: readonly string[]): void {
+    const { volume, stack = '', isScheduled } = request
+    const grant = grantCommand(stack, [{ kind: 'volume', value: volume }])
+    const remedy = isScheduled ? `An admin can allow its backups with: ${grant}` : 'Ask an admin to back it up'
+    checkOfStack(
+      request,
+      names.map((name) => this.labelsOf(name)),
+      remedy,
+    )
+  }
+
+  private checkMayReplace(request: RestoreRequest, names: readonly string[]): void {
+    const present = names.filter((name) => this.deps.volumes.has(name))
+    checkOfStack(
+      request,
+      present.map((name) => this.labelsOf(name)),
+      'Ask an admin to restore it',
+    )
+  }
+
+  private async readVolumes(
+    repository: ResticRepository,
+    stored: StoredBackup,
+    names: readonly string[],
+    request: RestoreRequest,
+  ): Promise<ManifestVolume[]> {
+    const described = await readManifest(repository, stored, names)
+    checkOfStack(
+      request,
+      described.map(({ labels }) => labels),
+      'Choose another backup with --id',
+    )
+    return described
   }
 
   /** The volumes that belong to a backup for which no running container names them. */
@@ -303,6 +353,11 @@ export class HostBackups implements VolumeBackups {
   private async listStored(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
     await repository.checkExists()
     return listStored(repository, volume, await this.deps.identity())
+  }
+
+  private async listComplete(repository: ResticRepository, { volume, stack }: BackupCall): Promise<StackBackup[]> {
+    const all = (await this.listStored(repository, volume)).filter(isComplete)
+    return stack === undefined ? all : selectStackBackups(repository, all, { volume, stack })
   }
 
   /** The backups from before a loss that nobody has confirmed, in any of their volumes. */

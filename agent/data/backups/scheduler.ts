@@ -35,6 +35,8 @@ export interface SchedulerDeps {
   log: Logger
 }
 
+type ReadAccess = () => Promise<Pick<BackupCall, 'credentials' | 'stack'>>
+
 const runsAtOnce = 2
 /** A backup that hangs must not keep its turn for ever. */
 const runTimeoutMs = 24 * 3_600_000
@@ -87,8 +89,8 @@ export class BackupScheduler implements AsyncDisposable {
       }
       const ordered = this.listByNextRun().filter(({ entry }) => entry.isOfService)
       for (const { volume, entry } of ordered) {
-        const credentials = byVolume.get(volume)?.credentials
-        if (credentials !== undefined) this.startIfDue(volume, entry, () => Promise.resolve(credentials))
+        const { credentials, stack } = byVolume.get(volume) ?? {}
+        if (credentials !== undefined) this.startIfDue(volume, entry, () => Promise.resolve({ credentials, stack }))
       }
       const reports = ordered.map(({ volume, entry: { schedule: state, last } }) => ({
         volume,
@@ -140,7 +142,9 @@ export class BackupScheduler implements AsyncDisposable {
       if (!schedule.isOverdue && clock.nowMs() >= overdueAtMs(schedule))
         await this.save(volume, { ...entry, schedule: { ...schedule, isOverdue: true } })
       if (!entry.isOfService)
-        this.startIfDue(volume, entry, () => this.deps.readCredentials(schedule.settings.credentialsFrom))
+        this.startIfDue(volume, entry, async () => ({
+          credentials: await this.deps.readCredentials(schedule.settings.credentialsFrom),
+        }))
       // A backup that is due but has to wait starts when another backup ends.
       waitMs = Math.min(waitMs, nextMs > clock.nowMs() ? nextMs - clock.nowMs() : checkPeriodMs)
     }
@@ -170,11 +174,11 @@ export class BackupScheduler implements AsyncDisposable {
       .sort((a, b) => a.nextMs - b.nextMs)
   }
 
-  private startIfDue(volume: string, entry: ScheduleEntry, readCredentials: () => Promise<string>): void {
+  private startIfDue(volume: string, entry: ScheduleEntry, readAccess: ReadAccess): void {
     const { clock, log } = this.deps
     if (this.stopped.signal.aborted || this.runs.has(volume) || this.runs.size >= runsAtOnce) return
     if (clock.nowMs() < nextRunMs(entry.schedule)) return
-    const run = this.run(volume, entry, readCredentials).then(
+    const run = this.run(volume, entry, readAccess).then(
       () => {
         this.runs.delete(volume)
         void this.check()
@@ -188,7 +192,7 @@ export class BackupScheduler implements AsyncDisposable {
     this.runs.set(volume, run)
   }
 
-  private async run(volume: string, started: ScheduleEntry, readCredentials: () => Promise<string>): Promise<void> {
+  private async run(volume: string, started: ScheduleEntry, readAccess: ReadAccess): Promise<void> {
     const { backups, entries, clock, log } = this.deps
     const { repository, keep, credentialsFrom } = started.schedule.settings
     const startedMs = clock.nowMs()
@@ -199,7 +203,7 @@ export class BackupScheduler implements AsyncDisposable {
     let errorPrefix = ''
     let pauseMs = 0
     try {
-      const call = { volume, repository, credentials: await readCredentials(), signal: limit.signal }
+      const call = { volume, repository, ...(await readAccess()), signal: limit.signal }
       const onCaptured = (ms: number): void => void (pauseMs = Math.round(ms))
       const { ID: id, Time, Volumes } = await backups.backUp({ ...call, isScheduled: true, onCaptured })
       const secret = started.isOfService ? credentialsFrom : ''

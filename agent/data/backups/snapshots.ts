@@ -125,12 +125,12 @@ export function seriesOf({ backup }: StoredBackup, volume: string): string | und
  * The backup that a restore asks for, among complete ones in the order of their times. `ownSeries` belongs to this
  * host's volume. Never guesses between volumes that only share their name.
  */
-export function chooseBackup(
-  all: readonly StoredBackup[],
+export function chooseBackup<Stored extends StoredBackup>(
+  all: readonly Stored[],
   { volume, id, atMs = Infinity, allowForeign }: Pick<RestoreRequest, 'volume' | 'id' | 'atMs' | 'allowForeign'>,
   ownSeries: string | undefined,
   nowMs: number,
-): StoredBackup {
+): Stored {
   const listing = `"skep volume backups ${volume}"`
   const named = all.filter(({ backup }) => backup.ID.startsWith(id ?? ''))
   const last = named.at(-1)

@@ -1,12 +1,11 @@
 import type { MountSpec } from '#model/containers/container-spec.js'
-import { withoutBackupLabels } from '#model/data/backup-labels.js'
-import { withoutCopyLabels } from '#model/data/copy-labels.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { storageOf, writtenStorageOf, type StorageUser } from '#model/services/task-storage.js'
 import { VolumeHomes } from '../../data/rules/volume-homes.js'
 import { isWanted } from '../../orchestrator/slots.js'
+import { withoutSchedules } from '../../specs/access/backups.js'
 import type { ReadTx } from '../../store/store.js'
 
 export interface ChosenMounts {
@@ -21,7 +20,7 @@ export interface ChosenMounts {
  * unless `sharesVolumes`. A task that only has yet to stop is no reason: the scheduler waits for it.
  */
 export function chooseMounts(tx: ReadTx, task: StorageUser, sharesVolumes: boolean): ChosenMounts {
-  const given = (task.spec.container?.mounts ?? []).map(withoutSchedules)
+  const given = withoutSchedules(task.spec).container?.mounts ?? []
   const writers = given.length === 0 ? new Map<string, Task>() : findWriters(tx, task)
   if (sharesVolumes) return { mounts: given, nodeId: findSharedNode(tx, task, writers), warnings: [] }
   const warnings: string[] = []
@@ -61,12 +60,4 @@ function findSharedNode(tx: ReadTx, task: StorageUser, writers: ReadonlyMap<stri
   return [...localVolumeMounts(task.spec), ...paths]
     .flatMap((mount) => writers.get(storageOf(task, mount)?.key ?? '') ?? [])
     .find(isPlaced)?.nodeId
-}
-
-/** Backups and standby copies stay the business of the service. */
-function withoutSchedules(mount: MountSpec): MountSpec {
-  const { volume } = mount
-  return volume
-    ? { ...mount, volume: { ...volume, labels: withoutCopyLabels(withoutBackupLabels(volume.labels)) } }
-    : mount
 }

@@ -7,6 +7,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { readReports, type Report } from './backup-reports.js'
+import { confinePlan } from './confined-plans.js'
 import { holdsSchedules, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -85,17 +86,17 @@ class BackupLoop implements LoopHandler {
     } else if (change.table === 'task') {
       const { object: task, old } = change
       this.arePlansStale ||= this.serviceIds.has(task.serviceId) && old?.status.state !== task.status.state
-    } else if (change.table === 'secret' || change.table === 'volumeLocation') {
+    } else if (change.table === 'secret' || change.table === 'volumeLocation' || change.table === 'stackGrants') {
       this.arePlansStale = true
     } else if (change.table === 'cluster') {
       if (change.old?.scheduleHold?.isHeld !== change.object.scheduleHold?.isHeld)
         for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
-    } else if (
-      change.table === 'node' &&
-      canAnswer(change.object, questions.backupSchedules) &&
-      !canAnswer(change.old, questions.backupSchedules)
-    ) {
-      if (this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
+    } else if (change.table === 'node') {
+      const { object: node, old } = change
+      this.arePlansStale ||=
+        this.plans.has(node.id) && node.description?.engineVersion !== old?.description?.engineVersion
+      const hasReturned = canAnswer(node, questions.backupSchedules) && !canAnswer(old, questions.backupSchedules)
+      if (hasReturned && this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
     }
   }
 
@@ -118,7 +119,7 @@ class BackupLoop implements LoopHandler {
     const all = planBackups(
       view,
       [...this.serviceIds].flatMap((id) => view.get('service', id) ?? []),
-    )
+    ).map((plan) => confinePlan(view, plan))
     const before = this.plans
     this.plans = groupBy(all, ({ nodeId }) => nodeId)
     for (const nodeId of new Set([...before.keys(), ...this.plans.keys()]))
@@ -179,7 +180,7 @@ class BackupLoop implements LoopHandler {
 
   private orderFor(
     view: ReadTx,
-    { id, volume, nodeId, settings, credentials, problem }: BackupPlan,
+    { id, volume, nodeId, settings, credentials, stack, problem }: BackupPlan,
   ): BackupOrder | undefined {
     const { schedule: state, last } = view.get('volumeBackup', id) ?? {}
     if (!state) return undefined
@@ -188,7 +189,7 @@ class BackupLoop implements LoopHandler {
     const isAtRest = view.movesOfVolume(volume).every(hasEnded) && !view.get('volumeLocation', id)?.restore
     const mayStart = isFree && problem === '' && isAtRest
     if (mayStart) this.writers.set(settings.repository, nodeId)
-    return { volume, state, ...(last && { last }), ...(mayStart && { credentials }) }
+    return { volume, state, ...(last && { last }), ...(mayStart && { credentials }), ...(stack && { stack }) }
   }
 
   private releaseRepositories(nodeId: string, running: readonly BackupPlan[]): void {

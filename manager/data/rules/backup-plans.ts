@@ -9,7 +9,7 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { nodeName } from '#model/node.js'
 import type { Secret } from '#model/secret.js'
 import type { Service } from '#model/service.js'
-import { stackLabel } from '#model/stacks/stack.js'
+import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
 import { lastStarted, ownLocation } from './volume-homes.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -23,7 +23,9 @@ export interface BackupPlan {
   settings: BackupSettings
   secretId: string
   credentials: string
-  /** Why the secret is of no use. Empty if it is. */
+  /** See `BackupOrder`. */
+  stack?: string
+  /** Why no backup can be made, such as a secret that is of no use. Empty if one can. */
   problem: string
 }
 
@@ -98,13 +100,17 @@ export function planBackups(tx: ReadTx, services: readonly Service[]): BackupPla
   const plans = new Map<string, BackupPlan>()
   for (const service of services.toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1)))
     for (const { mount, settings } of scheduledMountsOf(tx, service)) {
-      const access = readAccess(tx, settings)
+      const access = { ...readAccess(tx, settings), ...findOwnerToCheck(service, mount) }
       for (const place of findPlaces(tx, service, mount)) {
         const [key, id] = [`${place.volume}/${place.nodeId}`, volumeLocationId(place.volume, service.spec.name)]
         if (!plans.has(key)) plans.set(key, { id, ...place, settings, ...access })
       }
     }
   return [...plans.values()]
+}
+
+function findOwnerToCheck({ spec, confinement }: Service, { source }: MountSpec): Pick<BackupPlan, 'stack'> {
+  return confinement?.checksBackups && ownVolumesOf(spec).includes(source) ? { stack: confinement.stack } : {}
 }
 
 function readAccess(tx: ReadTx, settings: BackupSettings): Pick<BackupPlan, 'secretId' | 'credentials' | 'problem'> {

@@ -3,9 +3,9 @@ import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { backupSecret } from './references.js'
+import { backupRepository, backupSecret } from './references.js'
 import { routesRule } from './route-rules.js'
-import { allow, checkedAbove, closed, open, quoted, type Rule } from './rules.js'
+import { checkedAbove, closed, open, quoted, type Rule } from './rules.js'
 
 /** What a deployer needs for each setting. One that is missing here is refused. */
 export const settingRules: Readonly<Record<string, Rule<string>>> = {
@@ -14,10 +14,7 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.backup.keep': open,
   'skep.backup.schedule': open,
   'skep.backup.secret': backupSecret,
-  'skep.backup.to': (repository) =>
-    /\.\.|%|\{\{/.test(repository)
-      ? ['only admins may use "..", "%" or a template in skep.backup.to']
-      : [allow('skep.backup.to', repository)],
+  'skep.backup.to': backupRepository,
   'skep.canary': open,
   'skep.copies': checkedAbove,
   'skep.copy-every': open,

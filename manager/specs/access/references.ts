@@ -1,5 +1,4 @@
 import type { MountSpec } from '#model/containers/container-spec.js'
-import { asksForBackups } from '#model/data/backup-labels.js'
 import { mountsWithCopies } from '#model/data/copy-labels.js'
 import { currentNameOf } from '#model/services/file-version.js'
 import { imageRepositoryOf, patternOfTemplate, readOnlySuffix } from '#model/access/grant.js'
@@ -7,7 +6,7 @@ import { isPredefinedNetwork } from '#model/network.js'
 import type { TaskSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { backupSecretName } from '../../data/rules/backup-plans.js'
-import { imageAccess, mayBeImageId, ownerOf, stacksWithVolume } from './owners.js'
+import { imageAccess, isGranted, mayBeImageId, ownerOf, stacksWithVolume } from './owners.js'
 import { allow, quoted, type Need, type Rule, type RuleContext } from './rules.js'
 
 /* The rules of fields that name something outside the spec. Other checks refuse unknown ids. */
@@ -27,12 +26,23 @@ export function fileById(kind: 'secret' | 'config'): Rule<string> {
 export const secretByName: Rule<string> = (name, context) =>
   isOwnName('secret', name, context) ? [] : [{ kind: 'secret', value: name }]
 
-/** The secret must exist: a missing one may be only a warning, and another stack could create it later. */
-export const backupSecret: Rule<string> = (given, { tx, stack }) => {
-  const name = backupSecretName(tx, stack, given)
+export const backupSecret: Rule<string> = (given, context) =>
+  backupSecretNeeds(backupSecretName(context.tx, context.stack, given), context)
+
+/**
+ * Unlike `--secret`, the grant that this asks for lets no task read the secret. An own secret must exist: a missing one
+ * may be only a warning, and another stack could create it later.
+ */
+export function backupSecretNeeds(name: string, { tx, stack }: RuleContext): Need[] {
   const secret = tx.byName('secret', name)
-  return secret && ownerOf(tx, secret) === stack ? [] : [{ kind: 'secret', value: name }]
+  const isReadable = (secret && ownerOf(tx, secret) === stack) || isGranted(tx, [stack], 'secret', name)
+  return isReadable ? [] : [allow('skep.backup.secret', name)]
 }
+
+export const backupRepository: Rule<string> = (repository) =>
+  /\.\.|%|\{\{/.test(repository)
+    ? ['only admins may use "..", "%" or a template in skep.backup.to']
+    : [allow('skep.backup.to', repository)]
 
 export const dependency: Rule<string> = (name, context) =>
   isOwnName('service', name, context) ? [] : [allow('DependsOn', name)]
@@ -62,14 +72,13 @@ export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume },
   if (type === 'bind' && !value.includes(':'))
     return [{ kind: 'path', value: value + (readOnly ? readOnlySuffix : '') }]
   if (type !== 'volume' && type !== 'cluster') return [`only admins may mount ${quoted(source)} with the type ${type}`]
-  const isOwn =
-    type === 'volume' &&
-    volume?.labels[stackLabel] === context.stack &&
-    hasStackPrefix(value, context) &&
-    // A backup reads the volume without a task, so no node would check its owner.
-    !asksForBackups(volume.labels) &&
-    stacksWithVolume(context.tx, value).every((stack) => stack === context.stack)
+  const isOwn = type === 'volume' && volume?.labels[stackLabel] === context.stack && isOwnVolumeName(value, context)
   return isOwn ? [] : [{ kind: 'volume', value }]
+}
+
+/** Whether the stack may give a volume this name or pattern. Only its node knows whose an existing volume is. */
+export function isOwnVolumeName(name: string, context: RuleContext): boolean {
+  return hasStackPrefix(name, context) && stacksWithVolume(context.tx, name).every((stack) => stack === context.stack)
 }
 
 /** A standby copy reads all volumes of the task without starting it, so no node would check their owner. */

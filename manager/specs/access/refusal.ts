@@ -56,7 +56,11 @@ function takeFitting(texts: readonly string[], room: number): string[] {
 }
 
 /** Throws a `Refusal` unless the stack's grants cover all needs. */
-export function checkNeeds({ tx, stack, name }: RuleContext, kind: ObjectKind, needs: readonly Need[]): void {
+export function checkNeeds(
+  { tx, stack, name }: RuleContext,
+  kind: ObjectKind | 'volume',
+  needs: readonly Need[],
+): void {
   const grants = grantsOf(tx, [stack])
   const exact = grants.filter(({ value }) => !value.includes('*'))
   const missing = needs.flatMap((need): Need[] => {

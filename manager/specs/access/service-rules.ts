@@ -1,5 +1,6 @@
 import { chosenPort } from '#model/access/grant.js'
 import type { PortConfig, ServiceSpec, TaskSpec, UpdateConfig } from '#model/service.js'
+import { backedUpVolumes } from './backups.js'
 import { containerRule, hookRules } from './container-rules.js'
 import { labelsOn } from './labels.js'
 import { copiedVolumes, dependency, imageNeeds, sharedNetworks } from './references.js'
@@ -45,7 +46,11 @@ export const taskRule = fields<TaskSpec>(
     }),
     forceUpdate: open,
   },
-  (task, context) => [...sharedNetworks(task, context), ...copiedVolumes(task, context)],
+  (task, context) => [
+    ...sharedNetworks(task, context),
+    ...copiedVolumes(task, context),
+    ...backedUpVolumes(task, context),
+  ],
 )
 
 const updateRule = fields<UpdateConfig>({

@@ -7,6 +7,7 @@ import type { PortConfig, Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { coversStack } from '#model/access/user.js'
+import { changesBackups, withoutSchedules } from './backups.js'
 import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
@@ -58,7 +59,7 @@ export function checkMayEnter(tx: ReadTx, actor: Actor, task: Task): void {
   if (stack === undefined || !coversStack(rights, stack))
     throw new StatusError('forbidden', `the task does not belong to a stack that ${describeActor(actor)} may deploy`)
   const context = { tx, stack, name: task.serviceAnnotations.name }
-  checkNeeds(context, 'service', taskRule(task.spec, context))
+  checkNeeds(context, 'service', taskRule(withoutSchedules(task.spec), context))
 }
 
 /**
@@ -94,6 +95,7 @@ export function confinementOf(
     exemptImages: exempt(imagesOf, old?.exemptImages, (image) =>
       ['own', 'granted'].includes(imageAccess(tx, [stack], image)),
     ),
+    ...((old?.checksBackups || (!isAdmin && changesBackups(spec, present?.spec))) && { checksBackups: true }),
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Actor } from '#model/access/actor.js'
+import type { BackupUse } from '#model/data/volume-backup.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Network } from '#model/network.js'
 import type { Config, Secret } from '#model/secret.js'
@@ -35,6 +36,10 @@ export interface AccessBackend {
   checkMayEnter(actor: Actor, task: Task): void
   /** Throws `forbidden` unless the actor may give the service this spec. */
   checkMayWrite(actor: Actor, service: Service, spec: ServiceSpec): void
+  /** The stacks whose services define a volume of this name. */
+  listStacksWithVolume(name: string): string[]
+  /** Throws `forbidden` with the grants that the stack lacks. */
+  checkBackupUse(use: BackupUse): void
   /** Replaces the names of other stacks' services, tasks and networks in a message. */
   hideNames(rights: Rights, text: string): string
   /** Compiles a regular expression that is matched in linear time. Throws `invalid`. */

@@ -6,9 +6,10 @@ import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import type { LocatedTask } from '../remote/backend.js'
 import type { SharedKind } from './backend.js'
 import { isPublicLabel } from './filters/values.js'
+import { checkImageRemoval, checkTag } from './image-checks.js'
 import type { Scope } from './scope.js'
 
-export type CheckDeps = Pick<ApiDeps, 'access' | 'volumes'> & { loggedTasks: LoggedTasks }
+export type CheckDeps = Pick<ApiDeps, 'access' | 'images' | 'volumes'> & { loggedTasks: LoggedTasks }
 type Request = CheckDeps & { exchange: Exchange; scope: Scope }
 
 const patternsMax = 10
@@ -64,6 +65,17 @@ export const checks = {
     if (!scope.seesShared('volume', name, labels)) throw asMissing(request, `get ${name}: no such volume`)
   },
 
+  /** The volume may be on any node, or lost. Its node checks the owner of the data, and of each backup. */
+  stackVolume(request) {
+    const { exchange, scope, access } = request
+    const name = exchange.param('name')
+    const stacks = access.listStacksWithVolume(name)
+    scope.volumeStack = stacks.find((stack) => scope.seesStack(stack))
+    if (scope.volumeStack !== undefined) return
+    const message = `get ${name}: no such volume in the services of the user's stacks. If its stack was removed, deploy it with 0 replicas first`
+    throw stacks.length > 0 ? asMissing(request, message) : notFound(message)
+  },
+
   stack({ exchange, scope }) {
     if (!scope.seesStack(exchange.param('name'))) throw outsideStacks(scope, 'stack', exchange.param('name'))
   },
@@ -78,6 +90,9 @@ export const checks = {
     if (access.imageAccess(scope.rights.stacks, name) !== 'own')
       throw scope.refusal(`push ${name}: an admin allows it with "skep stack grant STACK --build NAME"`)
   },
+
+  tag: checkTag,
+  imageRemoval: checkImageRemoval,
 
   build({ exchange, scope, access }) {
     scope.buildLimits = access.buildLimitsOf(exchange.actor)

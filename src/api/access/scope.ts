@@ -1,4 +1,4 @@
-import { StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { RecentMap } from '#base/recent-map.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import { httpNetworkName } from '#model/http/http-network.js'
@@ -17,6 +17,10 @@ export class Scope {
   /** The task whose container the request's path names. */
   task: LocatedTask | undefined
   buildLimits: BuildLimits | undefined
+  /** The user's stack that defines the volume in the request's path. */
+  volumeStack: string | undefined
+  /** The user's own names of the image in the request's path. */
+  imageNames: string[] | undefined
 
   constructor(
     readonly user: string,
@@ -63,6 +67,12 @@ export class Scope {
 
   hideNames(text: string): string {
     return this.seesAllStacks ? text : this.access.hideNames(this.rights, text)
+  }
+
+  /** The error without the names of other stacks, as in "in use by task blog_web.1". */
+  hideNamesInError(thrown: unknown): unknown {
+    const text = this.hideNames(messageOf(thrown))
+    return text === messageOf(thrown) ? thrown : new StatusError(kindOf(thrown), text)
   }
 
   rememberExec(id: string): void {

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import type { ImageDeleteResponseItem } from '#model/engine-api/image.js'
 import { packageFormats } from '#model/engine-api/image-scan.js'
 import { filterImageNames, filterImages } from '../access/filters/resources.js'
 import { Filters } from '../filters.js'
@@ -125,7 +126,7 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: Ap
   }
 
   const remove: Handler = async (exchange) => {
-    const { query, version } = exchange
+    const { query, version, scope } = exchange
     if (exchange.param('name').trim() === '') throw invalid('image name cannot be blank')
     const platforms = atLeast(version, '1.50') ? platformParameters(query, 'platforms') : []
     const options = {
@@ -133,7 +134,14 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: Ap
       prune: !query.flag('noprune'),
       ...(platforms.length > 0 && { platforms }),
     }
-    exchange.json(200, await images.remove(exchange.param('name'), options))
+    const removed: ImageDeleteResponseItem[] = []
+    try {
+      for (const ref of scope?.imageNames ?? [exchange.param('name')])
+        removed.push(...(await images.remove(ref, options)))
+    } catch (thrown) {
+      throw scope?.hideNamesInError(thrown) ?? thrown
+    }
+    exchange.json(200, removed)
   }
 
   const prune: Handler = async (exchange) => {

@@ -9,8 +9,10 @@ export interface ClusterBackups {
   readSecret(ref: string): string
   /** The name of a secret, by its name or id. */
   nameSecret(ref: string): string
-  /** The repositories and secrets of the schedules of volumes of this name, or else of their last backups. */
-  findRepositories(volume: string): { nodeId: string; repository: string; secret: string }[]
+  /** The repositories and secrets of the schedules of volumes of this name, or else of their last backups. With a stack, only those of its services. */
+  findRepositories(volume: string, stack?: string): { nodeId: string; repository: string; secret: string }[]
+  /** The nodes on which the stack's services have used the volume. */
+  findStackHomes(volume: string, stack: string): string[]
   /** The last good backup of each volume, scheduled or made by hand with a secret. */
   listLastBackups(): { volume: string; nodeId: string; timeMs: number; secret?: string }[]
   /** The command that stops the services which use the volume. Undefined if there are none. */
@@ -33,6 +35,8 @@ export interface VolumeNode {
   id: string
   name: string
   isDown: boolean
+  /** Whether its release can keep a request within a stack. */
+  checksStacks: boolean
 }
 
 /** The backups that labels ask for. */

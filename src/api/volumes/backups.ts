@@ -1,10 +1,13 @@
+import { must } from '#base/assert.js'
 import { conflict, invalid, messageOf, unavailable } from '#base/errors.js'
 import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import {
   credentialsHeader,
   generalStopCommand,
+  stackBackupsSince,
   type BackupCall,
   type BackupProgress,
+  type RestoredVolumes,
   type RestoreRequest,
   type RestoreResult,
   type VolumeBackup,
@@ -16,7 +19,7 @@ import type { Exchange } from '../exchange.js'
 import { withProgress } from '../progress-stream.js'
 import type { Route } from '../route.js'
 
-type Deps = Pick<ApiDeps, 'backups' | 'remote' | 'swarm'>
+type Deps = Pick<ApiDeps, 'access' | 'backups' | 'remote' | 'swarm'>
 
 /** Not in Docker's API: backups of local volumes. A manager passes each request on to the volume's node. */
 export function volumeBackupRoutes(deps: Deps): Route[] {
@@ -33,11 +36,23 @@ export function volumeBackupRoutes(deps: Deps): Route[] {
   ]
 }
 
+/** The backups that a deployer's request reaches in the volume's usual repository. Undefined if it has none. */
+export function openUsualBackups(
+  deps: Deps,
+  exchange: Exchange,
+): { repository: string; secret: string; list(): Promise<VolumeBackup[]> } | undefined {
+  const backups = new BackupExchange(deps, exchange)
+  const recorded = backups.findRecorded()
+  return recorded && { ...recorded, list: () => backups.readList() }
+}
+
 /** One request about the backups of a volume. */
 class BackupExchange {
   /** Undefined if the request is for this host alone. */
   private readonly cluster: ClusterBackups | undefined
   private readonly volume: string
+  /** Set for a deployer. A manager passes it on to the node. */
+  private readonly stack: string | undefined
 
   constructor(
     private readonly deps: Deps,
@@ -45,22 +60,31 @@ class BackupExchange {
   ) {
     this.cluster = exchange.isFromManager ? undefined : deps.backups.cluster()
     this.volume = exchange.param('name')
+    this.stack = exchange.scope
+      ? must(exchange.scope.volumeStack, 'the gate has found the stack')
+      : exchange.query.text('stack')
   }
 
   async backUp(): Promise<void> {
     const { call, secret } = await this.prepareCall()
     const node = await this.chooseNode()
-    const forceInit = this.exchange.query.flag('init')
+    const { scope, query } = this.exchange
+    const forceInit = query.flag('init')
+    if (forceInit && scope)
+      throw scope.refusal('use --init, because only an admin can tell whether the disk is mounted')
     const beside =
       this.cluster?.findVolumesBeside(this.volume, node?.id ?? this.cluster.ownNodeId) ??
-      this.exchange.query.text('beside')?.split(',') ??
+      query.text('beside')?.split(',') ??
       []
     await this.stream(async (onProgress) => {
       const made = await this.backupsOn(node).backUp({ ...call, forceInit, beside, onProgress })
       if (!this.cluster) return made
       const nodeId = node?.id ?? this.cluster.ownNodeId
       const saved = made.Volumes.map(({ Name }) => Name)
-      const warnings = this.deps.swarm.describeDataBeside(nodeId, saved).map((data) => `the backup leaves out ${data}`)
+      const warnings = this.deps.swarm
+        .describeDataBeside(nodeId, saved)
+        .filter((data) => !scope || scope.hideNames(data) === data)
+        .map((data) => `the backup leaves out ${data}`)
       if (secret !== undefined) await this.record(made, nodeId, call.repository, this.cluster.nameSecret(secret))
       // A backup with a file of credentials also has to work in a swarm that has lost its quorum.
       else
@@ -84,12 +108,16 @@ class BackupExchange {
     }
   }
 
-  /** Any node can read a repository on a server, so this works without the volume's node. */
   async list(): Promise<void> {
+    this.exchange.json(200, await this.readList())
+  }
+
+  /** Any node can read a repository on a server, so this works without the volume's node. */
+  async readList(): Promise<VolumeBackup[]> {
     const { call } = await this.prepareCall()
     const named = this.namedNode()
     const [home] = named ? [named] : ((await this.cluster?.locateVolume(this.volume)) ?? [])
-    this.exchange.json(200, await this.backupsOn(named ?? (home?.isDown ? undefined : home)).list(call))
+    return this.backupsOn(named ?? (home?.isDown ? undefined : home)).list(call)
   }
 
   async restore(): Promise<void> {
@@ -108,7 +136,7 @@ class BackupExchange {
   async restoreAs(): Promise<void> {
     const as = this.exchange.query.text('as')
     if (!as) throw invalid('--as is empty: name the new volume')
-    const { node, request } = await this.prepareRestore()
+    const { node, request } = await this.prepareRestore(as)
     await this.stream((onProgress) => this.backupsOn(node).restore({ ...request, as, onProgress }))
   }
 
@@ -119,9 +147,10 @@ class BackupExchange {
     return conflict(message.replace(generalStopCommand, command), thrown)
   }
 
-  private async prepareRestore(): Promise<{ node: VolumeNode | undefined; request: RestoreRequest }> {
-    const { call } = await this.prepareCall()
-    const { query } = this.exchange
+  private async prepareRestore(as?: string): Promise<{ node: VolumeNode | undefined; request: RestoreRequest }> {
+    const { call } = await this.prepareCall(as)
+    const { query, scope } = this.exchange
+    if (scope && query.flag('allowForeign')) throw scope.refusal('restore a backup of another swarm: ask an admin')
     const [atMs, id] = [query.timeMs('at'), query.text('id')]
     const node = await this.chooseNode('restore it on another node with --node')
     const request: RestoreRequest = {
@@ -131,7 +160,7 @@ class BackupExchange {
       isAlone: query.flag('alone'),
       allowForeign: query.flag('allowForeign'),
       isDryRun: query.flag('dryRun'),
-      takesOver: query.flag('takeOver'),
+      takesOver: !scope && query.flag('takeOver'),
     }
     return { node, request }
   }
@@ -149,6 +178,7 @@ class BackupExchange {
     const volumes = planned.Volumes.map(({ Name }) => Name)
     const restored = { volumes, nodeId, backupNodeId: planned.Backup.NodeID, momentMs: Date.parse(planned.Backup.Time) }
     const changesNode = cluster.checkTakeOver(restored)
+    if (changesNode) await this.checkMayTakeOver(cluster, restored)
     if (request.isDryRun) return planned
     // The volume may have moved since the backup.
     const isOfThisVolume =
@@ -166,15 +196,29 @@ class BackupExchange {
     return result
   }
 
+  /** The former node sets its volume aside, and that may be another stack's of the same name. */
+  private async checkMayTakeOver(cluster: ClusterBackups, restored: RestoredVolumes): Promise<void> {
+    const { scope } = this.exchange
+    if (!scope) return
+    for (const volume of restored.volumes.filter((name) => cluster.isOfService(name))) {
+      const ownIds = [restored.nodeId, restored.backupNodeId, ...cluster.findStackHomes(volume, this.stack ?? '')]
+      if ((await cluster.locateVolume(volume)).some(({ id }) => !ownIds.includes(id)))
+        throw scope.refusal(
+          `restore ${volume} on that node, because another stack may have a volume of this name: ask an admin`,
+        )
+    }
+  }
+
   /** What the request leaves out comes from the swarm's record, or from the labels of this host's volume. */
-  private async prepareCall(): Promise<{ call: BackupCall; secret: string | undefined }> {
-    const { query, headers, signal } = this.exchange
+  private async prepareCall(as?: string): Promise<{ call: BackupCall; secret: string | undefined }> {
+    const { query, headers, signal, scope } = this.exchange
+    const { volume, stack } = this
     const sent = headers[credentialsHeader]
     let [repository, secret] = [query.text('repository'), query.text('secret')]
     let credentials = sent === undefined ? undefined : Buffer.from(String(sent), 'base64').toString()
     const hasCredentials = secret !== undefined || credentials !== undefined
     if (repository === undefined || !hasCredentials) {
-      const known = this.findRecorded() ?? (await this.deps.backups.schedules.findAccess(this.volume))
+      const known = this.findRecorded() ?? (scope ? undefined : await this.deps.backups.schedules.findAccess(volume))
       repository ??= known?.repository
       // Credentials go to no other repository than the one that they are for.
       if (known && !hasCredentials && parseRepository(repository ?? '').text === known.repository) {
@@ -188,16 +232,18 @@ class BackupExchange {
       )
     if ((secret === undefined) === (credentials === undefined))
       throw invalid("give the repository's credentials either with --secret or with --credentials-file")
+    if (scope && stack !== undefined)
+      this.deps.access.checkBackupUse({ stack, volume, repository: parseRepository(repository).text, secret, as })
     const onManager = 'secrets are read on a manager: run the command there, or use --credentials-file'
     credentials ??= this.needCluster(onManager).readSecret(secret ?? '')
     // A secret that is not meant for restic goes to no node.
     parseCredentials(credentials, parseRepository(repository).kind)
-    return { call: { volume: this.volume, repository, credentials, signal }, secret }
+    return { call: { volume, stack, repository, credentials, signal }, secret }
   }
 
   /** Undefined if volumes of this name have different ones, and the request names none of their nodes. */
-  private findRecorded(): { repository: string; secret: string } | undefined {
-    const all = this.cluster?.findRepositories(this.volume) ?? []
+  findRecorded(): { repository: string; secret: string } | undefined {
+    const all = this.cluster?.findRepositories(this.volume, this.stack) ?? []
     const [first] = all
     const areSame = all.every(({ repository, secret }) => repository === first?.repository && secret === first.secret)
     return areSame ? first : all.find(({ nodeId }) => nodeId === this.namedNode()?.id)
@@ -229,6 +275,8 @@ class BackupExchange {
 
   private backupsOn(node: VolumeNode | undefined): BackupsBackend['here'] {
     if (!node || node.id === this.cluster?.ownNodeId) return this.deps.backups.here
+    if (this.stack !== undefined && !node.checksStacks)
+      throw conflict(`a deployer's backups need skep ${stackBackupsSince} on ${node.name}: ask an admin to upgrade it`)
     return nodeBackups(node.name, () => this.deps.remote.connectNode(node.id, this.exchange.user))
   }
 
@@ -237,7 +285,9 @@ class BackupExchange {
     await withProgress(this.exchange, async (send) => {
       const aux = await work(({ phase, doneBytes: current = 0, totalBytes: total = 0 }) =>
         send({ status: phase, ...(total > 0 && { progressDetail: { current, total } }) }),
-      )
+      ).catch((thrown: unknown) => {
+        throw this.exchange.scope?.hideNamesInError(thrown) ?? thrown
+      })
       send({ aux })
     })
   }

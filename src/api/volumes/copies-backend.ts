@@ -4,6 +4,8 @@ import type { CopyRestoreRequest, CopyRestoreResult, VolumeCopies } from '#model
 /** The copies of volumes: on a manager those of the whole swarm, elsewhere those of this host. */
 export interface CopiesBackend {
   list(volume: string, signal: AbortSignal): Promise<VolumeCopies>
+  /** As `list`, without the backups. Throws `unavailable` unless this host is a manager. */
+  listOnNodes(volume: string, signal: AbortSignal): Promise<VolumeCopies>
   /** Makes a kept or unused volume the live one. Throws `conflict` while a container runs with either. */
   restore(request: CopyRestoreRequest, signal: AbortSignal): Promise<CopyRestoreResult>
   /** Of the service with this name, or of all. Throws `unavailable` unless this host is a manager. */

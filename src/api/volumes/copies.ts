@@ -1,12 +1,18 @@
 import { invalid } from '#base/errors.js'
 import { filterProtection } from '../access/filters/resources.js'
-import type { CopiesBackend } from './copies-backend.js'
+import { listStackCopies, type StackCopiesDeps } from './stack-copies.js'
 import type { Handler, Route } from '../route.js'
 
 /** Not in Docker's API: all places that have data of a volume. */
-export function volumeCopyRoutes(copies: CopiesBackend): Route[] {
-  const list: Handler = async (exchange) =>
-    exchange.json(200, await copies.list(exchange.param('name'), exchange.signal))
+export function volumeCopyRoutes(deps: StackCopiesDeps): Route[] {
+  const { copies } = deps
+  const list: Handler = async (exchange) => {
+    const { scope, signal } = exchange
+    exchange.json(
+      200,
+      await (scope ? listStackCopies(deps, exchange, scope) : copies.list(exchange.param('name'), signal)),
+    )
+  }
 
   const restore: Handler = async (exchange) => {
     const { query, signal } = exchange

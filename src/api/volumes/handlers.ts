@@ -14,6 +14,7 @@ import type { VolumesBackend } from './backend.js'
 import type { BackupSchedules } from './backups-backend.js'
 import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './cluster-volume.js'
 import { moveWarnings, volumeMoveRoutes } from './moves.js'
+import type { StackCopiesDeps } from './stack-copies.js'
 import type { StandbysBackend } from './standbys-backend.js'
 import { volumeStatusRoute } from './statuses.js'
 import type { ApiDeps } from '../backends.js'
@@ -22,14 +23,8 @@ import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
 import { volumeCopyRoutes } from './copies.js'
 
-export function volumeRoutes({
-  volumes,
-  swarm,
-  backups,
-  standbys,
-  copies,
-  clock,
-}: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups' | 'standbys' | 'copies' | 'clock'>): Route[] {
+export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock'> & StackCopiesDeps): Route[] {
+  const { volumes, swarm, backups, standbys, clock } = deps
   const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
@@ -40,7 +35,7 @@ export function volumeRoutes({
     { method: 'DELETE', path: '/volumes/:name', handle: handlers.remove },
     { method: 'POST', path: '/skep/v1/volumes/:name/confirm', handle: handlers.confirm },
     ...volumeMoveRoutes({ swarm, clock }),
-    ...volumeCopyRoutes(copies),
+    ...volumeCopyRoutes(deps),
     volumeStatusRoute({ backups, standbys }),
   ]
 }

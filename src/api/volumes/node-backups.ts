@@ -55,7 +55,8 @@ function sendRequest(
   query: BackupQuery,
 ): Promise<IncomingMessage> {
   const search = new URLSearchParams({ repository: call.repository })
-  for (const [name, value] of Object.entries(query)) if (value) search.set(name, String(value))
+  for (const [name, value] of Object.entries({ ...query, stack: call.stack }))
+    if (value) search.set(name, String(value))
   return new Promise((resolve, reject) => {
     const headers = { connection: 'keep-alive', [credentialsHeader]: Buffer.from(call.credentials).toString('base64') }
     const path = `${backupPath(call.volume, verb)}?${search.toString()}`

@@ -5,8 +5,9 @@ import { kindOf, unavailable } from '#base/errors.js'
 import { hideNames } from '#manager/control/hidden-names.js'
 import { listRoutes } from '#manager/http/status.js'
 import type { Manager } from '#manager/manager.js'
+import { checkBackupUse } from '#manager/specs/access/backups.js'
 import { buildLimitsOf } from '#manager/specs/access/builds.js'
-import { imageAccess, isGranted, ownerOf, ownerOfTask } from '#manager/specs/access/owners.js'
+import { imageAccess, isGranted, ownerOf, ownerOfTask, stacksWithVolume } from '#manager/specs/access/owners.js'
 import { checkMayEnter, checkServiceAccess } from '#manager/specs/access/services.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
@@ -48,6 +49,8 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
     imageAccess: (stacks, name) => imageAccess(view(), stacks, name),
     checkMayEnter: (actor, task) => checkMayEnter(view(), actor, task),
     checkMayWrite: (actor, service, spec) => checkServiceAccess(view(), actor, spec, service),
+    listStacksWithVolume: (name) => stacksWithVolume(view(), name),
+    checkBackupUse: (use) => checkBackupUse(view(), use),
     hideNames: (rights, text) => hideNames(view(), rights, text),
     compilePattern: compileLinePattern,
     buildLimitsOf: (actor) => buildLimitsOf(view(), actor),

@@ -10,6 +10,7 @@ import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import {
   findBackupOpenedBy,
   findRepositories,
+  findStackHomes,
   findStopCommand,
   findVolumesBeside,
   hasSeries,
@@ -18,7 +19,9 @@ import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
+import { stackBackupsSince } from '#model/data/volume-backup.js'
 import { NodeState, nodeName } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -97,7 +100,8 @@ export function backupsBackend(
         ownNodeId: identity.nodeId,
         readSecret: (ref) => readSecretText(store.view(), ref),
         nameSecret: (ref) => resolve(store.view(), 'secret', ref).spec.name,
-        findRepositories: (volume) => findRepositories(store.view(), volume),
+        findRepositories: (volume, stack) => findRepositories(store.view(), volume, stack),
+        findStackHomes: (volume, stack) => findStackHomes(store.view(), volume, stack),
         listLastBackups: () =>
           store
             .view()
@@ -143,5 +147,6 @@ function describeNode(tx: ReadTx, id: string): VolumeNode {
     id,
     name: node ? nodeName(node) : `the removed node ${id}`,
     isDown: !node || node.status.state === NodeState.down,
+    checksStacks: node !== undefined && runsAtLeast(node, stackBackupsSince),
   }
 }

@@ -6,7 +6,7 @@ import type { CopiesBackend } from '#api/volumes/copies-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
-import { listCopies, type CopiesDeps } from '#manager/data/copies/list-copies.js'
+import { listCopies, listNodeCopies, type CopiesDeps } from '#manager/data/copies/list-copies.js'
 import { listProtection } from '#manager/data/copies/list-protection.js'
 import { findNamedCopy, restoreCopy } from '#manager/data/restore/restore-copy.js'
 import type { DataProtection } from '#model/data/protection.js'
@@ -57,6 +57,14 @@ export class DaemonCopies implements CopiesBackend {
     checkVolumeName(volume)
     const cluster = this.findCluster()
     return cluster ? listCopies(cluster, volume, signal) : this.listHere(volume)
+  }
+
+  async listOnNodes(volume: string, signal: AbortSignal): Promise<VolumeCopies> {
+    checkVolumeName(volume)
+    const cluster = this.findCluster()
+    if (!cluster) throw unavailable("only a swarm's manager knows the copies on other nodes: run the command there")
+    const { Copies, Unasked } = await listNodeCopies(cluster, volume, signal)
+    return { Copies, Unasked }
   }
 
   async restore(request: CopyRestoreRequest, signal: AbortSignal): Promise<CopyRestoreResult> {

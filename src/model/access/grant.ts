@@ -53,6 +53,7 @@ export const allowableFields = [
   'UsernsMode',
   'VolumeDriver',
   'VolumeOptions',
+  'skep.backup.secret',
   'skep.backup.to',
 ] as const
 export type AllowableField = (typeof allowableFields)[number]
@@ -108,6 +109,8 @@ export interface Confinement {
   /** The sources of mounts that an admin has granted or written. Templates are not filled in. */
   exemptVolumes: string[]
   exemptImages: string[]
+  /** Set once a deployer has asked for backups. Nodes then check the owners of their volumes, unless those are granted. */
+  checksBackups?: boolean
 }
 
 /** The value of `--port` for ports whose number the swarm chooses. */

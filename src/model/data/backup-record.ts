@@ -64,6 +64,8 @@ export interface BackupOrder {
   last?: LastBackup
   /** The secret's content. With it, the node may start the backup now if it is due. */
   credentials?: string
+  /** If it is set, all volumes of the backup must belong to this stack. */
+  stack?: string
 }
 
 /** What the leader takes from a node about a volume. */

@@ -10,6 +10,18 @@ export const backupSeriesLabel = 'skep.backup-series'
  */
 export const backedUpWithLabel = 'skep.backed-up-with'
 
+/** The first release whose nodes keep a request within the volumes and backups of a stack. */
+export const stackBackupsSince = '0.4.0'
+
+/** What a deployer's request about backups uses. `as` is the name of a new volume. */
+export interface BackupUse {
+  stack: string
+  volume: string
+  repository: string
+  secret: string | undefined
+  as: string | undefined
+}
+
 /** A repository of restic, and what opens it. See `parseRepository` and `parseCredentials`. */
 export interface RepositoryAccess {
   repository: string
@@ -49,6 +61,8 @@ export interface BackupProgress {
 /** What all requests about the backups of a volume have. */
 export interface BackupCall extends RepositoryAccess {
   volume: string
+  /** Set for a deployer: the request reaches only the volumes and backups of this stack. */
+  stack?: string | undefined
   /** Aborting it ends restic. */
   signal: AbortSignal
   onProgress?(progress: BackupProgress): void
@@ -145,7 +159,7 @@ export function backupPath(volume: string, verb: BackupVerb): string {
 
 /** The query parameters of the routes, which docs/reference/api-routes.md explains. */
 export type BackupQuery = Partial<
-  Record<'repository' | 'secret' | 'node' | 'at' | 'id' | 'as' | 'beside', string | undefined> &
+  Record<'repository' | 'secret' | 'node' | 'at' | 'id' | 'as' | 'beside' | 'stack', string | undefined> &
     Record<'init' | 'alone' | 'allowForeign' | 'takeOver' | 'dryRun', boolean | undefined>
 >
 

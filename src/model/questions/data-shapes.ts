@@ -174,6 +174,7 @@ export const backupOrder = complete<BackupOrder>({
   }),
   last: maybe(complete<LastBackup>({ ...madeBackup, secret: text })),
   credentials: maybe(text),
+  stack: maybe(text),
 })
 
 export const backupReports = complete<BackupReports>({

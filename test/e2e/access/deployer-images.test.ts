@@ -101,6 +101,32 @@ describe('the images and builds of deployers', function () {
     assert.match(await build(blog, `FROM scratch\nENV A=1\nRUN --mount=from=${privateImage},target=/m true`), refusal)
   })
 
+  it('builds, tags, pushes and removes its own images, and no name of another stack', async () => {
+    const [web, foreign] = [`${registry.address}/shop/app`, `${registry.address}/blog/kept`]
+    const list = async (): Promise<string[]> =>
+      (await host.docker('images', '--format', '{{.Repository}}:{{.Tag}}'))
+        .split('\n')
+        .filter((name) => /\/(app|kept):/.test(name))
+        .sort()
+    writeFileSync(join(context, 'Dockerfile'), 'FROM scratch\nCOPY Dockerfile /tagged')
+    const id = await run(shop, `skep build -q -t ${web} ${context}`)
+    await run(shop, `docker tag ${web} ${web}:1`)
+    await run(shop, `docker tag ${id} ${web}:2`)
+    await run(shop, `docker push ${web}:1`)
+    await host.docker('tag', web, foreign)
+    await assert.rejects(run(shop, `docker tag ${web} ${foreign}`), /may not tag an image as .*--build/)
+    for (const command of [`tag ${foreign} ${web}:3`, `tag busybox ${web}:3`, `rmi ${foreign}`, `rmi ${privateImage}`])
+      await assert.rejects(run(shop, `docker ${command}`), /No such image/)
+    await assert.rejects(run(shop, `docker rmi ${id}`), /must be forced/)
+    assert.match(await run(shop, `docker rmi ${web}:2`), /^Untagged: \S+:2$/)
+    await run(shop, `docker rmi -f ${id}`)
+    assert.deepEqual(await list(), [`${foreign}:latest`])
+    await assert.rejects(run(shop, `skep rmi ${id}`), /No such image/)
+    await host.skep('stack', 'grant', 'shop', '--image', foreign)
+    await assert.rejects(run(shop, `docker rmi -f ${foreign}`), /may not remove/)
+    assert.match(await run(blog, `skep rmi ${foreign}`), /Deleted: /)
+  })
+
   it('replaces no loaded image by a pull', async () => {
     const loaded = `${registry.address}/loaded`
     await host.docker('tag', 'busybox', loaded)

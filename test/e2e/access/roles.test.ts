@@ -75,6 +75,7 @@ describe('the roles of users', function () {
       secrets: await idOf(`/secrets/${stack}_key`),
       configs: await idOf(`/configs/${stack}_settings`),
       volumes: `${stack}_data`,
+      backedUp: `${stack}_kept`,
       images: `${stack}-app:1`,
       stacks: stack,
     }
@@ -113,7 +114,8 @@ describe('the roles of users', function () {
     await leader.skep('stack', 'grant', '*', '--image', 'busybox')
     await leader.skep('stack', 'grant', 'shop', '--route', 'shop.localhost', '--build', 'shop-*')
     ;[own, foreign] = await Promise.all([deployMarked('shop'), deployMarked(other)])
-    await leader.skep('volume', 'backup', `${other}_kept`)
+    await leader.skep('stack', 'grant', 'shop', '--allow', `skep.backup.to=${leader.folder}/*`)
+    for (const stack of ['shop', other]) await leader.skep('volume', 'backup', `${stack}_kept`)
     await leader.docker('create', '--name', `${other}-plain`, '-l', 'com.docker.stack.namespace=shop', 'busybox')
   })
   afterEach(async function () {
@@ -274,7 +276,10 @@ describe('the roles of users', function () {
           const isMissing =
             (check === 'volume' && host !== leader) || (check === 'image' && (host !== leader || name !== 'deployer'))
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
-          if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
+          if (isPlainRead && check === 'stackVolume') {
+            const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)
+            if (!/"ID":"[0-9a-f]{64}"/.test(told)) wrong.push(`${host.name} ${route} has no backup: ${told}`)
+          } else if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
           else await expect(check === 'push' || check === 'stack' ? own : {}, /400|404/)
           if (!(kind in foreign)) continue
           if (name === 'viewerOfAll') {

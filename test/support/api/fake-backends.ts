@@ -543,6 +543,8 @@ export function fakeDeps(): FakeDeps {
       imageAccess: noUsers,
       checkMayEnter: noUsers,
       checkMayWrite: noUsers,
+      listStacksWithVolume: noUsers,
+      checkBackupUse: noUsers,
       hideNames: noUsers,
       compilePattern: noUsers,
       buildLimitsOf: noUsers,
@@ -570,7 +572,7 @@ export function fakeDeps(): FakeDeps {
       connectDocker: noContent,
       runStep: noContent,
     },
-    copies: { list: noContent, restore: noContent, listProtection: noContent },
+    copies: { list: noContent, listOnNodes: noContent, restore: noContent, listProtection: noContent },
     standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     http: {
       listRoutes: async () => [],

@@ -61,7 +61,7 @@ describe('the declared access', () => {
 
   it('leaves hosts, nodes, plugins, users and the swarm to admins', () => {
     const ofAdmins =
-      /plugins|prune|\/swarm\/|\/users|audit|commit|containers\/create|images\/(load|create|:name\/tag)|^(?!GET).*(?<!stacks\/:name)\/(nodes|volumes|grants)/
+      /plugins|prune|\/swarm\/|\/users|audit|commit|containers\/create|images\/(load|create)|^(?!GET).*(?<!stacks\/:name)\/(nodes|volumes(?!\/:name\/(backup|restore|restore-as)$)|grants)/
     for (const name of routesOf('viewer', 'deployer')) assert.doesNotMatch(name, ofAdmins)
   })
 

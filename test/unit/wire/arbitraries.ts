@@ -163,7 +163,10 @@ const jobRuns = record<JobRuns>({
   recent: list(jobRun),
 })
 
-const confinement = record<Confinement>({ stack: text, exemptVolumes: list(text), exemptImages: list(text) })
+const confinement = record<Confinement>(
+  { stack: text, exemptVolumes: list(text), exemptImages: list(text), checksBackups: flag },
+  'checksBackups',
+)
 
 export const anyService = record<Service>(
   {

@@ -109,12 +109,12 @@ const rows: [string, Parts, string | RegExp][] = [
   [
     'a backup',
     volumeLabels({ 'skep.backup.schedule': '@daily', 'skep.backup.to': '/b', 'skep.backup.secret': 'eu_key' }),
-    '--volume app_data --allow skep.backup.to=/b --secret app_eu_key',
+    '--allow skep.backup.to=/b --allow skep.backup.secret=app_eu_key',
   ],
   [
     'a backup secret that is yet to be made',
     volumeLabels({ 'skep.backup.secret': 'app_eu_new' }),
-    /--secret app_eu_new$/,
+    /--allow skep.backup.secret=app_eu_new$/,
   ],
   ['a standby copy', volumeLabels({ 'skep.copies': '2' }), '--volume app_data'],
   ['a file with credentials', volumeLabels({ 'skep.backup.credentials-file': '/etc/x' }), /credentials-file/],
@@ -191,9 +191,13 @@ describe('a deployer is refused', () => {
         await update(spec, ci)
         await revoke('app', expected)
         await check(update({ ...spec, mode: { kind: 'replicated', replicas: 0 } }, ci))
-        await check(
-          control.createOneOff({ ref: id, command: ['id'], tty: false, openStdin: false, sharesVolumes: false }, ci),
+        const oneOff = control.createOneOff(
+          { ref: id, command: ['id'], tty: false, openStdin: false, sharesVolumes: false },
+          ci,
         )
+        // A one-off has neither of these.
+        if (name === 'a backup' || name === 'a standby copy') await control.removeService((await oneOff).serviceId, ci)
+        else await check(oneOff)
         await check(control.runService(id, ci))
         await check(control.promoteService(id, ci))
         await update(plain, ci)
