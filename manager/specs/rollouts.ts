@@ -35,5 +35,5 @@ export function nextRollout(tx: ReadTx, old: Service, next: Service, failure?: s
 
 /** Whether a write with this cause has nothing to roll out that anybody waits for. */
 export function isWithoutRollout(cause: string, { spec }: Service): boolean {
-  return cause === 'scale' || cause === 'restart' || (cause === 'new-file' && isJobMode(spec.mode))
+  return ['scale', 'restart', 'job-ended'].includes(cause) || (cause === 'new-file' && isJobMode(spec.mode))
 }

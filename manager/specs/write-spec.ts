@@ -27,6 +27,8 @@ export type SpecChange =
   | { cause: 'update'; service: Service; spec: ServiceSpec }
   /** A secret or config has new content. `owner` is set for such a job. */
   | { cause: 'new-file'; service: Service; spec: ServiceSpec; owner?: Service }
+  /** The job of a command has ended, and gives up what only its task needed. It does not run again. */
+  | { cause: 'job-ended'; service: Service; spec: ServiceSpec; owner: Service }
   /** A dependency was updated. There is nothing to roll back to, so the previous spec stays. */
   | { cause: 'restart'; service: Service; spec: ServiceSpec }
   /** Autoscaling, sleep or a wake. No update starts, and versions and the status of the last update stay. */
@@ -141,6 +143,7 @@ function changed(
     case 'restart':
       return withNewVersion(tx, service, spec)
     case 'scale':
+    case 'job-ended':
       return { ...service, spec }
     case 'rollback': {
       const isUnproven = service.canary !== undefined || service.updateStatus?.state === UpdateState.paused

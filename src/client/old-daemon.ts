@@ -2,6 +2,8 @@ import { StatusError } from '#base/errors.js'
 import { cleanupSetting, cleanupSince } from '#model/images/cleanup.js'
 import type { ServiceSpec, SwarmSpec } from '#model/engine-api/swarm.js'
 import type { SystemVersion } from '#model/engine-api/system.js'
+import type { OneOffCreateRequest } from '#model/engine-api/one-off.js'
+import { listNewOptions, oneOffOptionsSince } from '#model/jobs/one-off.js'
 import { firstRelease, isAtLeast } from '#model/release.js'
 import { featuresIn, labelSetsOfJson, type Feature } from '#model/settings/settings.js'
 import { apiPortFeature, usersSince } from '#model/access/user.js'
@@ -10,6 +12,14 @@ import type { Client } from './client.js'
 /** Throws `unsupported` if the daemon would store one of the service's labels without acting on it. */
 export function checkDaemonKnowsService(client: Client, spec: ServiceSpec): Promise<void> {
   return checkDaemonKnows(client, featuresIn(labelSetsOfJson(spec)))
+}
+
+/** Throws `unsupported` if the daemon would run the command without one of its options. */
+export function checkDaemonKnowsOneOff(client: Client, request: OneOffCreateRequest): Promise<void> {
+  return checkDaemonKnows(
+    client,
+    listNewOptions(request).map((name) => ({ name, since: oneOffOptionsSince })),
+  )
 }
 
 /** Throws `unsupported` if the daemon would drop one of the swarm's settings. */

@@ -8,7 +8,7 @@ import type { LogsQuery } from './containers.js'
 import { jsonLines, outputOf, type Output } from './streams.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
-import { checkDaemonKnowsService } from './old-daemon.js'
+import { checkDaemonKnowsOneOff, checkDaemonKnowsService } from './old-daemon.js'
 
 /** Services. Needs a manager. */
 export class ServicesClient {
@@ -53,6 +53,7 @@ export class ServicesClient {
   /** Not in Docker's API: prepares a task for a command. Throws `unsupported` for an older daemon. */
   async createOneOff(ref: string, body: OneOffCreateRequest): Promise<OneOffCreateResponse> {
     if (ref === '') throw invalid('invalid service name or ID: value is empty')
+    await checkDaemonKnowsOneOff(this.client, body)
     try {
       return await this.client.json('POST', `/skep/v1${at(ref)}/one-off`, { body })
     } catch (thrown) {

@@ -8,6 +8,8 @@ import { nodeName } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
 import {
   isOneOff,
+  oneOffDetachedLabel,
+  oneOffOptionsSince,
   oneOffServiceId,
   oneOffServiceLabel,
   oneOffSharesLabel,
@@ -24,6 +26,7 @@ import { commandTask } from '../../orchestrator/start-order/pre-start.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { checkOwns, resolveOwn } from '../../specs/access/refusal.js'
 import { writeSpec } from '../../specs/write-spec.js'
+import { useRelease } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 
 /** With the suffix, the job's name stays within the 63 characters of a service's. */
@@ -35,6 +38,9 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
   if (request.command.length === 0) throw invalid('a one-off needs a command')
   if (isOneOff(owner.spec))
     throw invalid(`${owner.spec.name} is a one-off itself: name the service that it is made from`)
+  checkOptions(request)
+  // An older leader would take it for one that has lost its client.
+  if (request.isDetached) useRelease(tx, oneOffOptionsSince, 'service run --detach')
   const [serviceId, taskId] = [factory.ids.objectId() as ServiceId, factory.ids.objectId() as TaskId]
   const name = `${owner.spec.name.slice(0, namePrefixLengthMax).replace(/[-_]+$/, '')}_run-${serviceId.slice(0, 8)}`
   const identity = {
@@ -48,7 +54,11 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
   const spec: ServiceSpec = {
     name,
     // Its volumes are those of the service, so it gets no records of its own.
-    labels: { [oneOffServiceLabel]: owner.id, [volumePolicyLabel]: 'fresh' },
+    labels: {
+      [oneOffServiceLabel]: owner.id,
+      [volumePolicyLabel]: 'fresh',
+      ...(request.isDetached && { [oneOffDetachedLabel]: 'true' }),
+    },
     task: onNode({ ...whole, ...(whole.container && { container: { ...whole.container, mounts } }) }, nodeId),
     mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 },
     networks: [],
@@ -82,6 +92,13 @@ export function renewOneOff(tx: WriteTx, id: string, start: boolean, actor: Acto
   if (owner) recordNewVolumes(tx, owner, task)
 }
 
+function checkOptions({ env = [], isDetached, openStdin }: OneOffRequest): void {
+  if (isDetached && openStdin) throw invalid('a detached command has no input: leave out --interactive or --detach')
+  // The value may be a password.
+  if (env.some((entry) => !/^[^=]+=/.test(entry) || entry.includes('\0')))
+    throw invalid('invalid environment variable: use NAME=value, without null bytes')
+}
+
 /** Templates see the name and the labels of the service. Its settings, such as routes, do not apply. */
 function annotationsFor({ id, spec }: Service, { sharesVolumes }: OneOffRequest): Annotations {
   const labels = Object.fromEntries(Object.entries(spec.labels).filter(([key]) => !key.startsWith('skep.')))
@@ -91,8 +108,8 @@ function annotationsFor({ id, spec }: Service, { sharesVolumes }: OneOffRequest)
   }
 }
 
-function taskSpecFor(spec: ServiceSpec, { command, tty, openStdin }: OneOffRequest): TaskSpec {
-  const hook = { command, image: '', env: [], user: '', dir: '', privileged: false, perReplica: false }
+function taskSpecFor(spec: ServiceSpec, { command, tty, openStdin, env = [] }: OneOffRequest): TaskSpec {
+  const hook = { command, image: '', env, user: '', dir: '', privileged: false, perReplica: false }
   const networks = spec.task.networks.length > 0 ? spec.task.networks : spec.networks
   const task = commandTask({ ...spec.task, networks }, hook)
   if (!task.container) throw invalid(`service ${spec.name} has no container to run a command in`)

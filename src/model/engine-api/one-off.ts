@@ -5,6 +5,10 @@ export interface OneOffCreateRequest {
   OpenStdin?: boolean
   /** Also open the volumes that other tasks write. */
   ShareVolumes?: boolean
+  /** Entries of `NAME=value`, which have priority over the service's. */
+  Env?: string[]
+  /** Once it has started, the job needs no renewals, and stays after the command's end. */
+  Detach?: boolean
 }
 
 export interface OneOffCreateResponse {

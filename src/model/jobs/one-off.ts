@@ -1,22 +1,29 @@
+import type { OneOffCreateRequest } from '../engine-api/one-off.js'
 import type { ServiceId, TaskId } from '../ids.js'
 import type { Annotations } from '../object.js'
 
 /*
  * A one-off is the command of `skep service run SERVICE COMMAND`: a job with one task, made from the service's spec. The
  * task is prepared, and starts when its client has attached. The client renews it, or else the leader removes the job.
+ * A detached one needs its client only until the start. After its end, the job stays for its output and exit code.
  */
 
 export const oneOffsSince = '0.3.0'
 export const oneOffFeature = 'a one-off command'
+export const oneOffOptionsSince = '0.4.0'
 
 /** On the job and its task: the id of the service that they are made from. */
 export const oneOffServiceLabel = 'skep.one-off.service'
 /** On the task: other tasks may write to its volumes meanwhile. */
 export const oneOffSharesLabel = 'skep.one-off.shares-volumes'
+/** On the job: the command goes on without its client. */
+export const oneOffDetachedLabel = 'skep.one-off.detached'
 
 export const oneOffRenewalPeriodMs = 5_000
 /** A one-off is removed if it was not renewed for this long. */
 export const oneOffExpiryMs = 30_000
+/** How long the job of a detached one-off stays after its end. */
+export const detachedKeptMs = 7 * 24 * 3_600_000
 
 export interface OneOffRequest {
   /** The id or name of the service. */
@@ -26,6 +33,9 @@ export interface OneOffRequest {
   tty: boolean
   openStdin: boolean
   sharesVolumes: boolean
+  /** Entries of `NAME=value`, which have priority over the service's. */
+  env?: string[]
+  isDetached?: boolean
 }
 
 export interface OneOff {
@@ -38,6 +48,15 @@ export interface OneOff {
 /** The service that a one-off is made from, by the job's spec or the task's `serviceAnnotations`. Undefined for others. */
 export function oneOffServiceId({ labels }: Pick<Annotations, 'labels'>): ServiceId | undefined {
   return labels[oneOffServiceLabel] as ServiceId | undefined
+}
+
+export function isDetached({ labels }: Pick<Annotations, 'labels'>): boolean {
+  return oneOffDetachedLabel in labels
+}
+
+/** The flags of `service run` behind the request that managers before `oneOffOptionsSince` would ignore. */
+export function listNewOptions({ Env: env = [], Detach: detach }: OneOffCreateRequest): string[] {
+  return [...(env.length > 0 ? ['service run --env'] : []), ...(detach ? ['service run --detach'] : [])]
 }
 
 export function isOneOff(annotations: Pick<Annotations, 'labels'>): boolean {

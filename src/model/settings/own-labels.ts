@@ -3,7 +3,13 @@ import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } fr
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
 import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../hosts/migration.js'
 import { lostContentLabel } from '../data/volume-loss.js'
-import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../jobs/one-off.js'
+import {
+  oneOffDetachedLabel,
+  oneOffOptionsSince,
+  oneOffServiceLabel,
+  oneOffSharesLabel,
+  oneOffsSince,
+} from '../jobs/one-off.js'
 import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
@@ -39,6 +45,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'the ID of the service whose [one-off command](services.md#one-off-commands) this job runs',
   ),
   own(oneOffSharesLabel, 'service', oneOffsSince, 'the task of a one-off command was run with `--share-volumes`'),
+  own(oneOffDetachedLabel, 'service', oneOffOptionsSince, 'a one-off command was run with `--detach`'),
   own(chosenPortsLabel, 'service', '0.3.0', 'the ports that Docker chose before a [migration](migration.md)'),
   own(
     ignoreKeysLabel,

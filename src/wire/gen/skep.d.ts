@@ -2059,6 +2059,9 @@ export namespace skep {
             /** Confinement exemptImages. */
             exemptImages: string[];
 
+            /** Confinement checksBackups. */
+            checksBackups?: (boolean|null);
+
             /**
              * Creates a new Confinement instance using the specified properties.
              * @param [properties] Properties to set
@@ -2099,6 +2102,9 @@ export namespace skep {
 
                 /** Confinement exemptImages */
                 exemptImages?: (string[]|null);
+
+                /** Confinement checksBackups */
+                checksBackups?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17356,6 +17362,12 @@ export namespace skep {
             /** OneOffRequest sharesVolumes. */
             sharesVolumes: boolean;
 
+            /** OneOffRequest env. */
+            env: string[];
+
+            /** OneOffRequest isDetached. */
+            isDetached: boolean;
+
             /**
              * Creates a new OneOffRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -17402,6 +17414,12 @@ export namespace skep {
 
                 /** OneOffRequest sharesVolumes */
                 sharesVolumes?: (boolean|null);
+
+                /** OneOffRequest env */
+                env?: (string[]|null);
+
+                /** OneOffRequest isDetached */
+                isDetached?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

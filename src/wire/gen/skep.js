@@ -3161,6 +3161,15 @@ export const skep = $root.skep = (() => {
             Confinement.prototype.stack = "";
             Confinement.prototype.exemptVolumes = $util.emptyArray;
             Confinement.prototype.exemptImages = $util.emptyArray;
+            Confinement.prototype.checksBackups = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Confinement.prototype, "_checksBackups", {
+                get: $util.oneOfGetter($oneOfFields = ["checksBackups"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Confinement.create = function(properties) {
                 return new Confinement(properties);
@@ -3181,6 +3190,8 @@ export const skep = $root.skep = (() => {
                 if (message.exemptImages != null && message.exemptImages.length)
                     for (let i = 0; i < message.exemptImages.length; ++i)
                         writer.uint32(26).string(message.exemptImages[i]);
+                if (message.checksBackups != null)
+                    writer.uint32(32).bool(message.checksBackups);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3237,6 +3248,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.exemptImages && message.exemptImages.length))
                                 message.exemptImages = [];
                             message.exemptImages.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.checksBackups = reader.bool();
+                            message._checksBackups = "checksBackups";
                             continue;
                         }
                     }
@@ -26774,6 +26792,7 @@ export const skep = $root.skep = (() => {
 
             const OneOffRequest = function (properties) {
                 this.command = [];
+                this.env = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -26785,6 +26804,8 @@ export const skep = $root.skep = (() => {
             OneOffRequest.prototype.tty = false;
             OneOffRequest.prototype.openStdin = false;
             OneOffRequest.prototype.sharesVolumes = false;
+            OneOffRequest.prototype.env = $util.emptyArray;
+            OneOffRequest.prototype.isDetached = false;
 
             OneOffRequest.create = function(properties) {
                 return new OneOffRequest(properties);
@@ -26808,6 +26829,11 @@ export const skep = $root.skep = (() => {
                     writer.uint32(32).bool(message.openStdin);
                 if (message.sharesVolumes != null && message.sharesVolumes !== false)
                     writer.uint32(40).bool(message.sharesVolumes);
+                if (message.env != null && message.env.length)
+                    for (let i = 0; i < message.env.length; ++i)
+                        writer.uint32(50).string(message.env[i]);
+                if (message.isDetached != null && message.isDetached !== false)
+                    writer.uint32(56).bool(message.isDetached);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26883,6 +26909,23 @@ export const skep = $root.skep = (() => {
                                 message.sharesVolumes = value;
                             else
                                 delete message.sharesVolumes;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.env && message.env.length))
+                                message.env = [];
+                            message.env.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isDetached = value;
+                            else
+                                delete message.isDetached;
                             continue;
                         }
                     }

@@ -110,7 +110,12 @@ describe('a deployer', function () {
     await allowed('docker', create())
     for (const client of clients) await refused(client, update, grants)
     await asAdmin(update)
-    await refused('skep', `service run ${name} id`, grants)
+    // A one-off makes no backups.
+    await refused(
+      'skep',
+      `service run ${name} id`,
+      grants.filter((grant) => !grant.includes('skep.backup.')),
+    )
     await allowed('docker', `service rollback -d ${name}`)
     for (const client of clients) await refused(client, `service rollback -d ${name}`, grants)
     await allowed('docker', `service rm ${name}`)
@@ -131,7 +136,7 @@ describe('a deployer', function () {
     return checkRefusals(
       'app_host',
       [`--network host --mount ${mount}`, `--network-add host --mount-add ${mount}`],
-      ['--network host', '--secret blog_key', '--allow skep.backup.to='],
+      ['--network host', '--allow skep.backup.secret=blog_key', '--allow skep.backup.to='],
     )
   })
 
@@ -273,6 +278,98 @@ describe('a deployer', function () {
     await allowed('skep', 'stack rm --volumes app')
     assert.equal(await admin.docker('volume', 'ls', '-q'), 'app_eu_data')
     assert.equal(await lab.host(2).docker('volume', 'ls', '-q'), '')
+  })
+
+  it('runs a command with variables from a file and from flags, and reads a detached one later', async () => {
+    const job = { image: 'busybox', environment: { A: '${A}', B: '${B}' }, deploy: { replicas: 0 } }
+    const [first, second] = [write('1.env', 'A=1\nB=1'), write('2.env', 'A=2')]
+    const files = `-c ${write('job.yml', { services: { job } })} --env-file ${first} --env-file ${second}`
+    assert.match(await allowed('skep', `stack config ${files}`), /A: "2"\n +B: "1"/)
+    await refused('skep', `stack deploy ${files}.absent app`, ['2.env.absent: no such file'])
+    await allowed('skep', `stack deploy -d --resolve-image never ${files} app`)
+    const script = 'until [ -e /go ]; do sleep 0.1; done; echo "saw $A $B"; exit 3'
+    const name = (await allowed('skep', `service run -d -e B=flag app_job sh -c '${script}'`)).trim()
+    const results = (): Promise<string> =>
+      allowed('skep', "service runs --format '{{.Run}} {{.State}} {{.ExitCode}}' app_job")
+    assert.equal((await results()).trim(), `${name} running`)
+    // The end of the command may kill this one.
+    await attempt('skep', `service exec ${name} touch /go`)
+    await eventually('the command has ended', async () => (await results()).trim() === `${name} failed 3`)
+    assert.match(await allowed('skep', `service runs --logs app_job ${name}`), /saw 2 flag/)
+    await refused('skep', 'service run -d app_job missing', ['cannot run the command'])
+    assert.equal((await results()).trim(), `${name} failed 3`)
+    await allowed('docker', 'stack rm app')
+  })
+
+  describe('with backups in a repository that stacks share', () => {
+    const repository = (): string => `${lab.folder}/shared-backups`
+    const stackFile = (volume: string, node: string): string => {
+      const settings = { schedule: '0 0 29 2 *', to: repository(), secret: 'restic' }
+      const labels = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`skep.backup.${key}`, value]))
+      const deploy = { placement: { constraints: [node] }, update_config: { monitor: '1ms' } }
+      const db = { image: 'busybox', command: 'sleep 1000', stop_signal: 'SIGKILL', volumes: [`${volume}:/d`], deploy }
+      return write(`${volume}.yml`, { services: { db }, volumes: { [volume]: { labels } } })
+    }
+    const deploy = 'stack deploy -d --resolve-image never -c'
+    const idsOf = async (listing: Promise<string>): Promise<string[]> => (await listing).split('\n').filter(Boolean)
+    const scale = async (count: number): Promise<void> => {
+      await allowed('skep', `service scale -d app_db=${count}`)
+      await converged(admin, 'app_db', count)
+    }
+    let foreignId: string
+
+    before(async () => {
+      // The volume of the other stack has the name that the deployer's will have.
+      await asAdmin(`secret create restic ${folder}/key`)
+      await admin.docker('run', '--rm', '--network=none', '-v', 'app_eu_data:/v', 'busybox', 'cp', '/etc/passwd', '/v')
+      await asAdmin(`volume backup app_eu_data --to ${repository()} --secret restic`)
+      ;[foreignId = ''] = await idsOf(asAdmin('volume backups -q app_eu_data'))
+    })
+
+    it("works in a task whose backups are an admin's, and needs two grants to use them", async () => {
+      const file = stackFile('eu_data', 'node.hostname==h2')
+      await asAdmin('stack revoke app --all')
+      await asAdmin(`${deploy} ${file} app`)
+      await converged(admin, 'app_db', 1)
+      await allowed('skep', "service exec app_db sh -c 'echo Ada > /d/name'")
+      assert.match(await allowed('skep', 'service run --share-volumes app_db cat /d/name'), /^Ada$/m)
+      const grants = [`--allow skep.backup.to=${repository()} --allow skep.backup.secret=restic`]
+      await grantAsTold(await refused('skep', 'volume backup app_eu_data', grants))
+      await allowed('skep', `${deploy} ${file} app`)
+      await refused('skep', 'service update -d --secret-add restic app_db', ['restic'])
+      await refused('skep', `volume backup --to ${folder}/mine app_eu_data --secret blog_key`, [
+        `--allow skep.backup.to=${folder}/mine --allow skep.backup.secret=blog_key`,
+      ])
+      await refused('skep', 'volume backup --init app_eu_data', ['only an admin'])
+    })
+
+    it('backs up, lists and restores its own volume, and nothing of the other stack', async () => {
+      assert.match(await allowed('skep', 'volume backup -q app_eu_data'), /^Backed up app_eu_data on h2/)
+      const own = await idsOf(allowed('skep', 'volume backups -q app_eu_data'))
+      assert.deepEqual(await idsOf(asAdmin(`volume backups -q app_eu_data --from ${repository()} --secret restic`)), [
+        foreignId,
+        ...own,
+      ])
+      assert.deepEqual(await idsOf(allowed('skep', "volume copies --format '{{.Kind}} {{.Node}}' app_eu_data")), [
+        'live h2',
+        'backup h2',
+      ])
+      await refused('skep', 'volume backup --node h1 app_eu_data', ['does not own volume app_eu_data'])
+      await refused('skep', `volume restore --id ${foreignId} --as app_drill app_eu_data`, ['has no backup'])
+      await refused('skep', 'volume restore --as drill app_eu_data', ['begins with app_'])
+      await allowed('skep', 'volume restore --as app_drill app_eu_data')
+      await allowed('skep', 'service exec app_db rm /d/name')
+      await scale(0)
+      await refused('skep', 'volume restore --node h1 app_eu_data', ['does not own volume app_eu_data'])
+      const restored = await allowed('skep', 'volume restore -q app_eu_data')
+      assert.match(
+        restored,
+        /^Restored app_eu_data from backup .*\nThe former data of app_eu_data is kept as [^\n]*\n$/,
+      )
+      await scale(1)
+      assert.equal(await allowed('skep', 'service exec app_db cat /d/name'), 'Ada\n')
+      assert.match(await allowed('skep', 'stack rm --volumes app'), /Removed volume app_drill on h2/)
+    })
   })
 
   const build = (lines: string, flags = '-t app-web'): string =>

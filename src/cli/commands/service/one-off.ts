@@ -20,11 +20,11 @@ const pollPeriodMs = 100
 /** Longer than the default grace period of a task that has to stop. */
 const removalWaitMs = 20_000
 const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGPIPE']
-const endStates = ['complete', 'shutdown', 'failed', 'rejected', 'orphaned']
+export const endStates = ['complete', 'shutdown', 'failed', 'rejected', 'orphaned']
 /** The exit code if the command did not run to its own end, as that of `run`. */
 const notRunCode = 125
 
-/** Runs a command in a new task of the service, and returns its exit code. The task ends with this process. */
+/** Runs a command in a new task of the service, and returns its exit code. The task ends with this process, unless it is detached and has started. */
 export async function runOneOff(context: Context, ref: string, request: OneOffCreateRequest): Promise<number> {
   if (request.OpenStdin && request.Tty && !context.stdin.isTTY) throw new ExitError(1, 'the input device is not a TTY')
   const created = await context.api.services.createOneOff(ref, request)
@@ -32,6 +32,7 @@ export async function runOneOff(context: Context, ref: string, request: OneOffCr
   const ended = new AbortController()
   using signal = anySignal(context.signal, ended.signal)
   const oneOff = new OneOff({ context, signal, created })
+  let stays = false
   try {
     const end = (name: NodeJS.Signals): void => {
       if (endingSignals.includes(name)) ended.abort(new ExitError(128 + constants.signals[name]))
@@ -39,10 +40,14 @@ export async function runOneOff(context: Context, ref: string, request: OneOffCr
     // A second signal, during the removal, ends this process at once.
     using _signals = context.takeSignals(end, { withSigpipe: true })
     oneOff.keepRenewing().catch((thrown: unknown) => ended.abort(thrown))
-    return await unlessAborted(oneOff.run(request), signal)
+    if (!request.Detach) return await unlessAborted(oneOff.run(request), signal)
+    const name = await unlessAborted(oneOff.startDetached(), signal)
+    stays = true
+    context.stdout.write(`${name}\n`)
+    return 0
   } finally {
     ended.abort()
-    await oneOff.remove()
+    if (!stays) await oneOff.remove()
   }
 }
 
@@ -82,6 +87,16 @@ class OneOff {
     const task = await this.inspect()
     if (task && isStopped(task)) throw stoppedError(task, code)
     return code
+  }
+
+  /** Returns the name of the job, once its command runs or has run. */
+  async startDetached(): Promise<string> {
+    const { services } = this.context.api
+    const { Spec: spec } = await services.inspect(this.id)
+    await this.waitForState('ready')
+    await services.renewOneOff(this.id, { start: true })
+    await this.waitForState('running')
+    return spec?.Name ?? this.id
   }
 
   /** Rejects once the swarm has removed or stopped the one-off, and that has not ended the command in time. */
@@ -144,7 +159,7 @@ class OneOff {
 }
 
 /** Whether the swarm has ended the task, not its command. */
-function isStopped({ DesiredState: desired, Status: status }: SwarmTask): boolean {
+export function isStopped({ DesiredState: desired, Status: status }: SwarmTask): boolean {
   return (
     desired === 'shutdown' ||
     desired === 'remove' ||
@@ -153,8 +168,12 @@ function isStopped({ DesiredState: desired, Status: status }: SwarmTask): boolea
   )
 }
 
-function stoppedError({ DesiredState: desired, Status: status }: SwarmTask, code: number): ExitError {
+export function describeStop({ DesiredState: desired, Status: status }: SwarmTask): string {
   const cause =
     desired === 'remove' ? 'its job or service was removed' : 'its node is down or drained, or its volume moves'
-  return new ExitError(code || notRunCode, `the swarm has stopped the command: ${escapeControls(status?.Err || cause)}`)
+  return status?.Err || cause
+}
+
+function stoppedError(task: SwarmTask, code: number): ExitError {
+  return new ExitError(code || notRunCode, `the swarm has stopped the command: ${escapeControls(describeStop(task))}`)
 }

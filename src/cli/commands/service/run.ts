@@ -6,6 +6,7 @@ import type { ServiceRun, SwarmTask } from '#model/engine-api/extensions.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
+import { environmentOf } from '../../options/key-value.js'
 import { isWaiting } from '../../progress/failed-attempts.js'
 import { writeOutput } from '../../streams/write-all.js'
 import { escapeControls } from '../../terminal-text.js'
@@ -18,13 +19,14 @@ export const run = verb({
   name: 'run',
   summary: 'Run a one-off command in a new task, or run a scheduled job now',
   details:
-    "Prints the output of COMMAND and exits with its exit code. COMMAND replaces the service's command, but not its entrypoint. The task receives no traffic, and is removed when it ends or is interrupted. Without COMMAND, the service must be a scheduled job.",
+    "Prints the output of COMMAND and exits with its exit code. COMMAND replaces the service's command, but not its entrypoint. The task receives no traffic, and is removed when it ends or is interrupted. With --detach, it goes on by itself: 'skep service runs SERVICE' shows its exit code, and with --logs its output. Without COMMAND, the service must be a scheduled job.",
   usage: 'SERVICE [COMMAND] [ARG...]',
   minArgs: 1,
   maxArgs: Infinity,
   interspersed: 'untilSecondArgument',
   flags: {
-    detach: flag.bool('Print the run number instead of waiting (scheduled jobs only)', { short: 'd' }),
+    detach: flag.bool('Run in the background, and print the name or number of the run', { short: 'd' }),
+    env: flag.list('Set environment variables for the command', { short: 'e' }),
     interactive: flag.bool('Send STDIN to the command', { short: 'i' }),
     'share-volumes': flag.bool('Allow the command to mount volumes that other tasks are writing to'),
     tty: flag.bool('Allocate a pseudo-TTY for the command', { short: 't' }),
@@ -32,13 +34,11 @@ export const run = verb({
   async run({ context, args: [ref = '', ...command], flags }) {
     const options = { Tty: flags.tty, OpenStdin: flags.interactive, ShareVolumes: flags['share-volumes'] }
     if (command.length > 0) {
-      if (flags.detach)
-        throw invalid(
-          'a one-off command cannot be detached. To run it in the background, create a service with --mode replicated-job',
-        )
-      return runOneOff(context, ref, { Cmd: command, ...options })
+      const env = environmentOf([], flags.env, context.environment)
+      return runOneOff(context, ref, { Cmd: command, ...options, Env: env, Detach: flags.detach })
     }
-    if (Object.values(options).includes(true)) throw invalid('--interactive, --tty and --share-volumes need a command')
+    if (Object.values(options).includes(true) || flags.env.length > 0)
+      throw invalid('--env, --interactive, --tty and --share-volumes need a command')
     const started = await context.api.services.run(ref)
     if (flags.detach) return void context.stdout.write(`${started.Number}\n`)
     const { State, ExitCode, Error: error = '' } = await followRun(context, ref, started)

@@ -15,5 +15,7 @@ export async function pickTask({ api }: Context, ref: string): Promise<string> {
     )
     .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
   if (!task) throw conflict(`service ${name} has no running task: see "skep service ps ${name}"`)
+  // The API counts the slots of a job from 0, unlike the names of its tasks.
+  if (task.JobIteration && task.ID) return task.ID
   return `${name}.${task.Slot || task.NodeID}.${task.ID}`
 }

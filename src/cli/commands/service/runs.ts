@@ -1,7 +1,8 @@
 import { invalid, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { goDuration } from '#base/human-duration.js'
-import type { ServiceRun, SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import type { ServiceRun, SwarmTask } from '#model/engine-api/extensions.js'
+import { listDetachedRuns, type ListedRun } from './detached-runs.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -11,35 +12,46 @@ import { ago } from '../../units.js'
 
 export const runs = verb({
   name: 'runs',
-  summary: 'List the recent runs of a scheduled job',
+  summary: "List the recent runs of a scheduled job, and a service's detached commands",
   usage: 'SERVICE [RUN]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
     format: flag.string(listFormatHelp),
     logs: flag.bool('Show the output of the runs'),
-    quiet: flag.bool('Only display run numbers', { short: 'q' }),
+    quiet: flag.bool('Only display the numbers or names of the runs', { short: 'q' }),
   },
   async run({ context, args: [ref = '', number], flags }) {
     const service = await context.api.services.inspect(ref)
-    const all = service.Skep?.Schedule?.Runs
-    if (!all) throw invalid(`service ${ref} has no schedule: "skep service ps ${ref}" lists its tasks`)
-    const shown = all.filter((run) => number === undefined || String(run.Number) === number)
+    const [scheduled, detached] = [service.Skep?.Schedule?.Runs, await listDetachedRuns(context, service)]
+    if (!scheduled && detached.length === 0)
+      throw invalid(`service ${ref} has no schedule and no detached command: "skep service ps ${ref}" lists its tasks`)
+    const tasks = scheduled && flags.logs ? await context.api.tasks.list({ service: [service.ID ?? ref] }) : []
+    const all = [
+      ...(scheduled ?? []).map((run) => ({
+        ...run,
+        name: String(run.Number),
+        service,
+        tasks: startedTasks(tasks, run),
+      })),
+      ...detached,
+    ]
+    const shown = all.filter(({ name }) => number === undefined || name === number)
     if (number !== undefined && shown.length === 0)
       throw notFound(`service ${ref} has no recent run ${number}: "skep service runs ${ref}" lists them`)
-    if (flags.logs) await printLogs(context, service, shown)
+    if (flags.logs) await printLogs(context, shown)
     else printListing(context, shown.toReversed(), runListing(context.clock.nowMs()), flags)
   },
 })
 
-function runListing(nowMs: number): Listing<ServiceRun> {
-  const duration = ({ StartedAt, EndedAt }: ServiceRun): string => {
+function runListing(nowMs: number): Listing<ListedRun> {
+  const duration = ({ StartedAt, EndedAt }: ListedRun): string => {
     const ms = Math.max(0, (EndedAt === undefined ? nowMs : Date.parse(EndedAt)) - Date.parse(StartedAt))
     return goDuration(ms < 1_000 ? Math.round(ms) * 1e6 : Math.round(ms / 1_000) * 1e9)
   }
   return {
     columns: {
-      Run: { header: 'RUN', value: (run) => String(run.Number) },
+      Run: { header: 'RUN', value: (run) => run.name },
       Scheduled: { header: 'SCHEDULED', value: (run) => run.ScheduledAt?.replace(/\.\d+/, '') ?? 'on request' },
       Started: { header: 'STARTED', value: (run) => ago(run.StartedAt, nowMs) },
       Duration: { header: 'DURATION', value: duration },
@@ -73,14 +85,13 @@ const wholeLog = {
   raw: false,
 }
 
-async function printLogs(context: Context, service: SwarmService, shown: readonly ServiceRun[]): Promise<void> {
-  const source = serviceSource(service)
-  const tasks = await context.api.tasks.list({ service: [source.id] })
+async function printLogs(context: Context, shown: readonly ListedRun[]): Promise<void> {
   for (const run of shown) {
-    const sources = startedTasks(tasks, run).map(({ ID = '' }) => ({ ...source, kind: 'task' as const, id: ID }))
+    const source = serviceSource(run.service)
+    const sources = run.tasks.map(({ ID = '' }) => ({ ...source, kind: 'task' as const, id: ID }))
     const code = run.ExitCode === undefined ? '' : `, exit code ${run.ExitCode}`
     const note = sources.length > 0 ? '' : ': no logs, because no container started or its tasks were removed'
-    context.stderr.write(`run ${run.Number} (${run.State}${code})${note}\n`)
+    context.stderr.write(`run ${run.name} (${run.State}${code})${note}\n`)
     if (sources.length > 0) await printMergedLogs(context, sources, wholeLog)
   }
 }

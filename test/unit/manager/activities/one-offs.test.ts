@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { servicesOf } from '#manager/dispatcher/network-tables.js'
-import { oneOffExpiryMs, type OneOff } from '#model/jobs/one-off.js'
+import { detachedKeptMs, oneOffExpiryMs, type OneOff } from '#model/jobs/one-off.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { writtenStorageOf } from '#model/services/task-storage.js'
@@ -242,11 +242,88 @@ describe('a one-off command', () => {
     assertNothingIsLeft()
   })
 
+  describe('that is detached', () => {
+    const output = async (line: string): Promise<string> => (await runLine(line, { host: daemon.host })).stdout.trim()
+    const results = (): Promise<string> => output('service runs --format {{.State}}:{{.ExitCode}} db')
+    const request = { ref: 'db', command: ['migrate'], tty: false, openStdin: false, sharesVolumes: false }
+    async function detach(starts = true): Promise<OneOff> {
+      const oneOff = await daemon.control.createOneOff({ ...request, isDetached: true, env: ['A=2'] })
+      await daemon.manager.quiet()
+      if (starts) await daemon.control.renewOneOff(oneOff.serviceId, true)
+      await daemon.manager.quiet()
+      return oneOff
+    }
+
+    it('needs no client once it has started, and keeps its result for a week under any leader', async () => {
+      await createDb('--replicas 0 -e A=1')
+      const oneOff = await detach()
+      assert.deepEqual(taskOf(oneOff).spec.container?.env, ['A=1', 'A=2'])
+      await changeLeader()
+      await daemon.manager.pass(2 * oneOffExpiryMs, 10_000)
+      assert.equal(await results(), 'running:')
+      await daemon.manager.agent.end(oneOff.taskId, TaskState.complete)
+      await daemon.manager.pass(detachedKeptMs / 2, detachedKeptMs / 2)
+      await changeLeader()
+      assert.equal(await results(), 'complete:0')
+      await daemon.manager.pass(detachedKeptMs / 2, detachedKeptMs / 2)
+      assertNothingIsLeft()
+    })
+
+    it('never runs if its client is gone before the start', async () => {
+      await createDb('--replicas 0')
+      await detach(false)
+      await daemon.manager.pass(oneOffExpiryMs, 5_000)
+      assertNothingIsLeft()
+    })
+
+    it('holds no secret or network after its end, and is removed with its service', async () => {
+      await daemon.control.createNetwork(networkSpec('back'))
+      await daemon.control.createSecret({ name: 'key', labels: {}, data: Buffer.from('x') })
+      await createDb('--replicas 0 --network back --secret key')
+      const oneOff = await detach()
+      await daemon.manager.agent.end(oneOff.taskId, TaskState.failed)
+      await daemon.manager.quiet()
+      assert.match(await results(), /^failed:/)
+      const users = view()
+        .servicesUsing('secret', must(view().byName('secret', 'key'), 'it exists').id)
+        .map(({ spec }) => spec.name)
+      assert.deepEqual([users, view().get('service', oneOff.serviceId)?.spec.task.networks], [['db'], []])
+      await skep('service rm db')
+      assertNothingIsLeft()
+    })
+
+    it('reports no exit code if the swarm has stopped it', async () => {
+      await skep('service create -d --no-resolve-image --name db --replicas 0 db:1')
+      await daemon.manager.setNode(taskOf(await detach()).nodeId, (node) => ({
+        ...node,
+        spec: { ...node.spec, availability: 'drain' },
+      }))
+      await daemon.manager.pass(10_000, 5_000)
+      assert.equal(await results(), 'stopped:')
+    })
+
+    it('is refused, as variables are, while a manager would ignore that', async () => {
+      await createDb('--replicas 0')
+      await daemon.manager.setNode(must(view().list('node')[0], 'there is a node').id, (node) => ({
+        ...node,
+        managerStatus: { raftId: 9, address: 'old:2377', leader: false, reachability: 'reachable' },
+        description: { ...must(node.description, 'it has reported'), engineVersion: '0.3.0' },
+      }))
+      for (const flag of ['--detach', '--env=A=1']) {
+        const { stderr } = await runLine(`service run ${flag} db migrate`, { host: daemon.host })
+        assert.match(stderr, /service run --\w+ needs skep 0\.4\.0 on all managers/)
+      }
+      assertNothingIsLeft()
+    })
+  })
+
   it('leaves the flags of a run without a command as they are', async () => {
     await createDb()
     for (const [line, message] of [
       ['service run db -d', /service db has no schedule/],
-      ['service run -d db migrate', /cannot be detached/],
+      ['service run -di db migrate', /a detached command has no input/],
+      ['service run -e =1 db migrate', /invalid environment variable/],
+      ['service run -e A=1 db', /need a command/],
       ['service run -it db', /need a command/],
     ] as const)
       assert.match((await runLine(line, { host: daemon.host })).stderr, message)
