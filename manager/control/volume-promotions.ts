@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
 import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/data/volume-move.js'
+import { hasFailedDisk } from '#model/node.js'
 import type { ControlDeps } from './deps.js'
 import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from '../data/moves/promotions.js'
 import { resolve } from '../store/resolve.js'
@@ -26,7 +27,9 @@ function findStandbyId(tx: ReadTx, { volume, source }: PromotionRequest): string
       named.length > 0 ? named : standbys.filter(({ primaryId }) => primaryId === resolve(tx, 'node', source).id)
     if (standbys.length === 0) throw conflict(`${source} is not the node of a volume ${volume} with a standby copy`)
   }
-  const lost = standbys.filter((standby) => isPrimaryLost(tx, standby))
+  const lost = standbys.filter(
+    (standby) => isPrimaryLost(tx, standby) || hasFailedDisk(tx.get('node', standby.primaryId)),
+  )
   if (lost.length > 1)
     throw conflict(
       `${lost.map(({ primaryName }) => primaryName).join(', ')} each had a volume ${volume}: name one with --from`,

@@ -3,6 +3,7 @@ import { isSubnet } from '#model/networks/address-text.js'
 import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
 import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
 import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
+import { withOutages } from '#model/hosts/outages.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { encryptionKeysMax } from '#model/networks/network-table.js'
 import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
@@ -96,7 +97,7 @@ function decide(
     ...(description && { description: withOwnKeys(tx, nodeId, sanitizeDescription(description)) }),
     ...(observedRole && { observedRole }),
   }
-  if (!deepEqual(changed, node)) tx.update('node', finishReboot(tx, node, changed, nowMs))
+  if (!deepEqual(changed, node)) tx.update('node', finishReboot(tx, node, withOutages(node, changed, nowMs), nowMs))
 }
 
 const bootIdLengthMax = 64
@@ -109,16 +110,19 @@ function sanitizeDescription({
   hostNetworks,
   encryptionProblem,
   spaceProblem,
+  diskProblem,
   proxyProblem,
   csi,
   copied,
   restored,
   bootId,
+  shutDownBootId,
   ...rest
 }: NodeDescription): NodeDescription {
   return {
     ...rest,
     ...(bootId !== undefined && { bootId: bootId.slice(0, bootIdLengthMax) }),
+    ...(shutDownBootId !== undefined && { shutDownBootId: shutDownBootId.slice(0, bootIdLengthMax) }),
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
     ...(copied && { copied: { volumes: copied.volumes.filter(isCopiedVolume).slice(0, copiedVolumesMax) } }),
     ...(restored && {
@@ -133,6 +137,7 @@ function sanitizeDescription({
     }),
     ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
     ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),
+    ...(diskProblem !== undefined && { diskProblem: diskProblem.slice(0, problemLengthMax) }),
     ...(proxyProblem !== undefined && { proxyProblem: proxyProblem.slice(0, problemLengthMax) }),
   }
 }

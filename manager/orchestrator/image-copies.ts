@@ -1,5 +1,5 @@
 import { kindOf } from '#base/errors.js'
-import { Availability, NodeRole, type Node } from '#model/node.js'
+import { diskObstacleOf, Availability, NodeRole, type Node } from '#model/node.js'
 import { pinnedIdsOf, type KeepImageRequest } from '#model/images/pinned-image.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -189,7 +189,7 @@ function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Nod
       .filter(isPlaced)
       .map(({ nodeId }) => nodeId),
   )
-  const roomy = nodes.filter(({ description }) => description?.spaceProblem === undefined)
+  const roomy = nodes.filter((node) => diskObstacleOf(node) === undefined)
   const active = roomy.filter(({ spec }) => spec.availability === Availability.active)
   return roomy.find(({ id }) => withTask.has(id)) ?? active.find(isManager) ?? active[0] ?? roomy[0]
 }

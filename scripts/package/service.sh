@@ -48,7 +48,7 @@ stop_containers() {
 
 container_processes() {
   {
-    find /sys/fs/cgroup -path "*/$CGROUP/*" -name cgroup.procs -exec cat {} + 2>/dev/null
+    find /sys/fs/cgroup \( -path "*/$CGROUP/*" -o -path "*/$CGROUP-supervisors/*" \) -name cgroup.procs -exec cat {} + 2>/dev/null
     ps -eo pid=,args= | awk '/([c]onmon|[s]kepd-socket-holder|[s]erve-names) .*\/run\/skep\// { print $1 }'
     # The HTTP proxy, but not the host's own HAProxy.
     for pid in $(ps -C haproxy -o pid=); do
@@ -68,7 +68,7 @@ clean_kernel() {
   if [ -e /sys/kernel/security/apparmor/.remove ]; then
     printf skep-default >/sys/kernel/security/apparmor/.remove 2>/dev/null || true
   fi
-  find /sys/fs/cgroup -depth -type d \( -path "*/$CGROUP/*" -o -name "$CGROUP" \) -exec rmdir {} \; 2>/dev/null || true
+  find /sys/fs/cgroup -depth -type d \( -path "*/$CGROUP/*" -o -name "$CGROUP" -o -name "$CGROUP-supervisors" \) -exec rmdir {} \; 2>/dev/null || true
   rm -rf /run/skep /run/skep.pid /run/skep.sock
 }
 

@@ -1,3 +1,12 @@
+import { StatusError } from './errors.js'
+
+/** The disk has refused a write to the store, because it is full, read-only or broken. */
+export class WriteRefusedError extends StatusError {
+  constructor(reason: string, cause?: unknown) {
+    super('internal', `cannot write the state database: ${reason}`, { cause })
+  }
+}
+
 /**
  * A small durable key-value store for the parts of the engine. Reads are synchronous, and a write resolves once it is
  * durable. Values are plain data (JSON and `Uint8Array`).

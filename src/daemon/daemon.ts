@@ -193,6 +193,7 @@ export async function startDaemon(
     scope.defer(() =>
       withHost ? stopProxyWithHost({ execRoot, clock, log }, () => parts.engine.stopWithHost()) : undefined,
     )
+    scope.defer(() => (withHost ? agent.noteHostShutdown() : undefined))
     scope.use(swarm)
     await swarm.start()
     scope.defer(() => (withHost ? undefined : announceShutdown(swarm, agent, log)))
@@ -312,6 +313,7 @@ export async function startDaemon(
       swarmSchedule,
       lastSwarmBackup,
       proxy: agent.proxy,
+      disk: agent.disk,
       users,
       clock,
     })
@@ -439,7 +441,7 @@ async function announceShutdown({ membership }: SwarmNode, agent: LocalAgent, lo
 
 /** Moves processes out of the daemon's systemd unit: now the processes of an earlier daemon, and at the end its own. */
 async function openUnitGroup(scope: Scope, { cgroupParent }: EnginePaths, log: AdjustableLogger): Promise<UnitGroup> {
-  const group = UnitGroup.open(`${cgroupParent}/supervisors`, log)
+  const group = UnitGroup.open(cgroupParent, log)
   await group.releaseAll()
   scope.defer(async () => {
     await group.releaseAll()

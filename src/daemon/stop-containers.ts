@@ -39,7 +39,7 @@ export async function stopContainersWithoutDaemon(config: DaemonConfig, log: Adj
       const parts = await openHostParts(scope, {
         config,
         tools: await checkHost(hostCheckOptions(config)),
-        unitGroup: UnitGroup.open(`${cgroupParent}/supervisors`, log),
+        unitGroup: UnitGroup.open(cgroupParent, log),
         clock,
         rng: systemRng,
         ids: idSource(systemRng),

@@ -90,6 +90,10 @@ export interface NodeDescription {
   csi?: { drivers: CsiDriver[] }
   /** Set while it has too little disk space for new tasks. It begins with `shortOfSpace`. */
   spaceProblem?: string
+  /** Set while the disk of its data directory refuses writes, or hangs. It begins with `diskFailed` or `diskHangs`. */
+  diskProblem?: string
+  /** The `bootId` under which skepd last saw its host shut down in good order. */
+  shutDownBootId?: string
   /** Set while its HTTP proxy does not serve the routes, or not all of them: the cause and the remedy. */
   proxyProblem?: string
   /** The TCP port for streams from other nodes, at the address in its status. Absent in release 0.1.0. */
@@ -104,6 +108,19 @@ export interface NodeDescription {
 
 /** The start of the message of a node whose disk is full. */
 export const shortOfSpace = 'short of disk space'
+/** The starts of the messages of a node whose disk refuses writes, and of one whose disk does not answer. */
+export const diskFailed = 'disk failed'
+export const diskHangs = 'disk hangs'
+
+/** Why the node's disk takes no new task or copy. Undefined if it does. */
+export function diskObstacleOf(node: Pick<Node, 'description'> | undefined): string | undefined {
+  return node?.description?.diskProblem ?? node?.description?.spaceProblem
+}
+
+/** Whether the node's disk refuses writes. Its files may still be readable. */
+export function hasFailedDisk(node: Pick<Node, 'description'> | undefined): boolean {
+  return node?.description?.diskProblem?.startsWith(diskFailed) === true
+}
 
 /** A node's name for users: its own name, or else its host name or id. */
 export function nodeName({ id, spec, description }: Pick<Node, 'id' | 'spec' | 'description'>): string {
@@ -144,6 +161,8 @@ export interface Node {
   certificate: NodeCertificate
   /** Its address on the network of the HTTP proxies, while that exists. Set by the allocator. */
   httpAddress?: string
+  /** When it was lost the last few times, the oldest first. Planned absences do not count. */
+  outages?: { timesMs: number[] }
 }
 
 /** The state of the node's certificate request, which the CA loop processes. */

@@ -24,7 +24,8 @@ import { createHostMeter } from '#agent/usage/host-meter.js'
 import { UsageReporter } from '#agent/usage/usage-reporter.js'
 import { Worker } from '#agent/worker.js'
 import type { Clock } from '#base/clock.js'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Semaphore } from '#base/semaphore.js'
@@ -55,6 +56,7 @@ import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { CleanupSwitch } from './cleanup/cleanup-switch.js'
 import type { CopiedVolumes } from './copied-volumes.js'
 import { DataPathWatch } from './data-path-watch.js'
+import { DiskHealth, probeDisk } from './disk-health.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
 import { SwarmImages } from './images/swarm-images.js'
@@ -102,6 +104,7 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch
   private readonly space: SpaceWatch
+  readonly disk: DiskHealth
   private readonly storage: DriverWatch
   private readonly data: TaskDataParts
   private readonly moveImages: MoveImages
@@ -114,8 +117,11 @@ export class LocalAgent implements AgentSide, Disposable {
 
   private readonly files: TmpfsFileKeeper
   private readonly keptLogs: KeptLogs
+  private readonly shutdowns: Bucket<string>
 
   constructor(private readonly deps: LocalAgentDeps) {
+    // The first use of a bucket writes, which a failed disk would refuse.
+    this.shutdowns = deps.parts.db.bucket('host-shutdown')
     this.contact = new ManagerContact({ ...deps, records: deps.parts.db.bucket('manager-contact') })
     this.cleanup = new CleanupSwitch(deps.parts.db, deps.log)
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
@@ -191,6 +197,13 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     const paths = [deps.config['data-root'], deps.config['exec-root']]
     this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
+    this.disk = new DiskHealth({
+      dataRoot: deps.config['data-root'],
+      probe: probeDisk,
+      onChange: () => this.swarm?.describeAgain(),
+      clock: deps.clock,
+      log: deps.log,
+    })
     this.storage = new DriverWatch({ probeDrivers: () => deps.parts.csiDrivers.probeDrivers(), clock: deps.clock })
     this.answers.set(questions.csi, (request) => this.answerStorage(request))
     this.moveImages = new MoveImages({
@@ -263,6 +276,13 @@ export class LocalAgent implements AgentSide, Disposable {
     await this.dataPath.handOver(containers.flatMap(({ record }) => record.state.process ?? []))
   }
 
+  /** After the next boot, the managers learn from this that the node was not lost. */
+  async noteHostShutdown(): Promise<void> {
+    await this.shutdowns
+      .put('bootId', readSysctl(bootId) ?? '')
+      .catch((err: unknown) => this.deps.log.warn('cannot record that the host shuts down', { err }))
+  }
+
   async end(): Promise<void> {
     const { worker } = this
     this.worker = undefined
@@ -318,6 +338,9 @@ export class LocalAgent implements AgentSide, Disposable {
   }
 
   async describe(certPem: string, trustRootPem: string): Promise<NodeDescription> {
+    // Without a session the node is soon down, and all remedies for a dead host apply.
+    if (this.disk.isDead) throw unavailable('the disk of this node hangs')
+    const shutDownBootId = this.shutdowns.get('bootId')
     const { subject, publicKey } = await issuerOf(certPem, trustRootPem)
     const { cpus, memoryBytes } = this.deps.parts.engine.context.host
     const { plugins, generic, ...facts } = await this.host.describe()
@@ -350,10 +373,12 @@ export class LocalAgent implements AgentSide, Disposable {
       ...facts,
       ...(encryption && { encryption }),
       bootId: readSysctl(bootId) ?? '',
+      ...(shutDownBootId !== undefined && { shutDownBootId }),
       containerFieldMax: newestContainerField,
       csi: { drivers: storage },
       ...this.copiedVolumes.describe(),
       ...(this.space.problem !== undefined && { spaceProblem: this.space.problem }),
+      ...(this.disk.problem !== undefined && { diskProblem: this.disk.problem }),
       ...(this.proxy.problem !== undefined && { proxyProblem: this.proxy.problem }),
     }
   }

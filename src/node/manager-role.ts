@@ -10,14 +10,17 @@ import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
+import { isSilenced } from '#manager/monitoring/alerts/silences.js'
 import { realDisk } from '#manager/raft/wal/disk.js'
 import { Manager, type ManagerOptions } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import type { DataKeys } from '#manager/trust/keys/data-key-file.js'
 import { NodeRole } from '#model/node.js'
+import { swarmSubject } from '#model/monitoring/problem.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { NoLeaderAlert } from './no-leader-alert.js'
+import { QuorumLosses } from './quorum-losses.js'
 import type { SwarmState } from './state-file.js'
 
 /** The first pause before a failed change of role, or start of a manager, is retried. Pauses grow. */
@@ -32,6 +35,8 @@ export interface ManagerRoleDeps {
   identity: IdentitySource & { readonly role: NodeRole; renewSoon(): void }
   /** host:port of the other known managers. */
   otherManagers: () => readonly string[]
+  /** Whether this node has a session with a leader, which then reports that its manager has failed. */
+  hasSession?: () => boolean
   /** Aborted when this node stops taking part. */
   signal: AbortSignal
   /** Called for each manager that this node becomes, and when it ends. */
@@ -70,12 +75,15 @@ export class ManagerRole implements AsyncDisposable {
   private readonly work = new Sequencer()
   private wish = new AbortController()
   private readonly alert: NoLeaderAlert | undefined
+  readonly quorumLosses: QuorumLosses
 
   constructor(private readonly deps: ManagerRoleDeps) {
     const { disk, alertSender, host, log } = deps
     const readReports = (): OpenReports =>
       new OpenReports(host?.storage?.disk ?? realDisk, `${disk.raftFolder}/no-leader`, log)
-    const state = { hasLeader: () => this.running?.hasLeader === true, whyStopped: () => this.reason }
+    this.quorumLosses = new QuorumLosses(deps.clock)
+    const hasLeader = (): boolean => this.running?.hasLeader ?? (this.reason !== '' && deps.hasSession?.() === true)
+    const state = { hasLeader, whyStopped: () => this.reason }
     this.alert = alertSender && new NoLeaderAlert({ ...deps, ...state, alertSender }, readReports)
   }
 
@@ -153,6 +161,10 @@ export class ManagerRole implements AsyncDisposable {
       signal,
     })
     this.alert?.follow(manager.store, this.deps.identity.current().nodeId)
+    manager.raft.onLeadership(({ leader }) => {
+      const outage = { code: 'no-leader', subject: swarmSubject, nodeId: '' }
+      this.quorumLosses.note(leader !== undefined, isSilenced(manager.store.view(), outage, this.deps.clock.nowMs()))
+    })
     this.running = manager
     this.term = new AbortController()
     this.deps.onManager?.(manager, this.term.signal)

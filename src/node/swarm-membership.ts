@@ -166,6 +166,7 @@ export class SwarmMembership {
       state: { ...state, listenAddress },
       identity,
       otherManagers,
+      hasSession: () => this.session.state.connected,
       probeNode: (peer, signal) => probeOnce(peer, rng, signal),
       probeHost,
       onPeer: (nodeId, socket) => this.peers.server.accept(nodeId, socket),
@@ -200,6 +201,10 @@ export class SwarmMembership {
   }
   get manager(): Manager | undefined {
     return this.role.manager
+  }
+  /** See `QuorumLosses`. */
+  get quorumFlappingSinceMs(): number | undefined {
+    return this.role.manager && this.role.quorumLosses.flappingSinceMs
   }
   /** Why no manager runs although this node should be one. Empty otherwise. */
   get managerFailure(): string {

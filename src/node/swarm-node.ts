@@ -54,7 +54,10 @@ export class SwarmNode implements AsyncDisposable {
 
   /** Undefined if this node is in no swarm, or cannot take part. */
   get membership():
-    | Pick<SwarmMembership, 'state' | 'identity' | 'managers' | 'session' | 'manager' | 'managerFailure'>
+    | Pick<
+        SwarmMembership,
+        'state' | 'identity' | 'managers' | 'session' | 'manager' | 'managerFailure' | 'quorumFlappingSinceMs'
+      >
     | undefined {
     return this.node.membership
   }

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { readFileSync } from 'node:fs'
+import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { eventually } from '../support/eventually.js'
 import { collect, engineForSuite, type EngineHost } from '../support/engine/engine-host.js'
@@ -202,6 +203,27 @@ describe('execs on the real kernel', function () {
     await eventually('it is unhealthy', () => engine.find(id).record.state.health?.status === 'unhealthy')
     const [result] = engine.find(id).record.state.health?.log ?? []
     assert.deepEqual([result?.ExitCode, result?.Output], [-1, 'Health check exceeded timeout (15m0s): so far\n'])
+    await engine.remove(id, { force: true, volumes: true, link: false })
+  })
+
+  it('counts no health check that the host could not start, but one whose program is missing', async () => {
+    const { engine } = host
+    const Healthcheck = { Test: ['CMD', 'missing'], Interval: 5e7, Retries: 2 }
+    const request = { Image: 'busybox', Cmd: ['sleep', '1000'], Healthcheck, HostConfig: { NetworkMode: 'none' } }
+    const { Id: id = '' } = await engine.create(undefined, request)
+    const runtime = engine.context.runtimes.of('crun')
+    const exec = runtime.exec.bind(runtime)
+    runtime.exec = () => assert.fail('cannot start crun: EAGAIN')
+    const health = (): ReturnType<typeof engine.find>['record']['state']['health'] =>
+      engine.find(id).record.state.health
+    try {
+      await engine.start(id)
+      await eventually('three checks have not started', () => whyChecksDoNotStart(health()?.log ?? []) === 'EAGAIN')
+      assert.deepEqual([health()?.status, health()?.failingStreak], ['starting', 0])
+    } finally {
+      runtime.exec = exec
+    }
+    await eventually('it is unhealthy', () => health()?.status === 'unhealthy')
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 

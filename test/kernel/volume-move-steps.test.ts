@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { join } from 'node:path'
 import { copyService } from '#agent/data/moves/move-records.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
-import type { StepReport } from '#model/data/volume-move-steps.js'
+import { unknownMove, type StepReport } from '#model/data/volume-move-steps.js'
 import type { ServiceId } from '#model/ids.js'
 import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
@@ -94,6 +94,22 @@ describe('the steps of a move on its nodes', () => {
     await assertMoved()
     assert.equal(read(target, 'data'), 'later data')
   })
+
+  for (const isRestarted of [false, true])
+    it(`take volumes off a source that cannot write, which sets them aside once it can${isRestarted ? ', after a restart' : ''}`, async () => {
+      source.store.isReadOnly = true
+      for (const step of ['hold', 'release'] as const) await source.finish({ ...move, moveId: 'move0', step })
+      await run('measure', 'adopt')
+      await assert.rejects(source.volumes.acquire('data', 'other'), /is being moved/)
+      await assert.rejects(steps.setAside(), /cannot write/)
+      source.store.isReadOnly = false
+      if (isRestarted) {
+        await source.start()
+        await assert.rejects(steps.setAside(), new RegExp(unknownMove))
+        await source.finish({ ...move, step: 'supersede', ageMs: 0 })
+      } else await steps.setAside()
+      await assertMoved()
+    })
 
   it('keep a task that has left with its volume from starting on the source with an empty one', async () => {
     const serviceId = 'service1' as ServiceId

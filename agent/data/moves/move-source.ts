@@ -1,6 +1,7 @@
 import { anySignal } from '#base/abort.js'
 import { delay } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import type { LenientBucket } from '#base/lenient-bucket.js'
 import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { measureTree } from '#engine/volume/tree-size.js'
@@ -15,6 +16,7 @@ import {
   outOfOrder,
   type CopyRequest,
   type MoveDeps,
+  type MoveRecord,
   type MoveState,
   type VolumeDetails,
 } from './move-records.js'
@@ -35,11 +37,14 @@ interface Offer {
   passes: MovePasses
 }
 
-/** The steps of a move on the node that has the volumes. See `MoveStep`. */
+/**
+ * The steps of a move on the node that has the volumes. See `MoveStep`. Only setting them aside needs a disk that takes
+ * writes, so that they can leave one which is full or read-only.
+ */
 export class MoveSource {
   private readonly offers = new Map<string, Offer>()
 
-  constructor(private readonly deps: MoveDeps) {}
+  constructor(private readonly deps: MoveDeps & { records: LenientBucket<MoveRecord> }) {}
 
   async measure(names: readonly string[], signal: AbortSignal): Promise<VolumeDetails[]> {
     const { volumes, environment } = this.deps
@@ -93,7 +98,7 @@ export class MoveSource {
     if (record && record.state !== 'held') throw outOfOrder(moveId, 'hold', record)
     if (!record) await this.save(moveId, 'held', names)
     const reason = 'is being moved to another node: wait until the move has ended'
-    for (const name of names) await volumes.lock(name, { owner: moveId, reason })
+    for (const name of names) await volumes.lock(name, { owner: moveId, reason }, 'reading')
     const deadlineMs = clock.monotonicMs() + stopTimeoutMs
     for (const name of names) {
       this.checkMovable(name)
@@ -182,7 +187,8 @@ export class MoveSource {
 
   private save(moveId: string, state: MoveState, volumes: string[]): Promise<void> {
     const { records, clock } = this.deps
-    return records.put(moveId, { ...records.get(moveId), state, volumes, changedMs: clock.nowMs() })
+    const record = { ...records.get(moveId), state, volumes, changedMs: clock.nowMs() }
+    return state === 'setAside' ? records.put(moveId, record) : records.putOrRemember(moveId, record)
   }
 
   private checkMovable(name: string): void {

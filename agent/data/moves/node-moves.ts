@@ -1,6 +1,7 @@
 import { withTimeout, type Timer } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { LenientBucket } from '#base/lenient-bucket.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { ContentHistory } from '#model/data/volume-loss.js'
 import { stepAnswerWithinMs, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
@@ -52,8 +53,11 @@ export class NodeMoves {
   /** The steps of a move run one after another. */
   private readonly turns = new KeyedSequencer()
   private timer: Timer | undefined
+  private readonly deps: MoveDeps
 
-  constructor(private readonly deps: MoveDeps) {
+  constructor(given: MoveDeps) {
+    const deps = { ...given, records: new LenientBucket(given.records) }
+    this.deps = deps
     this.departures = new Departures(deps)
     this.source = new MoveSource(deps)
     this.target = new MoveTarget(deps)

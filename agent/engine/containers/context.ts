@@ -11,6 +11,7 @@ import type { ContainerStore } from './container-store.js'
 import type { UserFiles } from './files/user-files.js'
 import type { ContainerLogs } from './io/container-logs.js'
 import type { ImageAdmission, ImageProvider, NetworkProvider, RootfsProvider, VolumeProvider } from './net/ports.js'
+import type { PressureWatch } from './pressure.js'
 import type { EnginePaths } from './paths.js'
 import type { EventLog } from './view/events.js'
 import type { StatsSampler } from './view/stats-sampler.js'
@@ -130,6 +131,7 @@ export interface EngineContext {
   seccomp: SeccompCache
   appArmor: AppArmor
   cgroups: Cgroups
+  pressure: PressureWatch
   endedGroups: EndedGroups
   migrationWarmer: MigrationWarmer
   exitWatch: ExitWatch

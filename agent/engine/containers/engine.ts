@@ -37,6 +37,7 @@ import { readLogFrames, readLogs } from './io/logs.js'
 import { flushPendingSave } from './late-record.js'
 import { admitContainer } from './life/admission.js'
 import { createContainer, type CreateOptions } from './life/create.js'
+import { reserveForHost, watchPressure } from './life/host-pressure.js'
 import { handleExit } from './life/exit.js'
 import { longestStopSeconds, stopWithHost } from './life/host-stop.js'
 import { handleOutOfMemory } from './life/out-of-memory.js'
@@ -170,6 +171,7 @@ export class Engine implements AsyncDisposable {
         log,
       ),
       cgroups,
+      pressure: watchPressure(() => context, shared.host, shared.clock),
       endedGroups: new EndedGroups(cgroups, { clock: shared.clock, log }),
       migrationWarmer: new MigrationWarmer(ownGroupFile(cgroupMode), shared.clock),
       exitWatch: new ExitWatch(
@@ -192,6 +194,7 @@ export class Engine implements AsyncDisposable {
     const engine = new Engine(context, ending)
     try {
       await recover(context)
+      reserveForHost(context)
       // Containers that ended between their adoption and now.
       context.exitWatch.reportAll()
       context.logs.recover(context.store.all())

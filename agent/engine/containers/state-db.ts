@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { serialize } from 'node:v8'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { StatusError, messageOf } from '#base/errors.js'
-import type { Bucket, KeyValueStore } from '#base/key-value.js'
+import { WriteRefusedError, type Bucket, type KeyValueStore } from '#base/key-value.js'
 import { StateReserve } from './state-reserve.js'
 
 /** ENOSPC */
@@ -93,7 +93,7 @@ class Writes {
   async make(kind: 'put' | 'delete', valueBytes: number, write: () => Promise<unknown>): Promise<void> {
     if (this.ended) throw new StatusError('unavailable', 'the state database is closed: the daemon is shutting down')
     using space = this.reserve.claim(valueBytes + this.overheadBytes, kind)
-    if (!space) throw cannotWrite(noSpaceText)
+    if (!space) throw new WriteRefusedError(noSpaceText)
     const made = write()
     this.pendingWrites.add(made)
     try {
@@ -119,11 +119,7 @@ async function writeFailure(thrown: unknown): Promise<Error> {
   } catch (reason) {
     cause = reason
   }
-  return cannotWrite((cause as { code?: unknown }).code === noSpace ? noSpaceText : messageOf(cause), cause)
-}
-
-function cannotWrite(reason: string, cause?: unknown): Error {
-  return new StatusError('internal', `cannot write the state database: ${reason}`, { cause })
+  return new WriteRefusedError((cause as { code?: unknown }).code === noSpace ? noSpaceText : messageOf(cause), cause)
 }
 
 class LmdbBucket<T> implements Bucket<T> {

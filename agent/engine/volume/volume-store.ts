@@ -14,6 +14,7 @@ import {
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { LenientBucket } from '#base/lenient-bucket.js'
 import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { parseCopyLabels } from '#model/data/copy-labels.js'
@@ -87,7 +88,7 @@ export class VolumeStore {
   private readonly bucket: Bucket<VolumeRecord>
   private readonly records = new Map<string, VolumeRecord>()
   private readonly holders: VolumeHolders
-  private readonly locks: Bucket<VolumeLock>
+  private readonly locks: LenientBucket<VolumeLock>
   private readonly renames: VolumeRenames
   /** Serializes the changes of each volume. */
   private readonly changes = new KeyedSequencer()
@@ -105,7 +106,7 @@ export class VolumeStore {
     this.bucket = store.bucket('volumes')
     for (const { key, value } of this.bucket.list()) this.records.set(key, value)
     this.holders = new VolumeHolders(store)
-    this.locks = store.bucket('volume-locks')
+    this.locks = new LenientBucket(store.bucket('volume-locks'))
     const access: VolumeContentsDeps = {
       recordOf: (name) => (this.isPlainFolder(name) ? this.record(name) : undefined),
       change: (name, decide) =>
@@ -393,12 +394,13 @@ export class VolumeStore {
 
   /**
    * Until `unlock`, also after a restart, the volume cannot be mounted, created or removed. Containers that have it
-   * mounted keep it. Throws `unavailable` if another owner has locked it.
+   * mounted keep it. Throws `unavailable` if another owner has locked it. A lock for `reading` is also
+   * granted if the disk refuses to store it, and then ends with the daemon.
    */
-  lock(name: string, lock: VolumeLock): Promise<void> {
+  lock(name: string, lock: VolumeLock, purpose?: 'reading'): Promise<void> {
     return this.changes.run(name, async () => {
       const present = this.locks.get(name)
-      if (!present) await this.locks.put(name, lock)
+      if (!present) await (purpose ? this.locks.putOrRemember(name, lock) : this.locks.put(name, lock))
       else if (present.owner !== lock.owner) throw unavailable(`volume ${name} ${present.reason}`)
     })
   }

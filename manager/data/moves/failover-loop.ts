@@ -5,10 +5,11 @@ import { describeUnasked, findNewerCopies } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import { NodeState } from '#model/node.js'
+import { diskObstacleOf, NodeState } from '#model/node.js'
 import { isRebooting, rebootGraceMs } from '#model/hosts/reboot.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { findTrouble, nextEvacuationStep, startEvacuation } from './evacuations.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
 import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
@@ -23,8 +24,10 @@ export interface FailoverDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
 
 /** How often the records are looked at while a primary is lost. */
 const checkPeriodMs = 2_000
+/** A disk gets this long to be freed or mounted again. */
+const diskGraceMs = 30_000
 
-/** A time in which a record's primary was lost and its standby node ready, without a break. */
+/** A time in which a record's primary was lost or half broken, and its standby node ready, without a break. */
 interface Outage {
   nodeIds: string[]
   /** On this leader's monotonic clock. */
@@ -53,10 +56,12 @@ class FailoverLoop implements LoopHandler {
   ) {
     this.promotions = loop.jobs({
       run: async ({ standbyId, outage }, signal) => {
+        const isDue = await deps.store.update((tx) => this.evacuate(tx, standbyId, outage))
+        if (!isDue) return
         const confirmed = await confirmStandbyPromotion(deps, standbyId, signal)
         outage.isOutdone ??= await hasNewerCopy(deps, confirmed, signal)
         await deps.store.update((tx) => {
-          if (!this.isOver(tx, standbyId, outage)) return
+          if (!this.evacuate(tx, standbyId, outage)) return
           checkAutomaticPromotion(tx, standbyId, deps.clock.nowMs())
           if (outage.isOutdone) leaveToRestorer(tx, confirmed, deps.clock.nowMs())
           else switchToStandby(tx, deps, confirmed, 'auto-promote')
@@ -77,7 +82,9 @@ class FailoverLoop implements LoopHandler {
   observe(change: StoreChange): void {
     if (change.table === 'volumeStandby') this.isDue = true
     if (change.table !== 'node') return
-    if (change.action !== 'remove' && change.old?.status.state === change.object.status.state) return
+    const { action, old, object } = change
+    const isSame = old?.status.state === object.status.state && diskObstacleOf(old) === diskObstacleOf(object)
+    if (action !== 'remove' && isSame) return
     this.isDue = true
     if (change.action === 'remove') return
     for (const [id, { nodeIds }] of this.outages) if (nodeIds.includes(change.object.id)) this.outages.delete(id)
@@ -88,7 +95,7 @@ class FailoverLoop implements LoopHandler {
     if (!this.isDue) return
     this.isDue = false
     const view = store.view()
-    const standbys = view.list('volumeStandby').filter((standby) => isInOutage(view, standby))
+    const standbys = view.list('volumeStandby').filter((standby) => isInOutage(view, standby, clock.nowMs()))
     const ids = new Set(standbys.map(({ id }) => id))
     for (const id of this.outages.keys()) if (!ids.has(id)) this.outages.delete(id)
     for (const standby of standbys) {
@@ -102,10 +109,22 @@ class FailoverLoop implements LoopHandler {
     if (standbys.length > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isDue = true))
   }
 
+  /** Moves the volumes of a primary that is half broken. Returns whether a promotion is due instead. */
+  private evacuate(tx: WriteTx, standbyId: string, outage: Outage): boolean {
+    const standby = tx.get('volumeStandby', standbyId)
+    if (!standby || !this.isOver(tx, standbyId, outage)) return false
+    const trouble = findTrouble(tx, standby, this.deps.clock.nowMs())
+    if (trouble === undefined) return isPrimaryLost(tx, standby)
+    const step = nextEvacuationStep(tx, standby, trouble)
+    if (step === 'move') startEvacuation(tx, this.deps, standby)
+    return step === 'promote'
+  }
+
   private isOver(tx: ReadTx, standbyId: string, outage: Outage): boolean {
     const standby = tx.get('volumeStandby', standbyId)
     if (!standby || this.outages.get(standbyId) !== outage) return false
-    return this.deps.clock.monotonicMs() - outage.sinceMs >= failoverAfterMs(tx, standby)
+    const { clock } = this.deps
+    return clock.monotonicMs() - outage.sinceMs >= failoverAfterMs(tx, standby, clock.nowMs())
   }
 }
 
@@ -129,17 +148,21 @@ function leaveToRestorer(tx: WriteTx, { volumes, sourceId }: PlannedPromotion, n
     if (record.nodeId === sourceId && !record.restore) tx.update('volumeLocation', { ...record, restore })
 }
 
-function isInOutage(tx: ReadTx, standby: VolumeStandby): boolean {
-  const copy = isPrimaryLost(tx, standby) ? goodCopyOf(standby) : undefined
+function isInOutage(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean {
+  const copy = isPrimaryLost(tx, standby) || findTrouble(tx, standby, nowMs) ? goodCopyOf(standby) : undefined
   return copy !== undefined && tx.get('node', copy.nodeId)?.status.state === NodeState.ready
 }
 
 /** How long an outage has to last. Infinite if nobody asks for the promotion, or a task may still be writing. */
-function failoverAfterMs(tx: ReadTx, { primaryId, volumes, last }: VolumeStandby): number {
+function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number): number {
+  const { primaryId, volumes, last } = standby
   const { slots } = groupWith(groupsOn(tx, primaryId), volumes)
   // Without a task that waits, the promotion would lose data for nothing.
   if (!slots.some(({ service, slot }) => asksForAutoPromotion(service.spec.task) && slotHasTask(tx, service.id, slot)))
     return Infinity
+  // A node that is ready stops its tasks when it is told to. One that flaps may be gone again in a moment.
+  const trouble = findTrouble(tx, standby, nowMs)
+  if (trouble !== undefined) return trouble === 'flapping' ? 0 : diskGraceMs
   const tasks = tx
     .tasksByNode(primaryId)
     .filter((task) => localVolumesOf(task).some(({ name }) => volumes.includes(name)))

@@ -1,6 +1,6 @@
 import { isBeforeSwitch, type PlannedMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
-import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { Availability, diskHangs, NodeState, nodeName, type Node } from '#model/node.js'
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
@@ -49,13 +49,13 @@ export class MovePlanner {
     this.placer = new GroupPlacer(tx, moveId)
   }
 
-  /** The move to the node that the scheduler would choose. */
-  chooseTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
+  /** The move to the node that the scheduler would choose. `ofSource` explains why that is not the source. */
+  chooseTarget(group: VolumeGroup, excludedIds: readonly string[] = [], ofSource = notActive): PlannedMove {
     const problem = this.sourceProblem(group)
     if (problem !== undefined) return this.describe(group, undefined, problem)
     const target = this.placer.chooseNode(group, ({ id }) => {
       if (excludedIds.includes(id)) return tried
-      if (id === this.source.id) return notActive
+      if (id === this.source.id) return ofSource
       return lacksRsync(this.tx, id) ? withoutRsync : undefined
     })
     if (typeof target === 'string') return this.describe(group, undefined, `${target}. ${noTargetRemedy}`)
@@ -83,6 +83,8 @@ export class MovePlanner {
     const name = nodeName(source)
     if (source.status.state === NodeState.down)
       return `${name} is down. Bring it back${suggestCopies(tx, source.id, volumes[0] ?? '')}`
+    if (source.description?.diskProblem?.startsWith(diskHangs))
+      return `the disk of ${name} hangs. If that lasts, turn the host off${suggestCopies(tx, source.id, volumes[0] ?? '')}`
     const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)
       return `${other.volumes.join(', ')} is moving from ${other.sourceName} to ${other.targetName} already. Wait for that move, or cancel it`

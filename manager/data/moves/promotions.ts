@@ -5,7 +5,7 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { hasEnded, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
-import { Availability, NodeState, nodeName } from '#model/node.js'
+import { Availability, hasFailedDisk, NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { taskName } from '#model/task.js'
@@ -40,7 +40,11 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const [first] = standby.volumes
   const refuse = (problem: string): Error => conflict(`cannot promote ${standby.volumes.join(', ')}: ${problem}`)
   const isReady = source?.status.state === NodeState.ready
-  if (isReady && !standby.volumes.some((name) => hasVanished(tx, source.id, name)))
+  const isGone = isReady && standby.volumes.some((name) => hasVanished(tx, source.id, name))
+  const isBroken = isReady && !isGone && hasFailedDisk(source)
+  if (isReady && !isGone && !isBroken && source.description?.diskProblem !== undefined)
+    throw refuse(`the disk of ${sourceName} hangs. Turn that host off, or wait two minutes until it counts as down`)
+  if (isReady && !isGone && !isBroken)
     throw refuse(`its node ${sourceName} is ready. "skep volume move ${first} NODE" moves it without a loss`)
   if (!isReady && !isPrimaryLost(tx, standby))
     throw refuse(`its node ${sourceName} may be about to connect. Wait until "skep node ls" shows it as ready or down`)
@@ -55,6 +59,8 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const targetName = nodeName(target)
   if (target.status.state !== NodeState.ready)
     throw refuse(`its standby copy is on ${targetName}, which is away too. Bring one of the two nodes back`)
+  if (target.description?.diskProblem !== undefined)
+    throw refuse(`its standby copy is on ${targetName}, whose disk has failed. ${otherwise}`)
   if (target.spec.availability !== Availability.active)
     throw refuse(
       `its standby copy is on ${targetName}, which takes no tasks. Run "skep node update --availability active ${targetName}"`,
@@ -62,8 +68,9 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), copy.volumes)
   const running = volumes.flatMap((name) => tx.movesOfVolume(name)).find((move) => !hasEnded(move))
   if (running) throw refuse(`it is on its way to ${running.targetName}. "skep volume moves" says what that waits for`)
+  // A task on a failed disk writes nothing more, and the promotion stops it.
   const writer =
-    isReady && tasksUsingVolumes(tx, source.id, volumes).find(({ status }) => status.state > TaskState.preparing)
+    isGone && tasksUsingVolumes(tx, source.id, volumes).find(({ status }) => status.state > TaskState.preparing)
   if (writer)
     throw refuse(
       `task ${taskName(writer)} still runs on ${sourceName}. Run "skep service update --force -d ${writer.serviceAnnotations.name}" first`,
@@ -94,7 +101,8 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     targetName,
     momentMs: nowMs - lostMs,
     lostMs,
-    ...(isReady && { hasVanished: true }),
+    ...(isGone && { hasVanished: true }),
+    ...(isBroken && { hasFailedDisk: true }),
     // A node's record changes when it is found down, and perhaps later.
     downForMs: source && !isReady ? Math.min(lostMs, Math.max(0, nowMs - source.meta.updatedAtMs)) : 0,
   }

@@ -3,7 +3,7 @@ import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
-import type { Departure, MoveStep, StepReport } from '#model/data/volume-move-steps.js'
+import { unknownMove, type Departure, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
 import type { StandbyStep } from '#model/data/volume-standby-steps.js'
 import { NodeState } from '#model/node.js'
 import { ask, type AskDeps, type Question } from '#model/questions/question.js'
@@ -62,12 +62,12 @@ export class MoveSteps {
   async cleanUp(nodeId: string): Promise<void> {
     const { sourceId, phase } = this.move
     if (nodeId !== sourceId) await this.runStep(nodeId, { step: 'discard' })
-    else if (phase === 'done') await this.runStep(nodeId, { step: 'setAside', departure: this.describeDeparture() })
+    else if (phase === 'done') await this.setAside()
     else await this.runStep(nodeId, { step: 'release' })
   }
 
   /** Has the source of a takeover set its outdated volumes aside. */
-  async supersede({ momentMs }: Takeover): Promise<KeptVolume[]> {
+  async supersede({ momentMs }: Pick<Takeover, 'momentMs'>): Promise<KeptVolume[]> {
     const { id, sourceId, volumes } = this.move
     const ageMs = this.deps.clock.nowMs() - momentMs
     const report = await this.runStep(sourceId, { step: 'supersede', ageMs, departure: this.describeDeparture() })
@@ -75,6 +75,17 @@ export class MoveSteps {
       const kept = report.keptAside?.find(({ name }) => name === asideName(volume, id))
       return kept ?? []
     })
+  }
+
+  /** A source whose disk had failed has no record of the move after its repair, and then needs the step of a takeover. */
+  private async setAside(): Promise<void> {
+    const { sourceId, endedAtMs = 0 } = this.move
+    try {
+      await this.runStep(sourceId, { step: 'setAside', departure: this.describeDeparture() })
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'conflict' || !messageOf(thrown).includes(unknownMove)) throw thrown
+      await this.supersede({ momentMs: endedAtMs })
+    }
   }
 
   private async adoptStandbyCopy(standbyId: string): Promise<void> {

@@ -11,7 +11,7 @@ import { byCreation, keepsSourceInUse, type VolumeMove } from '#model/data/volum
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { PendingRestore } from '#model/data/volume-restore.js'
 import type { NodeId } from '#model/ids.js'
-import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { Availability, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -287,6 +287,8 @@ export function homeProblem(
   if (!node) return explain('was removed from the swarm', rejoined ?? `Restore the data on a node, ${moveTo('NODE')}`)
   if (node.status.state === NodeState.down) return explain('is down', rejoined ?? `Bring ${name} back`)
   if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
+  if (hasFailedDisk(node) && node.spec.availability !== Availability.drain)
+    return explain('its disk has failed', `Run "skep node update --availability drain ${name}"`)
   if (node.spec.availability === Availability.active || homes.some((one) => one.outlastsDrain)) return undefined
   const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'
   const activate = `"skep node update --availability active ${name}"`

@@ -3,7 +3,7 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { NodeId } from '#model/ids.js'
-import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { Availability, diskObstacleOf, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { ReadTx } from '../../store/store.js'
 import { involves, groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../moves/groups.js'
@@ -83,7 +83,7 @@ export type Target = Pick<VolumeStandby, 'targetId' | 'targetName'>
 /** Whether the node may go on getting copies. One that is paused or busy for a while does, so that the choice is stable. */
 export function mayStay(tx: ReadTx, { primaryId, group }: WantedStandby, node: Node | undefined): node is Node {
   if (!node || node.id === primaryId || node.status.state === NodeState.down) return false
-  if (node.spec.availability === Availability.drain || !node.description) return false
+  if (node.spec.availability === Availability.drain || !node.description || hasFailedDisk(node)) return false
   // The copy could not be promoted there.
   if (isNameInUse(tx, node.id, group.volumes)) return false
   const homes = new VolumeHomes(tx)
@@ -100,7 +100,11 @@ export function chooseStandby(
   const planner = new MovePlanner(tx, { ...primary, spec: { ...primary.spec, availability: Availability.drain } })
   const { group } = wanted
   if (group.slots.length > 0) {
-    const { targetId, problem } = planner.chooseTarget(group, excludedIds)
+    const { targetId, problem } = planner.chooseTarget(
+      group,
+      excludedIds,
+      () => `${nodeName(primary)} has the volume itself`,
+    )
     return tx.get('node', targetId) ?? problem.replace(/, then run "skep volume move"$/, '')
   }
   const counts = new Map<string, number>()
@@ -109,6 +113,6 @@ export function chooseStandby(
     .list('node')
     .filter(({ id, status }) => status.state === NodeState.ready && !excludedIds.includes(id))
     .sort((a, b) => (counts.get(a.id) ?? 0) - (counts.get(b.id) ?? 0))
-    .find((node) => node.description?.spaceProblem === undefined && planner.planTo(group.volumes, node).problem === '')
+    .find((node) => diskObstacleOf(node) === undefined && planner.planTo(group.volumes, node).problem === '')
   return found ?? 'no other node is ready and active. Add one'
 }

@@ -23,6 +23,8 @@ export interface Outage {
   alert?: AlertState | undefined
   /** On the monotonic clock, because the wall clock of a host that has just booted may jump. */
   lostAtMs?: number | undefined
+  /** The outages before this one that have followed each other closely: their number, sum, and last end. */
+  earlier?: { count: number; lostForMs: number; endedAtMs: number } | undefined
 }
 
 export interface NoLeaderDeps extends DeliveryDeps, HoldDeps {
@@ -74,15 +76,27 @@ class NoLeaderLoop implements LoopHandler {
     const [nowMs, holdMs] = [clock.nowMs(), holdMsOf(this.deps)]
     if (this.deps.hasLeader()) this.markLeader(channels, nowMs)
     if (channels.length === 0 || this.deps.hasLeader()) {
-      outage.lostAtMs = undefined
+      this.noteLeader(holdMs)
       outage.alert ??= this.restoreAlert(channels)
       outage.alert &&= afterEnd(outage.alert, outage.alert.endedMs ?? nowMs, nowMs, holdMs)
     } else {
       outage.lostAtMs ??= clock.monotonicMs()
-      const condition = this.describe(nowMs - (clock.monotonicMs() - outage.lostAtMs))
+      // A leader that never lasts cannot send `quorum-flapping`, so from the third outage they add up.
+      const earlierMs = outage.earlier && outage.earlier.count >= 2 ? outage.earlier.lostForMs : 0
+      const condition = this.describe(nowMs - (clock.monotonicMs() - outage.lostAtMs) - earlierMs)
       outage.alert = whileOpen(outage.alert, condition, nowMs, holdMs)
     }
     this.deliveries.startDue(channels, outage.alert ? [outage.alert] : [])
+  }
+
+  private noteLeader(holdMs: number): void {
+    const { outage, clock } = this.deps
+    const nowMs = clock.monotonicMs()
+    const { count = 0, lostForMs = 0, endedAtMs = nowMs } = outage.earlier ?? {}
+    if (outage.lostAtMs !== undefined)
+      outage.earlier = { count: count + 1, lostForMs: lostForMs + nowMs - outage.lostAtMs, endedAtMs: nowMs }
+    else if (nowMs - endedAtMs >= holdMs) outage.earlier = undefined
+    outage.lostAtMs = undefined
   }
 
   /**

@@ -1,6 +1,7 @@
 import { groupBy } from '#base/group.js'
 import { matches, parseConstraints } from '#model/services/constraint.js'
-import type { Node } from '#model/node.js'
+import { isDeadHost } from '#model/hosts/outages.js'
+import { diskObstacleOf, type Node } from '#model/node.js'
 import type { Fault } from '#model/monitoring/problem.js'
 import { problemKindOf } from '#model/monitoring/problem-codes.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
@@ -9,7 +10,7 @@ import type { Task } from '#model/task.js'
 import { VolumeHomes } from '../../data/rules/volume-homes.js'
 import { hasCrashed } from '../../orchestrator/rules/restart-count.js'
 import type { ReadTx } from '../../store/store.js'
-import { isDeadHost } from './node-faults.js'
+import { findHalfBrokenCauses } from './half-broken.js'
 
 /** A fault with its place in the set. */
 export interface JudgedFault extends Fault {
@@ -18,9 +19,10 @@ export interface JudgedFault extends Fault {
 }
 
 const takesNoTasks = (node: Node | undefined): boolean =>
-  node !== undefined && (node.status.state !== 'ready' || node.spec.availability !== 'active')
+  node !== undefined &&
+  (node.status.state !== 'ready' || node.spec.availability !== 'active' || diskObstacleOf(node) !== undefined)
 
-/** The node that keeps a slot from running because it is dead, away or drained, given the slot's tasks, the newest first. */
+/** The node that keeps a slot from running because it is dead, away, drained or has a bad disk, given the slot's tasks, the newest first. */
 export function findMissingNode(
   tx: ReadTx,
   nodes: readonly Node[],
@@ -51,7 +53,11 @@ function allowedNodes({ spec }: Task, nodes: readonly Node[]): Node[] {
 }
 
 /** Sets `causeId` of each fault that another one explains. A cause never has a cause itself. */
-export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[]): void {
+export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[], nowMs: number): void {
+  for (const [effect, cause] of findHalfBrokenCauses(tx, faults, nowMs)) {
+    effect.causeId = cause.causeId || cause.id
+    effect.nodeId ||= cause.nodeId ?? ''
+  }
   const byNode = (...codes: Fault['code'][]): Map<string | undefined, JudgedFault> =>
     new Map(
       faults.filter((fault) => codes.includes(fault.code) && !fault.isPassing).map((fault) => [fault.nodeId, fault]),
@@ -59,7 +65,8 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[]): void {
   const [dead, cutOff] = [byNode('node-down', 'node-away', 'node-outdated'), byNode('manager-unreachable')]
   for (const fault of faults) {
     const cause = dead.get(fault.nodeId) ?? (fault.code === 'quorum-at-risk' ? cutOff.get(fault.nodeId) : undefined)
-    if (cause && cause !== fault && problemKindOf(fault.code).section !== 'host') link(fault, cause)
+    const isCause = fault === cause || fault.id === cause?.causeId
+    if (cause && !isCause && problemKindOf(fault.code).section !== 'host') link(fault, cause)
   }
   const ofServices = faults.filter(
     ({ subject, code }) =>

@@ -8,6 +8,7 @@ import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
+import { explainSilence, halfBrokenFaults } from './half-broken.js'
 import type { NodeAnswers } from './node-answers.js'
 import { faultsBetweenHosts } from './node-faults.js'
 import { reportedFaults } from './reported-faults.js'
@@ -54,7 +55,7 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
   const nodes = tx.list('node')
   const found = [faultsBetweenHosts(nodes, answers, tx.list('cluster')[0]?.dataPathPort)]
   yield
-  found.push(reportedFaults(tx, answers))
+  found.push(reportedFaults(tx, answers), halfBrokenFaults(nodes, answers, nowMs))
   for (const service of services) {
     yield
     found.push(judgeService(tx, nodes, service, nowMs))
@@ -66,7 +67,8 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
   found.push(requestFaults(tx, requests))
   const faults = withIds(found.flat())
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
-  linkCauses(tx, faults)
+  for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))
+  linkCauses(tx, faults, nowMs)
   linkResults(tx, faults)
   return faults
 }

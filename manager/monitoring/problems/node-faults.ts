@@ -4,7 +4,7 @@ import { defaults } from '#model/defaults.js'
 import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
-import { isUnreachable } from '#model/hosts/unreachable-host.js'
+import { isDeadHost } from '#model/hosts/outages.js'
 import { explainOutdated, isOutdated, isRefusalMessage, outdatedRemedy } from '#model/release.js'
 import type { NodeAnswer, NodeAnswers } from './node-answers.js'
 
@@ -34,8 +34,6 @@ export function faultsBetweenHosts(
     ...mtuFaults(answered),
   ]
 }
-
-export const isDeadHost = (node: Node | undefined): boolean => node?.status.state === 'down' || isUnreachable(node)
 
 function nodeFaults(
   node: Node,

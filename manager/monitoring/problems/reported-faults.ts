@@ -1,4 +1,4 @@
-import type { Finding } from '#model/monitoring/doctor-report.js'
+import { withoutSession, type Finding } from '#model/monitoring/doctor-report.js'
 import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemKindOf } from '#model/monitoring/problem-codes.js'
@@ -21,7 +21,9 @@ export function reportedFaults(tx: ReadTx, answers: NodeAnswers): Fault[] {
       !isFull || Level === 'problem' || withRows.has(id) || needed.has(`${id}/${Key}`)
     const node = answer.report.Findings.some(counts) ? tx.get('node', id) : undefined
     if (!node) return []
-    const ofLevel = (level: Fault['level']): Finding[] => answer.report.Findings.filter(({ Level }) => Level === level)
+    // The answer has come through a session, so a check that found none is outdated.
+    const ofLevel = (level: Fault['level']): Finding[] =>
+      answer.report.Findings.filter(({ Level, Message }) => Level === level && !Message.startsWith(withoutSession))
     return [...ofLevel('problem'), ...ofLevel('warning')]
       .slice(0, faultsPerNodeMax)
       .map((one) => faultOf(node, one, needed))

@@ -4,12 +4,15 @@ import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes
 import { withoutMeasurements, withoutPrivateText } from '#model/monitoring/problem-text.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
+import { flapMaxMs } from './half-broken.js'
 import type { NodeAnswers } from './node-answers.js'
 
 /** A table with this many rows takes no new warning. Thousands of equal hosts may each lack several programs. */
 export const rowsForWarningsMax = 1_000
 /** What a dead host has caused needs some time to recover after its return, and is no news meanwhile. */
 const causeLingersMs = 60_000
+/** These may last for days, and explain a fault only for as long as the judge says so. */
+const lastingCauses: readonly string[] = ['node-flapping', 'quorum-flapping', 'host-busy'] satisfies ProblemCode[]
 /** Only a node that is ready shows whether these have ended. */
 const seenOnReadyNodes: readonly string[] = ['node-down', 'node-impaired', 'proxy-failed'] satisfies ProblemCode[]
 
@@ -33,11 +36,17 @@ export function planFaults(
     if (sinceMs === undefined) continue
     const row = rowOf(fault, sinceMs)
     const cause = old && row.causeId === '' ? tx.get('problem', old.causeId) : undefined
-    if (cause && nowMs - (cause.endedMs ?? nowMs) < causeLingersMs)
-      Object.assign(row, { causeId: cause.id, nodeId: cause.nodeId })
+    if (cause && isLingering(tx, cause, row, nowMs)) Object.assign(row, { causeId: cause.id, nodeId: cause.nodeId })
     if (!old || !isSame(old, row)) changes.push({ id: row.id, row })
   }
   return changes
+}
+
+/** Whether a cause that the judge does not name any more still explains the row. */
+function isLingering(tx: ReadTx, cause: Problem, { subject }: Row, nowMs: number): boolean {
+  if (!lastingCauses.includes(cause.code)) return nowMs - (cause.endedMs ?? nowMs) < causeLingersMs
+  if (cause.code !== 'node-flapping' || subject.kind === 'node') return false
+  return nowMs - (tx.get('node', cause.nodeId)?.outages?.timesMs.at(-1) ?? 0) < flapMaxMs + causeLingersMs
 }
 
 /** The writes that end the problems which are known to be over, and remove those that ended long ago. */
@@ -59,11 +68,16 @@ export function writeRow(tx: WriteTx, { id, row }: RowChange): void {
 }
 
 /** Whether the problem may still be there although no check has found it. */
-function isUnknown(tx: ReadTx, { code, nodeId }: Problem, answers: NodeAnswers): boolean {
+function isUnknown(tx: ReadTx, { code, nodeId, subject }: Problem, answers: NodeAnswers): boolean {
   if (code === 'clocks-differ' || code === 'mtus-differ')
     return tx.list('node').some(({ id, status }) => status.state !== 'down' && !answers.has(id))
   const node = tx.get('node', nodeId)
   if (!node) return false
+  // Only rounds that succeed show how long they freeze.
+  if (code === 'standby-freezes')
+    return tx
+      .standbysOfVolume(subject.id)
+      .some((one) => one.primaryId === nodeId && one.everyMs > 0 && (one.error !== '' || node.status.state !== 'ready'))
   if (code === 'node-silent' || problemKindOf(code).section === 'host') return typeof answers.get(nodeId) !== 'object'
   return seenOnReadyNodes.includes(code) && node.status.state !== 'ready'
 }

@@ -5,7 +5,7 @@ import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
 import { describeTaskFailure, explainWait } from '#model/monitoring/failure-text.js'
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
-import { isCrashLoop } from './crash-loop.js'
+import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 
 /** How long a task may take to start. An alert follows a minute later, and so within two minutes of an outage. */
 const startMaxMs = 45_000

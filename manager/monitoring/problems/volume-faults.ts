@@ -11,13 +11,14 @@ import {
   moveHasEnded,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
+import { isDeadHost } from '#model/hosts/outages.js'
+import { diskObstacleOf } from '#model/node.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
 import type { ReadTx } from '../../store/store.js'
-import { isDeadHost } from './node-faults.js'
 
 /** A task that waits for a move is a fault of its own. */
 export function moveFaults(tx: ReadTx): Fault[] {
@@ -80,7 +81,7 @@ export function protectionFaults(tx: ReadTx, nowMs: number): Fault[] {
   }))
 }
 
-/** Several nodes may have a volume of one name. If a host that takes part is dead, the fault is put down to that one. */
+/** Several nodes may have a volume of one name. The fault is put down to a host that is dead or has a bad disk. */
 function placeOf(
   tx: ReadTx,
   volumes: readonly string[],
@@ -88,7 +89,8 @@ function placeOf(
   otherIds: readonly string[] = [],
 ): Pick<Fault, 'subject' | 'key' | 'nodeId'> {
   const [name = ''] = volumes
-  const nodeId = [homeId, ...otherIds].find((id) => isDeadHost(tx.get('node', id))) ?? homeId
+  const nodes = [homeId, ...otherIds].map((id) => tx.get('node', id))
+  const nodeId = (nodes.find(isDeadHost) ?? nodes.find(diskObstacleOf))?.id ?? homeId
   return { subject: { kind: 'volume', id: name, name }, key: homeId, nodeId }
 }
 

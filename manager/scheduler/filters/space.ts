@@ -1,10 +1,15 @@
-import { shortOfSpace } from '#model/node.js'
+import { diskObstacleOf, shortOfSpace, type Node } from '#model/node.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
 
 const full: Refusal = (nodes) => `${nodeCount(nodes)} ${shortOfSpace}`
+const failed: Refusal = (nodes) => `${nodeCount(nodes)} with a failed disk`
 
-/** New tasks need disk space. An attachment follows its container, which exists already. */
+function refusalOf(node: Node): Refusal | undefined {
+  if (diskObstacleOf(node) === undefined) return undefined
+  return node.description?.diskProblem === undefined ? full : failed
+}
+
+/** New tasks need a disk that works and has space. An attachment follows its container, which exists already. */
 export const spaceFilter: Filter = {
-  prepare: (task) =>
-    task.spec.attachment ? undefined : ({ node }) => (node.description?.spaceProblem === undefined ? undefined : full),
+  prepare: (task) => (task.spec.attachment ? undefined : ({ node }) => refusalOf(node)),
 }

@@ -1,6 +1,6 @@
 import type { CsiDriver } from '#model/data/csi.js'
 import type { Node as NodeJson, NodeDescription as DescriptionJson, TLSInfo } from '#model/engine-api/swarm.js'
-import { nodeSpec, type Node, type NodeDescription } from '#model/node.js'
+import { diskObstacleOf, nodeSpec, type Node, type NodeDescription } from '#model/node.js'
 import { resources } from '#model/services/resources.js'
 import { encodeBytes, encodeMeta, omitEmpty } from '../encode.js'
 
@@ -23,8 +23,9 @@ export function encodeNode(node: Node): NodeJson {
 }
 
 /** A node's last report about its disk counts only while it has a session. */
-function statusMessage({ status, description }: Node): string {
-  const space = status.state === 'ready' ? description?.spaceProblem : undefined
+function statusMessage(node: Node): string {
+  const { status } = node
+  const space = status.state === 'ready' ? diskObstacleOf(node) : undefined
   return [space, status.message].filter(Boolean).join('; ')
 }
 

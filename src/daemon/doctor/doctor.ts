@@ -3,17 +3,18 @@ import { withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { asSentence } from '#base/sentence.js'
-import type { DoctorReport, Finding, HostReport } from '#model/monitoring/doctor-report.js'
+import { withoutSession, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
-import { swarmSubject } from '#model/monitoring/problem.js'
-import { findingOf, type ProblemsJson } from '#model/monitoring/problem-json.js'
+import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { containerMark } from '#engine/network/firewall/host-ruleset.js'
+import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
 import { examineNode, type NodeAnswer, type NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
 import { runSteps } from '#manager/store/steps.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
+import type { DiskHealth } from '#node/disk-health.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { resolveHostName } from '#sys/host-lookup.js'
 import type { AuditLog } from '../audit/audit-log.js'
@@ -35,6 +36,8 @@ import { memoryFindings } from './memory-findings.js'
 import { supersededFindings } from './move-findings.js'
 import { nameFindings } from './name-findings.js'
 import { networkFindings } from './network-findings.js'
+import { pressureFindings, unstartedCheckFindings } from './pressure-findings.js'
+import { noLeaderFinding, quorumFindings } from './quorum-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
 import { swarmReport } from './swarm-report.js'
 
@@ -48,6 +51,7 @@ interface DoctorDeps {
   lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
   proxy: Pick<NodeProxy, 'problem'>
+  disk: Pick<DiskHealth, 'check'>
   migration: { listFindings(): Promise<Finding[]> }
   users: { readonly portFailure: string | undefined }
   clock: Clock
@@ -104,11 +108,7 @@ export class Doctor {
         unavailable('this manager does not hear from the leader'),
       )
     } catch (thrown) {
-      const message = `The swarm cannot be checked. ${asSentence(messageOf(thrown))}`
-      return {
-        Hosts: [own],
-        Between: [findingOf({ code: 'no-leader', subject: swarmSubject, level: 'problem', message })],
-      }
+      return { Hosts: [own], Between: [noLeaderFinding(manager, thrown)] }
     }
     const tx = store.view()
     const services = tx.list('service').toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
@@ -134,7 +134,10 @@ export class Doctor {
   /** `except` leaves out the backups of services' volumes and the proxy, which a manager reports with the services. */
   async examine(except?: 'services'): Promise<HostReport> {
     const { config, parts, tools, swarm, clock } = this.deps
-    const report = await hostReport(config, clock, tools)
+    const report = await hostReport(config, clock, tools, () => this.deps.disk.check())
+    const { pressure, store } = parts.engine.context
+    const alertDelayMs = holdMsOf({ alertHoldMs: config['alert-delay'] && config['alert-delay'] / 1e6 })
+    const ofLoad = pressureFindings(pressure.measure(), (id) => store.byExactId(id), alertDelayMs)
     const { firewall, kernel } = parts.networks
     const { names, droppingChains } = firewall.others
     const unstarted = parts.engine
@@ -145,6 +148,8 @@ export class Doctor {
     const findings = [
       ...report.Findings,
       ...(await this.disks.listFindings()),
+      ...ofLoad,
+      ...unstartedCheckFindings(parts.engine.all()),
       ...firewallFindings(names, droppingChains, containerMark),
       ...networkFindings(
         parts.networkTables,
@@ -194,6 +199,7 @@ export class Doctor {
           certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
           'node',
         ),
+        ...quorumFindings(membership.quorumFlappingSinceMs),
         ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),
       )
       if (membership.manager && !this.deps.swarmSchedule.status())
@@ -204,8 +210,10 @@ export class Doctor {
       if (!state.connected)
         findings.push(
           membershipProblem(
-            `This node cannot reach the leader. ${asSentence(state.error)}`,
-            'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.',
+            `${withoutSession} ${asSentence(state.error)}`,
+            ofLoad.length > 0
+              ? 'Reduce the load of this host first. The node then reconnects by itself.'
+              : 'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.',
           ),
         )
     }

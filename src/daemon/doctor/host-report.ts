@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs'
-import { open, readFile, statfs } from 'node:fs/promises'
+import { readFile, statfs } from 'node:fs/promises'
 import { hostname, release } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import type { Clock } from '#base/clock.js'
-import { errnoOf, messageOf } from '#base/errors.js'
+import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
-import { problemCodes } from '#model/monitoring/problem-codes.js'
+import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
+import { probeDisk } from '#node/disk-health.js'
 import { Links } from '#engine/kernel/link.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
 import { readCgroupSupport } from '#engine/runtime/cgroup/support.js'
@@ -24,7 +25,12 @@ import {
 import { programFindings } from './program-findings.js'
 
 /** Checks what every host needs, whether the daemon runs or not. A daemon that runs has found its tools already. */
-export async function hostReport(config: DaemonConfig, clock: Clock, found?: HostTools): Promise<HostReport> {
+export async function hostReport(
+  config: DaemonConfig,
+  clock: Clock,
+  found?: HostTools,
+  findDiskProblem = probeDisk,
+): Promise<HostReport> {
   const dataRoot = existingFolder(config['data-root'])
   const findings = [
     ...toolFindings(
@@ -38,22 +44,17 @@ export async function hostReport(config: DaemonConfig, clock: Clock, found?: Hos
         : controllerFinding(await readFile('/proc/cgroups', 'utf8').catch(() => '')),
       'limits',
     ),
-    await checkDisk(dataRoot),
+    await checkDisk(dataRoot, await findDiskProblem(dataRoot)),
     withCode('host-limited', networkMtu(config), 'mtu'),
     ...(await apiCertificates(config, clock.nowMs())),
   ]
   return { Hostname: hostname(), NodeID: '', DataPathMtu: 0, Findings: findings }
 }
 
-async function checkDisk(dataRoot: string): Promise<Finding> {
-  try {
-    // A file system that has given up refuses to open a file for writing, so nothing has to be written.
-    await (await open(join(dataRoot, 'engine-id'), 'r+')).close()
-  } catch (thrown) {
-    const errno = errnoOf(thrown)
-    const message = `The file system of ${dataRoot} is read-only or broken (${errno}).`
-    if (errno === 'EROFS' || errno === 'EIO')
-      return withCode('disk-failed', problem('disk', message, problemCodes['disk-failed'].remedy))
+async function checkDisk(dataRoot: string, diskProblem: string | undefined): Promise<Finding> {
+  if (diskProblem !== undefined) {
+    const { message, remedy } = explainDiskProblem(diskProblem, hostname())
+    return withCode('disk-failed', problem('disk', message, remedy))
   }
   return withCode('disk-filling', diskFinding(dataRoot, await statfs(dataRoot)))
 }

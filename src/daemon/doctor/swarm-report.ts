@@ -53,7 +53,9 @@ export function swarmReport(
   const ofLoops = [...stored.values()]
     .filter(({ code }) => code === 'loop-stuck')
     .map((one) => findingOf(one, one.sinceMs))
-  const between = [...(sections.get('between') ?? []).map(show), ...ofLoops]
+  // A node that does not answer has no section, but its record may tell why.
+  const unreported = sections.get('host')?.filter(({ finding }) => !finding) ?? []
+  const between = [...[...(sections.get('between') ?? []), ...unreported].map(show), ...ofLoops]
   const services = [...(sections.get('services') ?? []).map(show), ...ofNames]
   const isTrafficBroken = faults.some(({ code }) => trafficCodes.has(code))
   return {

@@ -4,6 +4,7 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { tryLock } from '#engine/kernel/files.js'
 import { sendSignal } from '#engine/kernel/process.js'
 import { Cgroups } from '#engine/runtime/cgroup/cgroup.js'
+import { supervisorsGroupOf } from '#engine/runtime/cgroup/unit-group.js'
 import { prepareCgroups } from '#engine/runtime/cgroup/mode.js'
 import { systemClock } from '#sys/system-clock.js'
 import { endSocketHolder } from '../api-sockets/api-sockets.js'
@@ -36,7 +37,8 @@ export async function endHelpers(config: DaemonConfig): Promise<void> {
     sendSignal(helpers.keeper, sigkill)
     // If systemd started the daemon, they were moved there.
     const { cgroupParent } = new EnginePaths(execRoot, config['data-root'])
-    await new Cgroups(prepareCgroups(), systemClock).remove(cgroupParent)
+    const cgroups = new Cgroups(prepareCgroups(), systemClock)
+    for (const group of [cgroupParent, supervisorsGroupOf(cgroupParent)]) await cgroups.remove(group)
     for (const path of [routerSocket(execRoot), join(execRoot, 'namespaces.json')]) rmSync(path, { force: true })
   } finally {
     closeSync(lock)

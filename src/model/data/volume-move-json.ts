@@ -40,6 +40,8 @@ export interface PromotionPlanJson
   LostSecondsIfOff: number
   /** Set if the source is not down, but has lost the volume. */
   HasVanished?: boolean
+  /** Set if the source is not down, but its disk refuses writes. */
+  HasFailedDisk?: boolean
 }
 
 /** The answer about one move. */
@@ -120,6 +122,7 @@ export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
     LostSeconds: Math.ceil(plan.lostMs / 1000),
     LostSecondsIfOff: Math.ceil((plan.lostMs - plan.downForMs) / 1000),
     ...(plan.hasVanished && { HasVanished: true }),
+    ...(plan.hasFailedDisk && { HasFailedDisk: true }),
   }
 }
 

@@ -30,7 +30,8 @@ export interface VolumeMove {
   /** Empty if a drain found no target. Such a move is `failed` from the start. */
   targetId: NodeId | ''
   targetName: string
-  cause: 'user' | 'drain' | 'promote' | 'auto-promote' | 'restore'
+  /** A `failover` takes the volumes of a service with automatic failover away from a node that is half broken. */
+  cause: 'user' | 'drain' | 'failover' | 'promote' | 'auto-promote' | 'restore'
   /** Set for the last three causes. */
   takeover?: Takeover
   phase: MovePhase
@@ -81,6 +82,8 @@ export interface PlannedPromotion
   downForMs: number
   /** Set if the source is not down, but has lost one of the volumes. */
   hasVanished?: boolean
+  /** Set if the source is not down, but its disk refuses writes. */
+  hasFailedDisk?: boolean
 }
 
 /** A move as far as the store can tell. Only the nodes know about room and rsync. */

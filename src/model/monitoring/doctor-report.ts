@@ -41,3 +41,6 @@ export interface Finding {
 
 /** The first argument of skepd with which it prints a `HostReport` as JSON and ends. */
 export const checkHostCommand = 'check-host'
+
+/** The start of the finding of a node that has no session with the managers. */
+export const withoutSession = 'This node cannot reach the leader.'

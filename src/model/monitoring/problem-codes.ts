@@ -17,6 +17,12 @@ export const problemCodes = {
     meaning: 'A node sends no heartbeats.',
     remedy: 'Start skepd there, and check that it can reach the managers on port 2377/tcp.',
   },
+  'node-flapping': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'A node was lost three times or more, at any pace. Reboots and stops of skepd do not count.',
+    remedy: 'Check its network link and power, or drain it. This is resolved once the next outage is long overdue.',
+  },
   'node-away': {
     section: 'between',
     check: 'nodes',
@@ -242,8 +248,28 @@ export const problemCodes = {
   'disk-failed': {
     section: 'host',
     check: 'disk',
-    meaning: "The data directory's file system is read-only, or gives I/O errors.",
-    remedy: 'Drain the node, then repair or replace its disk. "dmesg" shows the errors.',
+    meaning: "The data directory's file system is read-only, gives I/O errors, or hangs.",
+    remedy: 'Drain the node, then repair or replace its disk. If it hangs, turn the host off and fail over.',
+  },
+  'host-busy': {
+    section: 'host',
+    check: 'load',
+    meaning:
+      "Containers use nearly all of a host's CPU time, memory or process ids. Full CPUs are a warning for five minutes.",
+    remedy: 'Limit the service that it names with --limit-cpu, --limit-memory or --limit-pids, or add a node.',
+  },
+  'health-unknown': {
+    section: 'host',
+    check: 'health checks',
+    meaning: 'A host cannot start the health checks of containers. They keep their last health.',
+    remedy: 'Free processes, memory or open files on that host.',
+  },
+  'quorum-flapping': {
+    section: 'host',
+    check: 'quorum',
+    meaning: 'A manager was without a leader three times or more, at any pace.',
+    remedy:
+      'Check the network between the managers, and run three of them. This is resolved once the next outage is long overdue.',
   },
   'data-disk-filling': {
     section: 'host',

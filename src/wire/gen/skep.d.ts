@@ -376,6 +376,9 @@ export namespace skep {
             /** Node httpAddress. */
             httpAddress?: (string|null);
 
+            /** Node outages. */
+            outages?: (skep.v1.NodeOutages.$Properties|null);
+
             /**
              * Creates a new Node instance using the specified properties.
              * @param [properties] Properties to set
@@ -438,12 +441,80 @@ export namespace skep {
                 /** Node httpAddress */
                 httpAddress?: (string|null);
 
+                /** Node outages */
+                outages?: (skep.v1.NodeOutages.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Node. */
             type $Shape = skep.v1.Node.$Properties;
+        }
+
+        /**
+         * Properties of a NodeOutages.
+         * @deprecated Use skep.v1.NodeOutages.$Properties instead.
+         */
+        interface INodeOutages extends skep.v1.NodeOutages.$Properties {
+        }
+
+        /** Represents a NodeOutages. */
+        class NodeOutages {
+
+            /**
+             * Constructs a new NodeOutages.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NodeOutages.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeOutages timesMs. */
+            timesMs: number[];
+
+            /**
+             * Creates a new NodeOutages instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeOutages instance
+             */
+            static create(properties: skep.v1.NodeOutages.$Shape): skep.v1.NodeOutages & skep.v1.NodeOutages.$Shape;
+            static create(properties?: skep.v1.NodeOutages.$Properties): skep.v1.NodeOutages;
+
+            /**
+             * Encodes the specified NodeOutages message. Does not implicitly {@link skep.v1.NodeOutages.verify|verify} messages.
+             * @param message NodeOutages message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NodeOutages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeOutages message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NodeOutages & skep.v1.NodeOutages.$Shape} NodeOutages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeOutages & skep.v1.NodeOutages.$Shape;
+        }
+
+        namespace NodeOutages {
+
+            /** Properties of a NodeOutages. */
+            interface $Properties {
+
+                /** NodeOutages timesMs */
+                timesMs?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeOutages. */
+            type $Shape = skep.v1.NodeOutages.$Properties;
         }
 
         /**
@@ -9221,6 +9292,12 @@ export namespace skep {
             /** NodeDescription spaceProblem. */
             spaceProblem?: (string|null);
 
+            /** NodeDescription diskProblem. */
+            diskProblem?: (string|null);
+
+            /** NodeDescription shutDownBootId. */
+            shutDownBootId?: (string|null);
+
             /** NodeDescription peerPort. */
             peerPort?: (number|null);
 
@@ -9312,6 +9389,12 @@ export namespace skep {
 
                 /** NodeDescription spaceProblem */
                 spaceProblem?: (string|null);
+
+                /** NodeDescription diskProblem */
+                diskProblem?: (string|null);
+
+                /** NodeDescription shutDownBootId */
+                shutDownBootId?: (string|null);
 
                 /** NodeDescription peerPort */
                 peerPort?: (number|null);

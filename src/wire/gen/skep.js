@@ -517,6 +517,7 @@ export const skep = $root.skep = (() => {
             Node.prototype.certificate = null;
             Node.prototype.specChangedAfter = null;
             Node.prototype.httpAddress = null;
+            Node.prototype.outages = null;
 
             let $oneOfFields;
 
@@ -563,6 +564,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(72).uint64(message.specChangedAfter);
                 if (message.httpAddress != null)
                     writer.uint32(82).string(message.httpAddress);
+                if (message.outages != null)
+                    $root.skep.v1.NodeOutages.encode(message.outages, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -664,6 +667,12 @@ export const skep = $root.skep = (() => {
                             message._httpAddress = "httpAddress";
                             continue;
                         }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.outages = $root.skep.v1.NodeOutages.decode(reader, reader.size(), $undefined, _depth + 1, message.outages);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -682,6 +691,98 @@ export const skep = $root.skep = (() => {
             };
 
             return Node;
+        })();
+
+        v1.NodeOutages = (function() {
+
+            const NodeOutages = function (properties) {
+                this.timesMs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NodeOutages.prototype.timesMs = $util.emptyArray;
+
+            NodeOutages.create = function(properties) {
+                return new NodeOutages(properties);
+            };
+
+            NodeOutages.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.timesMs != null && message.timesMs.length)
+                    writer.uint32(10).doubles(message.timesMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NodeOutages.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NodeOutages();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.timesMs && message.timesMs.length))
+                                    message.timesMs = [];
+                                reader.doubles(message.timesMs);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.timesMs && message.timesMs.length))
+                                message.timesMs = [];
+                            message.timesMs.push(reader.double());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NodeOutages;
         })();
 
         v1.Service = (function() {
@@ -14103,6 +14204,8 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.containerFieldMax = null;
             NodeDescription.prototype.csi = null;
             NodeDescription.prototype.spaceProblem = null;
+            NodeDescription.prototype.diskProblem = null;
+            NodeDescription.prototype.shutDownBootId = null;
             NodeDescription.prototype.peerPort = null;
             NodeDescription.prototype.copied = null;
             NodeDescription.prototype.bootId = null;
@@ -14138,6 +14241,18 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeDescription.prototype, "_spaceProblem", {
                 get: $util.oneOfGetter($oneOfFields = ["spaceProblem"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_diskProblem", {
+                get: $util.oneOfGetter($oneOfFields = ["diskProblem"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_shutDownBootId", {
+                get: $util.oneOfGetter($oneOfFields = ["shutDownBootId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14202,6 +14317,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.CsiDrivers.encode(message.csi, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.spaceProblem != null)
                     writer.uint32(322).string(message.spaceProblem);
+                if (message.diskProblem != null)
+                    writer.uint32(330).string(message.diskProblem);
+                if (message.shutDownBootId != null)
+                    writer.uint32(338).string(message.shutDownBootId);
                 if (message.peerPort != null)
                     writer.uint32(360).uint32(message.peerPort);
                 if (message.copied != null)
@@ -14376,6 +14495,20 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.spaceProblem = reader.stringVerify();
                             message._spaceProblem = "spaceProblem";
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.diskProblem = reader.stringVerify();
+                            message._diskProblem = "diskProblem";
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.shutDownBootId = reader.stringVerify();
+                            message._shutDownBootId = "shutDownBootId";
                             continue;
                         }
                     case 45: {

@@ -5,7 +5,7 @@ import { NodeStandbys } from '#agent/data/standby/node-standbys.js'
 import type { Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
-import type { Bucket, KeyValueStore } from '#base/key-value.js'
+import { WriteRefusedError, type Bucket, type KeyValueStore } from '#base/key-value.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
@@ -46,6 +46,7 @@ export function connectedStreams(): [Duplex, Duplex] {
 export class MortalStore implements KeyValueStore {
   /** Each write has two moments at which it can die. */
   momentsLeft = Infinity
+  isReadOnly = false
   private readonly store = new MemoryKeyValue()
   private readonly names = new Set<string>()
 
@@ -58,6 +59,7 @@ export class MortalStore implements KeyValueStore {
     this.names.add(name)
     const bucket = this.store.bucket<T>(name)
     const write = async (act: () => Promise<void>): Promise<void> => {
+      if (this.isReadOnly) throw new WriteRefusedError('read-only file system')
       if (this.momentsLeft-- <= 0) throw new Error('the daemon died')
       await act()
       if (this.momentsLeft-- <= 0) throw new Error('the daemon died')

@@ -352,6 +352,8 @@ export const anyNode = record<Node>(
         hostNetworks: record<NonNullable<NonNullable<Node['description']>['hostNetworks']>>({ subnets: list(text) }),
         encryptionProblem: text,
         spaceProblem: text,
+        diskProblem: text,
+        shutDownBootId: text,
         proxyProblem: text,
         peerPort: small,
         restored: record<NonNullable<NonNullable<Node['description']>['restored']>>({
@@ -381,6 +383,8 @@ export const anyNode = record<Node>(
       'hostNetworks',
       'encryptionProblem',
       'spaceProblem',
+      'diskProblem',
+      'shutDownBootId',
       'peerPort',
       'encryption',
     ),
@@ -392,6 +396,7 @@ export const anyNode = record<Node>(
       reachability: oneOf(Reachability),
     }),
     observedRole: oneOf(NodeRole),
+    outages: record<NonNullable<Node['outages']>>({ timesMs: list(small) }),
     certificate: record<Node['certificate']>(
       {
         state: oneOf(CertificateState),
@@ -408,6 +413,7 @@ export const anyNode = record<Node>(
   'description',
   'managerStatus',
   'httpAddress',
+  'outages',
   'specChangedAfter',
 )
 

@@ -10,6 +10,7 @@ import type { EngineContext } from '../context.js'
 import { createExec, execProcess, killExec, startExec } from '../io/exec.js'
 import type { ExecSession } from '../io/exec-session.js'
 import { signalNumber } from '../signals.js'
+import { isFaultOfHost, startTimeoutText, unstartedPrefix } from './unstarted-checks.js'
 
 const resultsKept = 5
 const outputBytesMax = 4096
@@ -17,6 +18,8 @@ const nsPerMs = 1e6
 /** How often to check whether the program of a health check has started, and how long that may take. */
 const startRecheckMs = 20
 const startTimeoutMs = 30_000
+/** While the containers use all CPU time, a check gets this many times its timeout. */
+const busyTimeoutFactor = 5
 
 /** The pause before an early check is this share of the time since the start, so a slow program is checked less often. */
 const earlyPauseShare = 0.2
@@ -160,17 +163,22 @@ class Checks implements HealthChecks {
     const { freezes } = container
     const startedMs = context.clock.nowMs()
     const during = this.inStartPeriod()
-    const { exitCode, output } = await this.run()
+    const { exitCode, output, hasStarted } = await this.run()
     if (this.stopped || !state.health || (isEarly && exitCode !== 0)) return
     // The check was frozen with the container, so its failure says nothing.
     if (exitCode !== 0 && container.freezes !== freezes) return
-    context.observer.onHealthCheck(exitCode === 0)
     const result = {
       Start: rfc3339(startedMs),
       End: rfc3339(context.clock.nowMs()),
       ExitCode: exitCode,
       Output: output,
     }
+    if (exitCode !== 0 && isFaultOfHost(context, container, { hasStarted, output })) {
+      const unstarted = { ...result, ExitCode: -1, Output: unstartedPrefix + output }
+      state.health = { ...state.health, log: [...state.health.log, unstarted].slice(-resultsKept) }
+      return
+    }
+    context.observer.onHealthCheck(exitCode === 0)
     const before = state.health.status
     state.health = nextHealth(state.health, result, { retries: plan.retries, inStartPeriod: during })
     if (state.health.status !== before) {
@@ -184,7 +192,7 @@ class Checks implements HealthChecks {
     }
   }
 
-  private async run(): Promise<{ exitCode: number; output: string }> {
+  private async run(): Promise<{ exitCode: number; output: string; hasStarted: boolean }> {
     const { context, container, plan } = this
     const session = createExec(context, container, { Cmd: plan.command, AttachStdout: true, AttachStderr: true })
     let attached: AttachSession | undefined
@@ -205,9 +213,10 @@ class Checks implements HealthChecks {
     const spawnedMs = context.clock.monotonicMs()
     const awaitStart = (): void => {
       if (execProcess(context, session)) {
-        setTimeoutTimer(plan.timeoutMs, `Health check exceeded timeout (${goDuration(plan.timeoutMs * nsPerMs)})`)
+        const timeoutMs = plan.timeoutMs * (context.pressure.has('cpu') ? busyTimeoutFactor : 1)
+        setTimeoutTimer(timeoutMs, `Health check exceeded timeout (${goDuration(timeoutMs * nsPerMs)})`)
       } else if (context.clock.monotonicMs() - spawnedMs > startTimeoutMs) {
-        setTimeoutTimer(0, `timed out starting health check for container ${container.id}`)
+        setTimeoutTimer(0, `${startTimeoutText} for container ${container.id}`)
       } else {
         timer = context.clock.setTimer(startRecheckMs, awaitStart)
       }
@@ -222,7 +231,7 @@ class Checks implements HealthChecks {
         bytes += data.length
       }
     } catch (thrown) {
-      return { exitCode: -1, output: messageOf(thrown).slice(0, outputBytesMax) }
+      return { exitCode: -1, output: messageOf(thrown).slice(0, outputBytesMax), hasStarted: false }
     } finally {
       timer?.cancel()
       this.session = undefined
@@ -231,7 +240,8 @@ class Checks implements HealthChecks {
     }
     const text = Buffer.concat(chunks).toString('utf8')
     const output = bytes > outputBytesMax ? `${text}...` : text
-    if (timeout !== '') return { exitCode: -1, output: output === '' ? timeout : `${timeout}: ${output}` }
-    return { exitCode: session.exitCode ?? -1, output }
+    const hasStarted = session.pid > 0
+    if (timeout !== '') return { exitCode: -1, output: output === '' ? timeout : `${timeout}: ${output}`, hasStarted }
+    return { exitCode: session.exitCode ?? -1, output, hasStarted }
   }
 }

@@ -104,11 +104,13 @@ export class Cgroups {
     const { mode } = this
     if (mode.isForbidden) return undefined
     using files = new GroupFiles()
-    const folderOf = (controller: string): string | undefined => {
-      const root = mode.version === 2 ? this.root : mode.hierarchies.get(controller)
-      return root && join(root, path)
-    }
-    return readUsage(mode.version, folderOf, files.read)
+    return readUsage(mode.version, (controller) => this.folderOf(controller, path), files.read)
+  }
+
+  /** The directory with a group's files of one controller. Undefined if this host lacks its hierarchy. */
+  folderOf(controller: string, path: string): string | undefined {
+    const root = this.mode.version === 2 ? this.root : this.mode.hierarchies.get(controller)
+    return root && join(root, path)
   }
 
   /** Like `stats`, for repeated reads, with the group's files kept open. The caller disposes it. */

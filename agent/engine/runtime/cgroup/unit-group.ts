@@ -1,10 +1,15 @@
 import { mkdirSync, readFileSync, rmdirSync } from 'node:fs'
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile, rmdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { delegatedGroup } from './delegated.js'
 import { cgroupRoot } from './root.js'
+
+/** Twice the CPU weight of all containers together, and memory that the kernel reclaims last. See cgroup-v2.rst. */
+const shares = { 'cpu.weight': '200', 'memory.low': '64M' }
+
+export const supervisorsGroupOf = (containers: string): string => `${containers}-supervisors`
 
 /** How this process was started. */
 export interface ProcessOrigin {
@@ -22,12 +27,15 @@ interface UnitHierarchy {
   unit: string
   /** The directory of the group for processes that outlive the daemon. */
   outside: string
+  /** Where release 0.3.0 has put them. */
+  former: string
 }
 
 /**
  * Moves processes that outlive the daemon, such as the supervisors of containers, out of the cgroup of its
  * systemd unit. Otherwise systemd warns about them at each restart of the daemon, `systemctl kill` reaches them, and
- * they count as the daemon's memory. Does nothing for a daemon that systemd did not start.
+ * they count as the daemon's memory. Their group is beside that of the containers, so that the proxy keeps its share
+ * however many containers there are, and whatever they use. Does nothing for a daemon that systemd did not start.
  */
 export class UnitGroup {
   private constructor(
@@ -35,14 +43,15 @@ export class UnitGroup {
     private readonly log: Logger,
   ) {}
 
-  /** `group`: the path of the group for the processes, below the part of the cgroups that this process has. */
-  static open(group: string, log: Logger, origin: ProcessOrigin = ownOrigin()): UnitGroup {
+  /** `containers`: the path of the containers' group, below the part of the cgroups that this process has. */
+  static open(containers: string, log: Logger, origin: ProcessOrigin = ownOrigin()): UnitGroup {
     const part = delegatedGroup()
     // All processes of the unit would stay in it.
     if (part === undefined) return new UnitGroup([], log)
     const hierarchies = unitHierarchies(origin).map(({ mounted, path }) => ({
       unit: join(mounted, path),
-      outside: join(mounted, part, group),
+      outside: join(mounted, part, supervisorsGroupOf(containers)),
+      former: join(mounted, part, containers, 'supervisors'),
     }))
     return new UnitGroup(hierarchies, log)
   }
@@ -54,10 +63,13 @@ export class UnitGroup {
 
   /** Moves all processes of the unit but this one. */
   async releaseAll(): Promise<void> {
-    for (const { unit, outside } of this.hierarchies) {
-      const text = await readFile(join(unit, 'cgroup.procs'), 'utf8').catch(() => '')
-      const pids = text.split('\n').filter((line) => line !== '' && Number(line) !== process.pid)
-      for (const pid of pids) await this.move(Number(pid), outside)
+    for (const { unit, former, outside } of this.hierarchies) {
+      for (const folder of [unit, former]) {
+        const text = await readFile(join(folder, 'cgroup.procs'), 'utf8').catch(() => '')
+        const pids = text.split('\n').filter((line) => line !== '' && Number(line) !== process.pid)
+        for (const pid of pids) await this.move(Number(pid), outside)
+      }
+      await rmdir(former).catch(() => undefined)
     }
   }
 
@@ -74,7 +86,10 @@ export class UnitGroup {
 
   private async move(pid: number, folder: string): Promise<void> {
     try {
-      mkdirSync(folder, { recursive: true })
+      // A file is missing if the host has not enabled its controller.
+      if (mkdirSync(folder, { recursive: true }) !== undefined)
+        for (const [file, value] of Object.entries(shares))
+          await writeFile(join(folder, file), value).catch(() => undefined)
       await writeFile(join(folder, 'cgroup.procs'), String(pid))
     } catch (thrown) {
       // The process has ended.

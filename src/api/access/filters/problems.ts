@@ -8,6 +8,8 @@ import { filterMessages, filterTexts } from './values.js'
 /** The problems of nodes and of the swarm whose messages name nothing of a stack. */
 const publicCodes: readonly string[] = [
   'node-down',
+  'node-flapping',
+  'quorum-flapping',
   'node-away',
   'node-outdated',
   'node-silent',

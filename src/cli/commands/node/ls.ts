@@ -1,5 +1,5 @@
 import type { Node } from '#model/engine-api/swarm.js'
-import { shortOfSpace } from '#model/node.js'
+import { diskFailed, diskHangs, shortOfSpace } from '#model/node.js'
 import { isRefusalMessage } from '#model/release.js'
 import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
@@ -83,6 +83,7 @@ function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node)
 function statusRemark(status: { State?: string; Message?: string } | undefined): string {
   if (isRefusalMessage(status?.Message)) return ' (outdated)'
   if (status?.State === 'disconnected') return ' (restarting)'
-  if (status?.Message?.startsWith(shortOfSpace)) return ` (${shortOfSpace})`
+  const ofDisk = [diskFailed, diskHangs, shortOfSpace].find((start) => status?.Message?.startsWith(start))
+  if (ofDisk !== undefined) return ` (${ofDisk})`
   return status?.State === 'ready' && status.Message ? ' (degraded)' : ''
 }

@@ -13,7 +13,7 @@ export const promote = verb({
   name: 'promote',
   summary: 'Fail over to the standby copy of a volume',
   details: [
-    'Use it when the volume is missing or its node is down. Shows what will be lost and asks for confirmation. Exits with 0 once the tasks run on the standby node.',
+    'Use it when the volume is missing, its node is down or its disk has failed. Shows what will be lost and asks for confirmation. Exits with 0 once the tasks run on the standby node.',
     'If the failed node returns, it stops its tasks and keeps its data as an old copy.',
   ].join('\n'),
   usage: 'VOLUME',
@@ -56,9 +56,12 @@ export const promote = verb({
 function describePlan(plan: PromotionPlanJson): string {
   const { SourceName: source, LostSeconds: lost, LostSecondsIfOff: ifOff } = plan
   const less = ifOff < lost ? ` (${ifOff} s if ${source} has been off since it was found down)` : ''
+  const state = plan.HasFailedDisk ? 'has a failed disk' : plan.HasVanished ? 'has lost the volume' : 'is down'
+  const move = `If the disk can still be read, "skep volume move ${plan.Volumes[0]} ${plan.TargetName}" loses none.`
   return [
-    `${source} ${plan.HasVanished ? 'has lost the volume' : 'is down'}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
+    `${source} ${state}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
     `Up to ${lost} s of writes will be lost${less}.`,
+    ...(plan.HasFailedDisk ? [move] : []),
     '',
   ].join('\n')
 }

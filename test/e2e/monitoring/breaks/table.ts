@@ -25,6 +25,7 @@ import {
   storeCertificate,
   waitForOutput,
 } from './faults.js'
+import { halfBrokenBreaks } from './half-broken.js'
 import { startDaemon, type SwarmShape } from './swarm.js'
 import type { Break, Lane } from './trial.js'
 
@@ -53,6 +54,7 @@ const waitForBackup =
     waitForOutput(site, ['events', '--since=1h', '--until=0s', '--filter=event=backup'], result)
 
 export const breaks: Break[] = [
+  ...halfBrokenBreaks,
   { what: 'nginx is killed', lane: pair, cause: killTask },
   { what: 'nginx is killed with its conmon', lane: pair, cause: inTurn(killSupervisor, killTask) },
   {

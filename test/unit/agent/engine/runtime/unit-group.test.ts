@@ -12,10 +12,10 @@ describe('the cgroup of the daemon under systemd', () => {
 
   const unit = '/system.slice/skepd.service'
   const open = (groups: string, isService = true): UnitGroup =>
-    UnitGroup.open('/skep-1/supervisors', nullLogger, { groups, isService, root })
+    UnitGroup.open('/skep-1', nullLogger, { groups, isService, root })
   /** The process that was moved last below a directory. */
   const moved = (mounted: string): string | undefined => {
-    const path = join(root, mounted, 'skep-1/supervisors/cgroup.procs')
+    const path = join(root, mounted, 'skep-1-supervisors/cgroup.procs')
     return existsSync(path) ? readFileSync(path, 'utf8') : undefined
   }
 
@@ -31,6 +31,14 @@ describe('the cgroup of the daemon under systemd', () => {
     writeFileSync(join(root, unit, 'cgroup.procs'), `${process.pid}\n9\n`)
     await open(`0::${unit}\n`).releaseAll()
     assert.equal(moved(''), '9')
+  })
+
+  it("gives the supervisors a share of their own, also those that are still in the containers' group", async () => {
+    mkdirSync(join(root, 'skep-1/supervisors'), { recursive: true })
+    writeFileSync(join(root, 'skep-1/supervisors/cgroup.procs'), '9\n')
+    await open(`0::${unit}\n`).releaseAll()
+    const read = (file: string): string => readFileSync(join(root, 'skep-1-supervisors', file), 'utf8')
+    assert.deepEqual([moved(''), read('cpu.weight'), read('memory.low')], ['9', '200', '64M'])
   })
 
   it('stays as it is in a login session, below a script, and without systemd', async () => {

@@ -4,6 +4,7 @@ import { moveEvents } from '#manager/history/move-events.js'
 import type { ClusterEvent } from '#model/control.js'
 import type { NodeId } from '#model/ids.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
+import { TaskState } from '#model/task-state.js'
 import type { MoveFixture, Settings } from './fixture.js'
 import { StandbyFixture, twoCopies, withLabels } from '../standby/fixture.js'
 
@@ -259,6 +260,67 @@ describe('the automatic promotion of a standby copy', () => {
     assert.ok(Number(events[0]?.attributes['lostSeconds']) >= 60)
     await bringBack('n1')
     assertTakenOver()
+  })
+
+  const readOnly = { diskProblem: 'disk failed: read-only' }
+  const outcomes = (): string[] => swarm.moves.map(({ cause, phase }) => `${cause} ${phase}`)
+  const describeFirstNode = (more: object): Promise<void> =>
+    swarm.manager.setNode('n1', (node) => ({
+      ...node,
+      description: { ...must(node.description, 'it has one'), ...more },
+    }))
+  const failReading = (step: string): void => assert.notEqual(step, 'measure', 'I/O error')
+
+  it('moves the volume off a failed disk, which loses no write', async () => {
+    await standby.deploy(stopping('auto'))
+    await describeFirstNode(readOnly)
+    await standby.pass(25_000)
+    assert.deepEqual(outcomes(), [])
+    await standby.pass(30_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done'], ['n2']])
+  })
+
+  it('takes the standby copy if the failed disk cannot be read', async () => {
+    await standby.deploy(stopping('auto'))
+    swarm.onStep = failReading
+    await describeFirstNode(readOnly)
+    await standby.pass(70_000)
+    assert.deepEqual(outcomes(), ['failover failed', 'failover failed', 'auto-promote done'])
+    assert.deepEqual(swarm.nodesOf('db'), ['n2'])
+  })
+
+  it('leaves a task alone that runs on a full disk, and never gives up the data there', async () => {
+    await standby.deploy(stopping('auto'))
+    swarm.onStep = failReading
+    await describeFirstNode({ spaceProblem: 'short of disk space' })
+    await standby.pass(70_000)
+    assert.deepEqual(outcomes(), [])
+    await swarm.manager.store.update((tx) => {
+      for (const task of swarm.tasksOf('db'))
+        tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed } })
+    })
+    await standby.pass(70_000)
+    assert.deepEqual(outcomes(), ['failover failed', 'failover failed'])
+  })
+
+  it('moves the volume off a node that keeps dropping out', async () => {
+    await standby.deploy(stopping('auto'))
+    await lose('n1')
+    const timesMs = [200_000, 100_000, 0].map((agoMs) => swarm.manager.clock.nowMs() - agoMs)
+    await swarm.manager.setNode('n1', (node) => ({ ...node, outages: { timesMs } }))
+    await bringBack('n1')
+    await standby.pass(20_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done'], ['n2']])
+  })
+
+  it('is left to the user without the label, who may promote from a failed disk but not from one that hangs', async () => {
+    await standby.deploy(stopping('manual'))
+    await describeFirstNode({ diskProblem: 'disk hangs: it does not answer' })
+    await assert.rejects(promote(), /the disk of n1 hangs. Turn that host off/)
+    await describeFirstNode(readOnly)
+    await standby.pass(70_000)
+    await promote()
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['promote done'], ['n2']])
   })
 
   it('waits a quarter of an hour for a host that reboots', async () => {

@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { freezeFaults } from '#manager/monitoring/problems/round-faults.js'
+import { withIds } from '#manager/monitoring/problems/judge.js'
+import { planEnds, planFaults, writeRow } from '#manager/monitoring/problems/rows.js'
 import { standbyStatusOf, type StandbyStatus } from '#model/data/standby-status.js'
 import type { Fault } from '#model/monitoring/problem.js'
 import { StandbyFixture, twoCopies, withLabels } from './fixture.js'
@@ -39,6 +41,16 @@ describe('the freezes of a standby copy', () => {
     await standby.swarm.deploy('db', withLabels({ ...twoCopies, 'skep.copy-every': every }))
     await standby.pass(2_000)
     assert.deepEqual(listFaults(), [])
+  })
+
+  it('stay a problem while their node is down', async () => {
+    const { store, clock } = standby.swarm.manager
+    standby.node('n1').pauseMs = 1_500
+    await standby.pass(6 * minuteMs)
+    const rows = planFaults(store.view(), withIds(listFaults()), () => clock.nowMs(), clock.nowMs())
+    await store.update((tx) => rows.forEach((row) => writeRow(tx, row)))
+    await standby.setState('n1', 'down')
+    assert.deepEqual([rows.length, planEnds(store.view(), withIds(listFaults()), new Map(), clock.nowMs())], [1, []])
   })
 
   it('wait for an hour after one ran into the limit, also under a new leader, or until the limit is raised', async () => {

@@ -35,6 +35,7 @@ describe('the loop for standby copies', () => {
     const settings = withLabels(twoCopies)
     await swarm.deploy('db', { ...settings, constraints: ['node.id==n1'] })
     await standby.pass(5_000)
+    assert.doesNotMatch(describeFault(), /drained/)
     assert.match(describeFault(), /has failed\. No node can take the copy: .*constraints.* There is no good copy/)
     await swarm.deploy('db', { ...settings, constraints: ['node.id!=n2'] })
     await standby.pass(5_000)

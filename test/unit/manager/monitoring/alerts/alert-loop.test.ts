@@ -262,6 +262,18 @@ describe('alerts', () => {
     await hears(200, 'ops: resolved no-leader/h1')
   })
 
+  it('lets a manager report a leader that never lasts', async () => {
+    swarm.raft.fail()
+    for (let outage = 0; outage < 2; outage++) {
+      swarm.hasQuorum = false
+      await hears(25)
+      swarm.hasQuorum = true
+      await hears(10)
+    }
+    swarm.hasQuorum = false
+    await hears(30, 'ops: firing no-leader/h1')
+  })
+
   it('reports once that there is a leader again, also if the manager has restarted meanwhile', async () => {
     swarm.hasQuorum = false
     await hears(200, 'ops: firing no-leader/h1')

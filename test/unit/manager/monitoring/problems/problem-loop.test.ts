@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
-import { isCrashLoop } from '#manager/monitoring/problems/crash-loop.js'
+import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
 import { StoreLoop } from '#manager/store/store-loop.js'
 import { defaultClusterSpec } from '#model/defaults.js'

@@ -1,0 +1,65 @@
+import { humanSize } from '#base/byte-size.js'
+import { listSome } from '#base/list-some.js'
+import { TaskLabel } from '#agent/executor/container-spec.js'
+import type { Container } from '#engine/containers/container.js'
+import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
+import type { Pressure, Resource } from '#engine/containers/pressure.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { problem, withCode } from './finding.js'
+
+/** Full CPUs are ordinary work at first. They are a warning after one of the alerts' delays, and a problem after these. */
+const cpuProblemAfterDelays = 5
+
+const resources: Record<Resource, { noun: string; flags: { service: string; container: string } }> = {
+  cpu: { noun: 'CPU time', flags: { service: '--limit-cpu CPUS', container: '--cpus CPUS' } },
+  memory: { noun: 'memory', flags: { service: '--limit-memory SIZE', container: '--memory SIZE' } },
+  pids: { noun: 'process ids', flags: { service: '--limit-pids COUNT', container: '--pids-limit COUNT' } },
+}
+
+/** `find` gives the container with an id. */
+export function pressureFindings(
+  pressures: readonly Pressure[],
+  find: (id: string) => Pick<Container, 'name' | 'record'> | undefined,
+  alertDelayMs: number,
+): Finding[] {
+  return pressures.flatMap(({ resource, lastedMs, capacity, top }): Finding[] => {
+    if (resource === 'cpu' && lastedMs < alertDelayMs) return []
+    const { noun, flags } = resources[resource]
+    const container = top && find(top.id)
+    const service = container?.record.config.Labels?.[TaskLabel.serviceName]
+    const amount = {
+      cpu: `${Math.min(100, Math.round((100 * (top?.used ?? 0)) / capacity))}%`,
+      memory: `${humanSize(top?.used ?? 0, 3)} of ${humanSize(capacity, 3)}`,
+      pids: `${top?.used} of ${capacity}`,
+    }[resource]
+    // The name of a task's container ends with the task's id.
+    const user =
+      service === undefined ? `Container ${container?.name}` : `Task ${container?.name.replace(/\.\w+$/, '')}`
+    const limit =
+      service === undefined
+        ? `skep update ${flags.container} ${container?.name}`
+        : `skep service update ${flags.service} ${service}`
+    return [
+      {
+        Check: 'load',
+        Level: resource === 'cpu' && lastedMs < cpuProblemAfterDelays * alertDelayMs ? 'warning' : 'problem',
+        Message: `Containers use nearly all ${noun} of this host.${container ? ` ${user} uses the most, ${amount}.` : ''}`,
+        ...(container && { Remedy: `Limit it with "${limit}", or add capacity.` }),
+        Code: 'host-busy',
+        Key: resource,
+      },
+    ]
+  })
+}
+
+/** One finding for all containers whose health checks the host cannot start. */
+export function unstartedCheckFindings(containers: readonly Container[]): Finding[] {
+  const blocked = containers.flatMap(({ name, isUp, record }) => {
+    const reason = isUp && record.state.health ? whyChecksDoNotStart(record.state.health.log) : undefined
+    return reason === undefined ? [] : { name, reason }
+  })
+  const [first] = blocked
+  if (!first) return []
+  const message = `This host cannot start the health checks of ${listSome(blocked.map(({ name }) => name))} (${first.reason}).`
+  return [withCode('health-unknown', problem('health checks', message))]
+}

@@ -1,0 +1,59 @@
+import { strict as assert } from 'node:assert'
+import { pressureFindings } from '#daemon/doctor/pressure-findings.js'
+import type { Container } from '#engine/containers/container.js'
+import { PressureWatch } from '#engine/containers/pressure.js'
+import type { GroupLoad } from '#engine/runtime/cgroup/load.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
+
+describe('the pressure of containers on their host', () => {
+  const idle = { cpuSeconds: 0, cpusMax: Infinity, memoryBytes: 0, memoryBytesMax: Infinity, pids: 1, pidsMax: 1000 }
+  const record = { config: { Labels: { 'com.docker.swarm.service.name': 'build' } } }
+  const find = (): Container => ({ name: 'build.1.x7k2', record }) as unknown as Container
+  let clock: ManualClock
+  let watch: PressureWatch
+  let load: GroupLoad
+  let availableBytes: number
+
+  beforeEach(() => {
+    clock = new ManualClock()
+    load = idle
+    availableBytes = 4e9
+    watch = new PressureWatch({
+      readAll: () => load,
+      readEach: () =>
+        new Map([
+          ['idle', idle],
+          ['hog', load],
+        ]),
+      host: { cpus: 4, memoryBytes: 8e9 },
+      availableMemoryBytes: () => availableBytes,
+      clock,
+    })
+  })
+
+  async function run(seconds: number, cpus = 0): Promise<string[]> {
+    for (let left = seconds; left > 0; left -= 10) {
+      load = { ...load, cpuSeconds: load.cpuSeconds + 10 * cpus }
+      await clock.advance(10_000)
+      watch.measure()
+    }
+    return pressureFindings(watch.measure(), find, 60_000).map(({ Level, Message }) => `${Level}: ${Message}`)
+  }
+
+  it('is nothing at a peak of the CPUs, then a warning, and a problem after five minutes', async () => {
+    const message = 'Containers use nearly all CPU time of this host. Task build.1 uses the most, 95%.'
+    assert.deepEqual([await run(600, 3.4), await run(50, 4)], [[], []])
+    assert.deepEqual(await run(60, 3.8), [`warning: ${message}`])
+    await run(20, 3.2)
+    assert.deepEqual(await run(200, 3.8), [`problem: ${message}`])
+    assert.deepEqual(await run(10, 2), [])
+  })
+
+  it('is a problem if containers have taken the memory, but not if other programs have', async () => {
+    availableBytes = 1e8
+    load = { ...idle, memoryBytes: 1e9 }
+    assert.deepEqual(await run(10), [])
+    load = { ...idle, memoryBytes: 7e9 }
+    assert.match(String(await run(10)), /^problem: .* memory .* Task build\.1 uses the most, 7GB of 8GB\.$/)
+  })
+})

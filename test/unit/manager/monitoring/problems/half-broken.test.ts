@@ -1,0 +1,87 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import type { NodeDescription } from '#model/node.js'
+import { WatchedSwarm } from './fixture.js'
+
+describe('the problems of a node that is half broken or busy', () => {
+  let swarm: WatchedSwarm
+  let updates: NodeUpdates
+
+  beforeEach(async () => {
+    swarm = await WatchedSwarm.start()
+    updates = new NodeUpdates(swarm.manager.store, swarm.manager.clock)
+  })
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  const open = (): string[] =>
+    swarm
+      .open()
+      .filter((id) => id !== 'cleanup-off')
+      .sort()
+  const finding = (Code: Finding['Code'] & string, Message: string, Key = ''): Finding => ({
+    Check: 'host',
+    Level: 'problem',
+    Code,
+    Key,
+    Message,
+  })
+
+  async function connect(more: Partial<NodeDescription> = {}, seconds = 10): Promise<void> {
+    const description = must(swarm.manager.store.view().get('node', 'n2')?.description, 'it has one')
+    await Promise.all([updates.ready('n2', { ...description, ...more }, '192.0.2.2'), swarm.pass(seconds)])
+  }
+  async function lose(seconds = 30): Promise<void> {
+    await Promise.all([updates.down('n2', 'heartbeat failure'), swarm.pass(seconds)])
+  }
+
+  for (const gapSeconds of [70, 3_600])
+    it(`has the third outage with ${gapSeconds} s in between, also under a new leader, and a long one as news`, async () => {
+      for (let outage = 0; outage < 2; outage++) {
+        await lose()
+        await connect({}, gapSeconds)
+      }
+      assert.deepEqual(open(), [])
+      await swarm.beginTerm()
+      await lose()
+      assert.deepEqual(open(), ['node-down/n2 < node-flapping/n2', 'node-flapping/n2'])
+      await swarm.pass(45)
+      assert.deepEqual(open(), ['node-down/n2', 'node-flapping/n2 < node-down/n2'])
+      await connect({}, 70)
+      assert.deepEqual(open(), ['node-flapping/n2'])
+      await swarm.pass(3 * gapSeconds)
+      assert.deepEqual(open(), [])
+    })
+
+  it('counts no reboot as an outage', async () => {
+    await connect({ bootId: '0' })
+    for (const boot of [1, 2, 3]) {
+      await lose()
+      await connect({ bootId: `${boot}`, shutDownBootId: `${boot - 1}` })
+    }
+    assert.deepEqual(open(), [])
+  })
+
+  it('has one cause for a failed disk, also when its host is turned off, and hides no lost data behind it', async () => {
+    swarm.findings.set('n2', [finding('audit-failed', 'EROFS'), finding('volume-vanished', 'gone')])
+    await connect({ diskProblem: 'disk failed: the file system of /data is read-only or broken (EROFS)' })
+    assert.deepEqual(open(), ['audit-failed/n2 < disk-failed/n2', 'disk-failed/n2', 'volume-vanished/n2'])
+    assert.match(swarm.row('disk-failed/n2').remedy, /--availability drain n2/)
+    await lose()
+    assert.ok(open().includes('node-down/n2 < disk-failed/n2'))
+  })
+
+  it('has one cause for a quorum that all managers keep losing, and for a load on all hosts', async () => {
+    const own = [finding('quorum-flapping', 'again'), finding('host-busy', 'full', 'cpu')]
+    const outdated = finding('membership-broken', 'This node cannot reach the leader. Too slow.')
+    swarm.findings.set('n1', own).set('n2', [...own, outdated])
+    await swarm.pass(15)
+    assert.deepEqual(open(), [
+      'host-busy/n1/cpu',
+      'host-busy/n2/cpu < host-busy/n1/cpu',
+      'quorum-flapping/n1',
+      'quorum-flapping/n2 < quorum-flapping/n1',
+    ])
+  })
+})
