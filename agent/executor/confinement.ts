@@ -24,10 +24,12 @@ export function checkConfinement(task: Task, node: TemplateNode, owners: LocalOw
   const { stack, exemptVolumes } = task.confinement
   const values = taskTemplateValues(task, node)
   const missing: Grant[] = []
+  let warning = ''
   for (const source of sourcesOf(task, 'volume').filter((one) => !exemptVolumes.includes(one))) {
     const labels = owners.volumeLabels(fillIn(source, values))
-    if (labels && labels[stackLabel] !== stack)
-      missing.push({ kind: 'volume', value: patternOfTemplate(source, values.Service.Name) ?? source })
+    if (!labels || labels[stackLabel] === stack) continue
+    missing.push({ kind: 'volume', value: patternOfTemplate(source, values.Service.Name) ?? source })
+    if (stackLabel in labels) warning = ' (WARNING: this gives access to a volume of another stack)'
   }
   for (const name of imagesToCheck(task))
     if (owners.isLocalImage(fillIn(name, values)))
@@ -35,7 +37,7 @@ export function checkConfinement(task: Task, node: TemplateNode, owners: LocalOw
   if (missing.length === 0) return
   const names = missing.map(({ kind, value }) => `${kind} ${value}`).join(', ')
   throw new TaskError(
-    `the stack ${stack} does not own ${names} on ${node.hostname}: use another name, or deploy again after an admin has run: ${grantCommand(stack, missing)}`,
+    `the stack ${stack} does not own ${names} on ${node.hostname}: use another name, or deploy again after an admin has run${warning}: ${grantCommand(stack, missing)}`,
   )
 }
 

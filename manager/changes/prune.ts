@@ -5,14 +5,29 @@ import { isEarlierVersion } from '#model/services/file-version.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { findBackupOpenedBy } from '../control/backups.js'
 import { retireFile } from '../control/file-versions.js'
 import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
+import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
+import { fileObjectKinds, isFromStackFile, recordOrigin } from '../stacks/rules/file-objects.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 type Kind = AppliedChange['kind']
+
+/** Notes which of the stack's secrets, configs and networks its file defines, and which it calls external. */
+export function recordOrigins(tx: WriteTx, request: ChangeRequest): void {
+  const { stack, rollbackTo, external = [] } = request
+  // A rollback also writes secrets that were made by hand.
+  if (stack === undefined || rollbackTo !== undefined) return
+  for (const kind of fileObjectKinds) {
+    const defined = new Set(request[`${kind}s`].map(({ name }) => name))
+    for (const name of new Set([...defined, ...external])) {
+      const object = tx.byName(kind, name)
+      if (object?.spec.labels[stackLabel] === stack) recordOrigin(tx, kind, object.id, defined.has(name))
+    }
+  }
+}
 
 /** The names of the stack's services that a request with `prune` no longer has. */
 export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
@@ -20,7 +35,7 @@ export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
 }
 
 /**
- * Removes the stack's secrets, configs and networks that a request with `prune` no longer has, unless a service uses them
+ * Removes the secrets, configs and networks from the stack's file that a request with `prune` no longer has, unless a service uses them
  * or would after a rollback. An object that something else holds stays, with a warning.
  */
 export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<AppliedChange[]> {
@@ -29,13 +44,13 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
   const usedIds = new Set(specs.flatMap(referencesOf))
   const routeSecrets = new Set(specs.flatMap(({ labels }) => httpRoutesOf(labels)).flatMap(secretsOf))
   const changes: AppliedChange[] = []
-  for (const kind of ['secret', 'config', 'network'] as const) {
+  for (const kind of fileObjectKinds) {
     for (const object of leftOut(tx, kind, request)) {
       const { id, spec } = object
       const { name } = spec
       const isGoing = 'pendingDelete' in object ? object.pendingDelete : isEarlierVersion(name)
       const isUsed = usedIds.has(id) || (kind === 'secret' && routeSecrets.has(name))
-      if (isGoing || isUsed || request.external?.includes(name)) continue
+      if (isGoing || isUsed || !isFromStackFile(tx, kind, object)) continue
       yield
       try {
         if (kind === 'network') removeNetwork(tx, id)

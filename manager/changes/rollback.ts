@@ -15,6 +15,7 @@ import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { ControlDeps } from '../control/deps.js'
+import { olderValueRemedy } from '../specs/older-secrets.js'
 import { scheduleOf } from '../specs/schedule.js'
 import { findRevision, storedRevisions } from '../stacks/history.js'
 import { isSameRevision, membersOf, stackOf } from '../stacks/members.js'
@@ -102,6 +103,10 @@ class RollbackPlanner {
         const [kept, present] = [tx.get(table, objectId), tx.byName(table, name)]
         if (!kept || kept === present || (present && stackOf(present) !== stack)) continue
         this.request[`${table}s`].push({ ...kept.spec, name: currentNameOf(kept.spec.name) })
+        if (table === 'secret' && kept.meta.createdAtMs <= (present?.meta.createdAtMs ?? Infinity))
+          this.notes.add(
+            `secret ${name} gets its older value of revision ${this.number} back. ${olderValueRemedy(name)}`,
+          )
       }
     }
   }

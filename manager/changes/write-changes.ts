@@ -22,8 +22,9 @@ import {
 import { changeContent, createFile, relabelFile } from '../control/files.js'
 import { createNetwork } from '../control/networks.js'
 import { recordPresentVolumes } from '../control/present-volumes.js'
+import { checkBuilds } from '../specs/access/builds.js'
 import { checkFileAccess, checkNotOccupied } from '../specs/access/objects.js'
-import { checkMayDeploy, checkOwns, Refusal, resolveOwn } from '../specs/access/refusal.js'
+import { checkMayDeploy, checkOwns, joinRefusals, Refusal, resolveOwn } from '../specs/access/refusal.js'
 import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
 import { recordChanges } from '../stacks/record.js'
@@ -33,7 +34,7 @@ import type { WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 import type { Deployment } from './deployment.js'
 import { createFirstTasks, keepImportedRuns } from './first-tasks.js'
-import { pruneUnused, servicesToPrune } from './prune.js'
+import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
 import { planRollback } from './rollback.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
@@ -100,6 +101,7 @@ class ChangeWriter {
 
   *write(): Steps<Outcome> {
     const { tx, request } = this
+    this.attempt('builds', () => checkBuilds(tx, this.origin.actor, request))
     for (const ref of new Set([...request.removedServices, ...servicesToPrune(tx, request)])) {
       this.attempt(`service ${ref}`, () => this.removeService(ref))
       yield
@@ -117,14 +119,16 @@ class ChangeWriter {
       yield
     }
     if (request.stack !== undefined) keepImportedRuns(tx, jobs, this.outcome.changes, this.outcome.bases)
-    if (this.refusals.length > 0) throw new Refusal(this.refusals.flatMap(({ lacks }) => lacks))
-    if (this.outcome.errors.length === 0) this.outcome.changes.push(...(yield* pruneUnused(tx, request)))
+    if (this.refusals.length > 0) throw joinRefusals(this.refusals)
+    if (this.outcome.errors.length > 0) return this.outcome
+    recordOrigins(tx, request)
+    this.outcome.changes.push(...(yield* pruneUnused(tx, request)))
     return this.outcome
   }
 
   private removeService(ref: string): void {
     const old = resolveOwn(this.tx, this.origin.actor, 'service', ref)
-    this.recordService('remove', removeService(this.tx, old, this.request.services), old)
+    this.recordService('remove', removeService(this.tx, old, this.request), old)
   }
 
   /** Services outside the request get the new content too, each with one update for all files. */
@@ -182,7 +186,8 @@ class ChangeWriter {
     this.attempt(`network ${spec.name}`, () => {
       const { actor } = this.origin
       if (old) checkOwns(this.tx, actor, 'network', old, spec.name)
-      const { id } = old ?? createNetwork(this.tx, this.ids.objectId(), spec, actor)
+      const isFromFile = this.request.stack === undefined ? undefined : true
+      const { id } = old ?? createNetwork(this.tx, this.ids.objectId(), spec, actor, isFromFile)
       this.record({ kind: 'network', name: spec.name, id, action: old ? 'unchanged' : 'create', warnings: [] }, old?.id)
     })
   }

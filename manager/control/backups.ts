@@ -21,11 +21,6 @@ export function checkUnusedByBackups(tx: ReadTx, name: string): void {
         )
 }
 
-/** A record whose last backup needs the secret. It outlives its service. */
-export function findBackupOpenedBy(tx: ReadTx, secret: string): BackupRecord | undefined {
-  return tx.list('volumeBackup').find(({ last }) => last?.secret.toLowerCase() === secret.toLowerCase())
-}
-
 /** The command that stops a service's tasks. `service scale` refuses one that scales by itself, or sleeps. */
 function stopCommandOf(spec: ServiceSpec): string {
   return autoscaleOf(spec)

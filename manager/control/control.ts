@@ -97,19 +97,19 @@ export function createControl(deps: ControlDeps): Control {
 
     listNetworks: async () => networks.list(),
     getNetwork: async (ref) => networks.get(ref),
-    createNetwork: async (spec, actor) => networks.create(spec, actor),
+    createNetwork: async (...request) => networks.create(...request),
     removeNetwork: async (ref, actor) => networks.remove(ref, actor),
 
     listSecrets: async () => secrets.list(),
     getSecret: async (ref) => secrets.get(ref),
-    createSecret: async (spec, actor) => secrets.create(spec, actor),
-    updateSecret: async (id, version, spec, content, actor) => secrets.update(id, version, spec, content, actor),
+    createSecret: async (...request) => secrets.create(...request),
+    updateSecret: async (...request) => secrets.update(...request),
     removeSecret: async (ref, actor) => secrets.remove(ref, actor),
 
     listConfigs: async () => configs.list(),
     getConfig: async (ref) => configs.get(ref),
-    createConfig: async (spec, actor) => configs.create(spec, actor),
-    updateConfig: async (id, version, spec, content, actor) => configs.update(id, version, spec, content, actor),
+    createConfig: async (...request) => configs.create(...request),
+    updateConfig: async (...request) => configs.update(...request),
     removeConfig: async (ref, actor) => configs.remove(ref, actor),
 
     listVolumes: async () => volumes.list(),

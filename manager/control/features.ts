@@ -1,4 +1,6 @@
-import type { Control } from '#model/control.js'
+import { protectionFeature, protectionSince } from '#model/access/protection.js'
+import type { Control, NewContent } from '#model/control.js'
+import { dropOldSince } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
 import { featuresOf } from '../specs/features.js'
 import { checkManagersHave } from '../store/releases.js'
@@ -12,8 +14,23 @@ export function withFeatureChecks(control: Control, store: Store): Control {
   const check = (spec: ServiceSpec): void => {
     for (const { name, since } of featuresOf(spec)) checkManagersHave(store.view(), since, name)
   }
+  const checkContent = (content: NewContent | undefined): void => {
+    if (content?.dropsOld) checkManagersHave(store.view(), dropOldSince, '--drop-old')
+  }
   return {
     ...control,
+    async changeGrants(change, actor) {
+      if (change.isProtected) checkManagersHave(store.view(), protectionSince, protectionFeature)
+      return control.changeGrants(change, actor)
+    },
+    async updateSecret(id, version, spec, content, ...rest) {
+      checkContent(content)
+      return control.updateSecret(id, version, spec, content, ...rest)
+    },
+    async updateConfig(id, version, spec, content, ...rest) {
+      checkContent(content)
+      return control.updateConfig(id, version, spec, content, ...rest)
+    },
     async createService(spec, ...rest) {
       check(spec)
       return control.createService(spec, ...rest)

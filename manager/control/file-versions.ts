@@ -7,7 +7,8 @@ import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { checkNewContent } from '../specs/access/objects.js'
-import { writeSpec, type Origin } from '../specs/write-spec.js'
+import { replacePreviousTask, writeSpec, type Origin } from '../specs/write-spec.js'
+import { isFromStackFile, originOf, recordOrigin } from '../stacks/rules/file-objects.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 export type FileTable = 'secret' | 'config'
@@ -31,8 +32,11 @@ export function changeVersion<K extends FileTable>(
   if (isEarlierVersion(name))
     throw invalid(`${table} ${current.id} is an earlier version: update ${currentNameOf(name)} instead`)
   if (spec.name !== name) throw invalid(`a ${table} cannot be renamed: create ${spec.name}, then remove ${name}`)
+  const isFromFile = isFromStackFile(tx, table, current)
   retireFile(tx, table, current)
-  return restoreVersion(tx, table, spec) ?? storeFile(tx, table, newId, spec)
+  const { id } = restoreVersion(tx, table, spec) ?? storeFile(tx, table, newId, spec, isFromFile)
+  recordOrigin(tx, table, id, isFromFile)
+  return must(tx.get(table, id), 'the new version is there')
 }
 
 /** Makes a secret or config an earlier version, which frees its name. It is removed once nothing needs it. */
@@ -49,8 +53,14 @@ export function restoreVersion<K extends FileTable>(tx: WriteTx, table: K, spec:
 }
 
 /** Stores a new object, unchecked. */
-export function storeFile<K extends FileTable>(tx: WriteTx, table: K, id: string, spec: FileSpec): Tables[K] {
-  tx.create(table, { id, spec, ...(table === 'secret' && { internal: false }) } as never)
+export function storeFile<K extends FileTable>(
+  tx: WriteTx,
+  table: K,
+  id: string,
+  spec: FileSpec,
+  isFromFile?: boolean,
+): Tables[K] {
+  tx.create(table, { id, spec, ...originOf(spec, isFromFile), ...(table === 'secret' && { internal: false }) } as never)
   return must(tx.get(table, id), `a created ${table} is there`)
 }
 
@@ -87,6 +97,27 @@ export function updateUsers(
     writeSpec(tx, { cause: 'new-file', service, spec: { ...service.spec, task }, ...(owner && { owner }) }, origin)
   }
   return [...updates.values()].map(({ service }) => service)
+}
+
+/**
+ * Points the previous specs of services and all revisions to the current version, so that no rollback brings an earlier
+ * one back. Those are then removed with their last task, unless one is the only key to a backup.
+ */
+export function dropOldVersions(tx: WriteTx, { table, name }: ChangedFile): void {
+  const { id } = must(tx.byName(table, name), 'the current version is there')
+  const old = new Set<string>(versionsOf(tx, table, name).map((version) => version.id))
+  const usesOld = ({ container }: TaskSpec): boolean =>
+    container?.[`${table}s`].some((reference) => old.has(reference.id)) ?? false
+  for (const service of tx.list('service')) {
+    const task = service.previousSpec?.task
+    if (task && usesOld(task)) replacePreviousTask(tx, service, withFile(task, table, old, id))
+  }
+  for (const entry of tx.list('stackEntry')) {
+    const { service } = entry
+    if (old.has(entry.objectId)) tx.update('stackEntry', { ...entry, objectId: id })
+    else if (service && usesOld(service.task))
+      tx.update('stackEntry', { ...entry, service: { ...service, task: withFile(service.task, table, old, id) } })
+  }
 }
 
 /** The earlier versions of a secret or config. */

@@ -5,7 +5,7 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { NewContent } from '#model/control.js'
 import { describeKeptSecret } from '#model/data/volume-backup.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { isEarlierVersion } from '#model/services/file-version.js'
+import { currentNameOf, isEarlierVersion } from '#model/services/file-version.js'
 import {
   configBytesMax,
   secretBytesMax,
@@ -15,10 +15,11 @@ import {
   type SecretSpec,
 } from '#model/secret.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { checkUnusedByBackups, findBackupOpenedBy } from './backups.js'
+import { checkUnusedByBackups } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import {
   changeVersion,
+  dropOldVersions,
   isSameFile,
   storeFile,
   updateUsers,
@@ -29,13 +30,18 @@ import {
 } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
 import { checkUnusedByMigrations } from './migration-journal.js'
+import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
 import { volumesWithSecret } from '../data/rules/volume-secrets.js'
-import { checkFileAccess } from '../specs/access/objects.js'
+import { checkFileAccess, withDeployersStack } from '../specs/access/objects.js'
 import { resolveOwn } from '../specs/access/refusal.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
 import { validateFileTemplate } from '../specs/template-validate.js'
-import { updateAndRecord } from '../stacks/record.js'
+import type { Origin } from '../specs/write-spec.js'
+import { changeBytesMax, recordChanges, updateAndRecord } from '../stacks/record.js'
+import { recordOrigin } from '../stacks/rules/file-objects.js'
+import { checkKeyUnprotected } from '../stacks/rules/protection.js'
 import { madeFrom, resolve } from '../store/resolve.js'
+import { finishSteps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 /** Data from this size on is written in a turn of the event loop of its own. */
@@ -61,12 +67,19 @@ export class SecretControl {
     return withoutData(resolve(this.deps.store.view(), 'secret', ref))
   }
 
-  async create(spec: SecretSpec, actor: Actor = unknownActor): Promise<Secret> {
-    return withoutData(await commitNewFile(this.deps, 'secret', spec, actor))
+  async create(spec: SecretSpec, actor: Actor = unknownActor, isFromFile?: boolean): Promise<Secret> {
+    return withoutData(await commitNewFile(this.deps, 'secret', spec, actor, isFromFile))
   }
 
-  async update(ref: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret> {
-    return withoutData(await commitUpdate(this.deps, 'secret', { ref, version, spec, content, actor }))
+  async update(
+    ref: string,
+    version: number,
+    spec: SecretSpec,
+    content?: NewContent,
+    actor?: Actor,
+    isFromFile?: boolean,
+  ): Promise<Secret> {
+    return withoutData(await commitUpdate(this.deps, 'secret', { ref, version, spec, content, actor, isFromFile }))
   }
 
   remove(ref: string, actor: Actor = unknownActor): Promise<void> {
@@ -89,12 +102,19 @@ export class ConfigControl {
     return resolve(this.deps.store.view(), 'config', ref)
   }
 
-  create(spec: ConfigSpec, actor: Actor = unknownActor): Promise<Config> {
-    return commitNewFile(this.deps, 'config', spec, actor)
+  create(spec: ConfigSpec, actor: Actor = unknownActor, isFromFile?: boolean): Promise<Config> {
+    return commitNewFile(this.deps, 'config', spec, actor, isFromFile)
   }
 
-  update(ref: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config> {
-    return commitUpdate(this.deps, 'config', { ref, version, spec, content, actor })
+  update(
+    ref: string,
+    version: number,
+    spec: ConfigSpec,
+    content?: NewContent,
+    actor?: Actor,
+    isFromFile?: boolean,
+  ): Promise<Config> {
+    return commitUpdate(this.deps, 'config', { ref, version, spec, content, actor, isFromFile })
   }
 
   remove(ref: string, actor: Actor = unknownActor): Promise<void> {
@@ -105,15 +125,17 @@ export class ConfigControl {
 async function commitNewFile<K extends FileTable>(
   deps: ControlDeps,
   table: K,
-  spec: FileSpec,
+  given: FileSpec,
   actor: Actor,
+  isFromFile: boolean | undefined,
 ): Promise<Tables[K]> {
-  await turnFor(spec.data)
+  await turnFor(given.data)
   const id = deps.ids.objectId()
   return deps.store.update((tx) => {
+    const spec = withDeployersStack(tx, actor, given)
     checkFileAccess(tx, actor, table, spec)
     tx.actor = actor
-    return createFile(tx, table, id, spec)
+    return createFile(tx, table, id, spec, isFromFile)
   })
 }
 
@@ -123,29 +145,52 @@ interface FileUpdate {
   spec: FileSpec
   content: NewContent | undefined
   actor: Actor | undefined
+  isFromFile: boolean | undefined
 }
 
 async function commitUpdate<K extends FileTable>(
   deps: ControlDeps,
   table: K,
-  { ref, version, spec, content, actor = unknownActor }: FileUpdate,
+  { ref, version, spec, content, actor = unknownActor, isFromFile }: FileUpdate,
 ): Promise<Tables[K]> {
   await turnFor(spec.data)
   const newId = deps.ids.objectId()
-  return updateAndRecord(deps, actor, (tx, origin) => {
+  const file = { table, name: spec.name }
+  const decide = (tx: WriteTx, origin: Origin): Tables[K] => {
     const current = madeFrom(resolve(tx, table, ref), version)
     checkFileAccess(tx, actor, table, spec, current)
-    if (!content || isSameFile(current.spec, spec)) return relabelFile(tx, table, current, spec)
-    const next = changeContent(tx, table, current, spec, newId, content.exceptServices, origin.nowMs)
-    updateUsers(tx, [{ table, name: spec.name }], content.exceptServices, origin)
+    const isNew = content && !isSameFile(current.spec, spec) && !(content.dropsOld && spec.data.length === 0)
+    const { id } = isNew
+      ? changeContent(tx, table, current, spec, newId, content.exceptServices, origin.nowMs)
+      : relabelFile(tx, table, current, spec)
+    if (isFromFile) recordOrigin(tx, table, id, true)
+    // A service that was rolled back has an earlier version, even if the content stays.
+    if (isNew || content?.dropsOld) updateUsers(tx, [file], content?.exceptServices ?? [], origin)
+    return must(tx.get(table, id), `an updated ${table} is there`)
+  }
+  if (!content?.dropsOld) return updateAndRecord(deps, actor, decide)
+  if (isEarlierVersion(spec.name))
+    throw invalid(`${table} ${ref} is an earlier version: update ${currentNameOf(spec.name)} instead`)
+  return deps.store.update((tx) => {
+    const origin = { actor, nowMs: deps.clock.nowMs() }
+    const next = decide(tx, origin)
+    // The record may begin a history, with the earlier version in it.
+    finishSteps(recordChanges(tx, origin))
+    dropOldVersions(tx, file)
     return next
-  })
+  }, changeBytesMax)
 }
 
-export function createFile<K extends FileTable>(tx: WriteTx, table: K, id: string, spec: FileSpec): Tables[K] {
+export function createFile<K extends FileTable>(
+  tx: WriteTx,
+  table: K,
+  id: string,
+  spec: FileSpec,
+  isFromFile?: boolean,
+): Tables[K] {
   validateFile(table, spec)
   if (tx.byName(table, spec.name)) throw conflict(`${table} ${spec.name} already exists`)
-  return storeFile(tx, table, id, spec)
+  return storeFile(tx, table, id, spec, isFromFile)
 }
 
 /** Throws `invalid` if more than the labels differ. */
@@ -181,6 +226,7 @@ function removeFile(tx: WriteTx, table: FileTable, ref: string, actor: Actor): v
   const isWithStack = table === 'secret' && ref === file.id && stackLabel in file.spec.labels
   const backup = isWithStack && findBackupOpenedBy(tx, file.spec.name)
   if (backup) throw invalid(describeKeptSecret(file.spec.name, backup.volume))
+  if (table === 'secret') checkKeyUnprotected(tx, file.spec)
   tx.remove(table, file.id)
 }
 

@@ -1,8 +1,10 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { grantFlags, parseGrant, type GrantChange, type StackGrants } from '#model/access/grant.js'
-import { isStackName } from '#model/stacks/stack.js'
+import { protectionFeature, protectionSince } from '#model/access/protection.js'
+import { isStackName, stackLabel } from '#model/stacks/stack.js'
 import { isRecordFor } from '../specs/access/owners.js'
+import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -17,7 +19,8 @@ export function listGrants(tx: ReadTx, actor: Actor | undefined): StackGrants[] 
 }
 
 /** Services keep what is taken back, but deployers can no longer change or enter them. */
-export function changeGrants(tx: WriteTx, { stack, added, removed }: GrantChange, actor: Actor | undefined): void {
+export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | undefined): void {
+  const { stack, added, removed } = change
   if (rightsOf(tx, actor).role !== 'admin') throw new StatusError('forbidden', 'only admins may change grants')
   if (stack.length > patternLengthMax || !isStackName(stack.replaceAll('*', 'x')))
     throw invalid(
@@ -33,7 +36,18 @@ export function changeGrants(tx: WriteTx, { stack, added, removed }: GrantChange
   const others = tx.list('stackGrants').flatMap((record) => (record.id === stack ? [] : record.grants))
   if (others.length + grants.length > grantsMax)
     throw invalid(`a swarm can have ${grantsMax} grants: revoke some, or use patterns`)
-  if (grants.length === 0) return old && tx.remove('stackGrants', stack)
-  if (old) tx.update('stackGrants', { ...old, grants })
-  else tx.create('stackGrants', { id: stack, grants })
+  const isProtected = decideProtection(tx, change, old?.isProtected ?? false)
+  if (grants.length === 0 && !isProtected) return old && tx.remove('stackGrants', stack)
+  const record = { id: stack, grants, ...(isProtected && { isProtected }) }
+  if (old) tx.update('stackGrants', { ...record, meta: old.meta })
+  else tx.create('stackGrants', record)
+}
+
+/** An unknown name is refused, so that a typing mistake does not pass for a protection. */
+function decideProtection(tx: WriteTx, { stack, isProtected }: GrantChange, wasProtected: boolean): boolean {
+  if (isProtected === undefined || wasProtected) return isProtected ?? wasProtected
+  if (!tx.list('service').some(({ spec }) => spec.labels[stackLabel] === stack))
+    throw notFound(`stack ${stack} not found: "skep stack ls" shows the stacks`)
+  if (isProtected) useRelease(tx, protectionSince, protectionFeature)
+  return isProtected
 }

@@ -71,12 +71,12 @@ export function withHiddenNames(control: Control, store: Store): Control {
         return cleanChanges({ ...plan, changes: shown }, hide)
       }),
     apply: (changes, planId, actor) => answer(actor, control.apply(changes, planId, actor), cleanChanges),
-    createNetwork: (spec, actor) => answer(actor, control.createNetwork(spec, actor)),
+    createNetwork: (spec, actor, ...rest) => answer(actor, control.createNetwork(spec, actor, ...rest)),
     removeNetwork: (ref, actor) => answer(actor, control.removeNetwork(ref, actor)),
-    updateSecret: (id, version, spec, content, actor) =>
-      answer(actor, control.updateSecret(id, version, spec, content, actor)),
-    updateConfig: (id, version, spec, content, actor) =>
-      answer(actor, control.updateConfig(id, version, spec, content, actor)),
+    updateSecret: (id, version, spec, content, actor, ...rest) =>
+      answer(actor, control.updateSecret(id, version, spec, content, actor, ...rest)),
+    updateConfig: (id, version, spec, content, actor, ...rest) =>
+      answer(actor, control.updateConfig(id, version, spec, content, actor, ...rest)),
     volumeWarnings: (about, actor) => answer(actor, control.volumeWarnings(about), (texts, hide) => texts.map(hide)),
     removeSecret: (ref, actor) => answer(actor, control.removeSecret(ref, actor)),
     removeConfig: (ref, actor) => answer(actor, control.removeConfig(ref, actor)),

@@ -7,9 +7,10 @@ import { isPredefinedNetwork, nodeLocalDrivers, type Network, type NetworkSpec }
 import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { checkNetworkAccess } from '../specs/access/objects.js'
+import { checkNetworkAccess, withDeployersStack } from '../specs/access/objects.js'
 import { resolveOwn } from '../specs/access/refusal.js'
 import { updateAndRecord } from '../stacks/record.js'
+import { originOf } from '../stacks/rules/file-objects.js'
 import { resolveNetwork } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
@@ -38,9 +39,9 @@ export class NetworkControl {
     return resolveNetwork(this.deps.store.view(), ref)
   }
 
-  create(spec: NetworkSpec, actor: Actor = unknownActor): Promise<Network> {
+  create(spec: NetworkSpec, actor: Actor = unknownActor, isFromFile?: boolean): Promise<Network> {
     const id = this.deps.ids.objectId()
-    return this.deps.store.update((tx) => createNetwork(tx, id, spec, actor))
+    return this.deps.store.update((tx) => createNetwork(tx, id, withDeployersStack(tx, actor, spec), actor, isFromFile))
   }
 
   remove(ref: string, actor: Actor = unknownActor): Promise<void> {
@@ -49,7 +50,7 @@ export class NetworkControl {
 }
 
 /** A refusal throws before anything is written. */
-export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec, actor: Actor): Network {
+export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec, actor: Actor, isFromFile?: boolean): Network {
   checkNetworkAccess(tx, actor, spec)
   validateNetwork(spec)
   if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)
@@ -65,7 +66,7 @@ export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec, actor:
     checkHostNetworks(spec, tx)
   }
   tx.actor = actor
-  tx.create('network', { id: id as NetworkId, spec, pendingDelete: false })
+  tx.create('network', { id: id as NetworkId, spec, pendingDelete: false, ...originOf(spec, isFromFile) })
   return must(tx.get('network', id), 'a created network is there')
 }
 

@@ -9,6 +9,7 @@ import { VolumeAvailability, type Volume, type VolumeSpec } from '#model/volume.
 import type { ControlDeps } from './deps.js'
 import { secretOf } from '../data/rules/volume-secrets.js'
 import { validateChoice, validateWhole } from '../specs/annotations-validate.js'
+import { checkClusterVolumeUnprotected } from '../stacks/rules/protection.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -65,6 +66,7 @@ export class VolumeControl {
   async remove(ref: string, force: boolean): Promise<void> {
     await this.deps.store.update((tx) => {
       const volume = resolve(tx, 'volume', ref)
+      checkClusterVolumeUnprotected(tx, volume)
       if (force) return tx.remove('volume', volume.id)
       if (volume.pendingDelete) return
       checkUnused(tx, volume)

@@ -2,11 +2,12 @@ import { compileTemplate } from '#base/template/template.js'
 import type { Node } from '#model/node.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isUpdateOver, type ServiceSpec, type TaskSpec } from '#model/service.js'
-import type { ServiceNeeds } from '#model/services/service-needs.js'
+import type { ServiceNeeds, VolumeProtection } from '#model/services/service-needs.js'
 import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { TaskTemplateValues } from '#model/services/task-template.js'
 import { workedOf } from '#model/services/worked.js'
+import { listProtectedStacks, protectedStackOf } from '../stacks/rules/protection.js'
 import { keptServices } from '../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
 import { isCleanupOn } from './cluster-info.js'
@@ -22,6 +23,7 @@ const slotsMax = 1_000
 export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[]): ServiceNeeds {
   const images = new Set<string>()
   const mounted = new Set<string>()
+  const protection: VolumeProtection = { stacks: listProtectedStacks(tx), mounted: {} }
   const slots = new Set([node.id as string])
   for (const name of volumes) {
     // The slot of a volume can only be one of the numbers in its name.
@@ -31,6 +33,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
   }
   for (const service of tx.list('service')) {
     const { spec, previousSpec } = service
+    const protectedStack = protectedStackOf(tx, spec)
     // Tasks of the previous version may start without a rollback.
     const isOpen = !isUpdateOver(service.updateStatus?.state) || !workedOf(service).current
     for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
@@ -40,7 +43,10 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
       for (const { type, source } of mounts) {
         if (type === 'image') images.add(source)
         if (type !== 'volume') continue
-        for (const name of namesOf(source, slots, (slot) => valuesOf(service.id, one, node, slot))) mounted.add(name)
+        for (const name of namesOf(source, slots, (slot) => valuesOf(service.id, one, node, slot))) {
+          mounted.add(name)
+          if (protectedStack !== undefined && volumes.includes(name)) protection.mounted[name] = protectedStack
+        }
       }
     }
   }
@@ -50,7 +56,11 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
   for (const task of tx.tasksByNode(node.id))
     if (isPlaced(task) && task.spec.container)
       for (const image of [task.spec.container.image, ...pinnedIdsOf(task.spec)]) images.add(image)
-  return { volumes: volumes.filter((name) => mounted.has(name)), images: [...images] }
+  return {
+    volumes: volumes.filter((name) => mounted.has(name)),
+    images: [...images],
+    ...(protection.stacks.length > 0 && { protection }),
+  }
 }
 
 /**

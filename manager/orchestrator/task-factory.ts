@@ -145,6 +145,10 @@ function inVersion(
   return { ...service, spec: { ...rest, labels, task, ...(endpoint && { endpoint }) }, specVersion }
 }
 
+function hasSameFiles({ container: a }: TaskSpec, { container: b }: TaskSpec): boolean {
+  return a === b || (deepEqual(a?.secrets, b?.secrets) && deepEqual(a?.configs, b?.configs))
+}
+
 /** Whether the task got its networks before its service had a route. */
 function lacksHttpNetwork(service: Service, task: Task): boolean {
   if (httpRoutesOf(service.spec.labels).length === 0 || task.status.state === TaskState.new || isJob(service))
@@ -159,7 +163,8 @@ function lacksHttpNetwork(service: Service, task: Task): boolean {
  */
 export function isTaskDirty(service: Service, task: Task, node: Node | undefined): boolean {
   if (lacksHttpNetwork(service, task)) return true
-  if (task.specVersion === service.specVersion) return false
+  // After `secret update --drop-old`, a rollback leads to the task's own version with other secrets.
+  if (task.specVersion === service.specVersion) return !hasSameFiles(service.spec.task, task.spec) && !isJob(service)
   const wanted: TaskSpec = service.spec.task
   const samePlacement = deepEqual(wanted.placement, task.spec.placement)
   const hasImage = task.status.state >= TaskState.ready

@@ -16,6 +16,7 @@ import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures } from './features.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
+import { olderSecretWarnings } from './older-secrets.js'
 import { routeConflictChecks } from './route-conflicts.js'
 import { checkScheduleLabels, checkScheduleRemoval } from './schedule.js'
 import {
@@ -120,7 +121,8 @@ export function admit(tx: ReadTx, { spec: given, owner, actor, isFromFile, ...re
       if (faults.size < namedFaultsMax) faults.add(`service ${spec.name} ${what}: ${fault.message}`)
     }
   }
-  const losses = [...(old ? lostSettings(old, spec) : []), ...gained]
+  const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
+  const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]
   return {
     spec,
     losses,

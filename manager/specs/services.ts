@@ -4,8 +4,10 @@ import type { ServiceId } from '#model/ids.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'
 import { limited } from '#model/settings/warnings.js'
+import type { ChangeRequest } from '#model/stacks/change-plan.js'
+import { checkRemovalUnprotected } from '../stacks/rules/protection.js'
 import type { WriteTx } from '../store/store.js'
-import { checkOwns, Refusal } from './access/refusal.js'
+import { checkOwns } from './access/refusal.js'
 import { writeSpec, type Origin, type Written } from './write-spec.js'
 
 /*
@@ -40,16 +42,18 @@ export function rollBackService(tx: WriteTx, service: Service, origin: Origin): 
   try {
     return writeSpec(tx, { cause: 'rollback', service }, origin)
   } catch (thrown) {
-    if (!(thrown instanceof StatusError) || thrown.kind === 'outOfSequence' || thrown instanceof Refusal) throw thrown
+    if (!(thrown instanceof StatusError) || ['outOfSequence', 'forbidden'].includes(thrown.kind)) throw thrown
     throw invalid(`service ${name} cannot be rolled back: ${thrown.message}`, thrown)
   }
 }
 
 /**
- * The warnings name the routes, backups and standby copies that go with the service. `written` has the specs of the same
- * deployment, which may take them over.
+ * The warnings name the routes, backups and standby copies that go with the service. The other services of the same
+ * `request` may take them over.
  */
-export function removeService(tx: WriteTx, service: Service, written: readonly ServiceSpec[] = []): Written {
+export function removeService(tx: WriteTx, service: Service, request?: ChangeRequest): Written {
+  checkRemovalUnprotected(tx, service, request)
+  const written = request?.services ?? []
   tx.remove('service', service.id)
   const { name, labels } = service.spec
   const served = new Set(written.flatMap((spec) => httpRoutesOf(spec.labels).map(routeAddress)))

@@ -16,6 +16,7 @@ import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
+import { checkUpdateUnprotected } from '../stacks/rules/protection.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -77,6 +78,8 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     isFromFile: file !== undefined,
     owner,
   })
+  // An automatic rollback takes away only what the failed update has brought.
+  if (present && change.cause !== 'failed-update') checkUpdateUnprotected(tx, present, admitted.spec, alongside)
   const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {
     file,
     rights: rightsOf(tx, actor),
@@ -108,6 +111,11 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     service: must(tx.get('service', id), 'a written service is there'),
     warnings: [...admitted.warnings, ...warnings],
   }
+}
+
+/** Changes where a rollback leads, and starts no update. */
+export function replacePreviousTask(tx: WriteTx, service: Service, task: ServiceSpec['task']): void {
+  tx.update('service', { ...service, previousSpec: { ...previousSpecOf(service), task } })
 }
 
 function previousSpecOf({ previousSpec }: Service): ServiceSpec {

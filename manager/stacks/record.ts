@@ -8,6 +8,7 @@ import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import { writeEntries, type ServiceChange } from './entries.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
+import { isRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
 import { entriesOf } from './rules/stack-entries.js'
 import type { Origin } from '../specs/write-spec.js'
@@ -59,13 +60,13 @@ export function updateAndRecord<T>(
 
 /**
  * The last step of a user's transaction: gives each stack that it has changed a revision, and ends the history of those
- * that own nothing any more. Returns the revision that the deployment has made.
+ * that are removed. Returns the revision that the deployment has made.
  */
 export function* recordChanges(tx: WriteTx, origin: Origin, deployment?: StackDeployment): Steps<number | undefined> {
   tx.actor = origin.actor
   let deployed: number | undefined
   for (const [name, touched] of findTouched(tx)) {
-    if (memberKinds.every((kind) => membersOf(tx, name, kind).length === 0)) {
+    if (isRemoved(tx, name)) {
       if (tx.get('stack', name)) removeStack(tx, name)
       continue
     }

@@ -16,6 +16,8 @@ export interface ConnectionUser {
   name(): string | undefined
   /** For the audit log: whose key it is, also if it is refused because it has expired or the quorum is lost. */
   keyOwner?(): string | undefined
+  /** For the audit log: the id of the key that the client has proved to have, whether it is a user's or not. */
+  keyId?(): string | undefined
   /** Undefined if `rights` is fresh. Otherwise resolves when it is. */
   confirm(): Promise<void> | undefined
   rights(): Rights

@@ -1,10 +1,12 @@
 import type { Actor } from '#model/access/actor.js'
 import type { Control, NewContent } from '#model/control.js'
+import type { Annotations } from '#model/object.js'
 import type { Config, Secret } from '#model/secret.js'
-import { fieldReader, listOf, orNull, text, type Check } from '#model/schema/json-check.js'
+import { fieldReader, flag, listOf, orNull, text, type Check } from '#model/schema/json-check.js'
 import { filterFile } from './access/filters/resources.js'
+import type { ApiDeps } from './backends.js'
 import type { Handler, Route } from './route.js'
-import type { SwarmBackend } from './swarm/backend.js'
+import { isFromStackFile, listHiddenIds } from './stacks/docker-commands.js'
 
 /** The differences between the endpoints of secrets and configs, which are both files that the managers store. */
 export interface FileObjects<Model extends Secret | Config, Spec> {
@@ -14,31 +16,45 @@ export interface FileObjects<Model extends Secret | Config, Spec> {
   encode(object: Model): unknown
   list(control: Control): Promise<Model[]>
   get(control: Control, ref: string): Promise<Model>
-  create(control: Control, spec: Spec, actor: Actor): Promise<Model>
-  update(control: Control, id: string, version: number, spec: Spec, content?: NewContent, actor?: Actor): Promise<Model>
+  create(control: Control, spec: Spec, actor: Actor, isFromFile: boolean): Promise<Model>
+  update(
+    control: Control,
+    id: string,
+    version: number,
+    spec: Spec,
+    content?: NewContent,
+    actor?: Actor,
+    isFromFile?: boolean,
+  ): Promise<Model>
   remove(control: Control, ref: string, actor: Actor): Promise<void>
 }
 
 /** The body of a change of content. */
-function contentChange<Spec>(spec: Check<Spec>): Check<{ spec: Spec; exceptServices: string[] }> {
+function contentChange<Spec>(spec: Check<Spec>): Check<{ spec: Spec } & NewContent> {
   return (value, path) => {
-    const { Spec: given, ExceptServices: services = null } = fieldReader(['Spec', 'ExceptServices'])(value, path)
-    return { spec: spec(given, 'Spec'), exceptServices: orNull(listOf(text), [])(services, 'ExceptServices') }
+    const given = fieldReader(['Spec', 'ExceptServices', 'DropOld'])(value, path)
+    return {
+      spec: spec(given['Spec'], 'Spec'),
+      exceptServices: orNull(listOf(text), [])(given['ExceptServices'] ?? null, 'ExceptServices'),
+      ...(orNull(flag, false)(given['DropOld'] ?? null, 'DropOld') && { dropsOld: true }),
+    }
   }
 }
 
 const listFilters = ['id', 'label', 'name', 'names'] as const
 
 /** The endpoints of secrets or of configs. */
-export function fileRoutes<Model extends Secret | Config, Spec>(
-  swarm: SwarmBackend,
+export function fileRoutes<Model extends Secret | Config, Spec extends Annotations>(
+  { swarm, access }: Pick<ApiDeps, 'swarm' | 'access'>,
   files: FileObjects<Model, Spec>,
 ): Route[] {
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
+    const hidden = await listHiddenIds(access, exchange, files.noun, filters)
     const found = (await files.list(swarm.control())).filter(
       ({ id, spec }) =>
         (exchange.scope?.seesShared(files.noun, spec.name, spec.labels) ?? true) &&
+        !hidden.has(id) &&
         filters.prefix('id', id) &&
         filters.prefix('name', spec.name) &&
         filters.exact('names', spec.name) &&
@@ -57,7 +73,8 @@ export function fileRoutes<Model extends Secret | Config, Spec>(
 
   const create: Handler = async (exchange) => {
     const control = swarm.control()
-    const { id } = await files.create(control, await exchange.readJson(files.body), exchange.actor)
+    const spec = await exchange.readJson(files.body)
+    const { id } = await files.create(control, spec, exchange.actor, isFromStackFile(exchange, spec.labels))
     // The definition says `Id`, Docker answers `ID`, and clients read either.
     exchange.json(201, { ID: id, Id: id })
   }
@@ -68,7 +85,7 @@ export function fileRoutes<Model extends Secret | Config, Spec>(
     const control = swarm.control()
     const spec = await exchange.readJson(files.body)
     const { id } = await files.get(control, exchange.param('id'))
-    await files.update(control, id, version, spec, undefined, exchange.actor)
+    await files.update(control, id, version, spec, undefined, exchange.actor, isFromStackFile(exchange, spec.labels))
     exchange.empty(200)
   }
 
@@ -80,10 +97,12 @@ export function fileRoutes<Model extends Secret | Config, Spec>(
   const change: Handler = async (exchange) => {
     const version = exchange.query.wholeNeeded('version', `${files.noun} version`)
     const control = swarm.control()
-    const { spec, exceptServices } = await exchange.readJson(contentChange(files.body))
+    const { spec, ...content } = await exchange.readJson(contentChange(files.body))
     const { id } = await files.get(control, exchange.param('id'))
     exchange.json(200, {
-      ID: (await files.update(control, id, version, spec, { exceptServices }, exchange.actor)).id,
+      ID: (
+        await files.update(control, id, version, spec, content, exchange.actor, isFromStackFile(exchange, spec.labels))
+      ).id,
     })
   }
 

@@ -1,7 +1,17 @@
 import { messageOf, StatusError } from '#base/errors.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
+import { stackFileHeader } from '#model/stacks/stack.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
+
+export interface WriteOptions {
+  /** The request is a step of a stack's deployment, so `stack rm` removes the object. */
+  isFromFile?: boolean
+}
+
+export function headersOf({ isFromFile }: WriteOptions = {}): { headers?: Record<string, string> } {
+  return isFromFile ? { headers: { [stackFileHeader]: '1' } } : {}
+}
 
 /** Secrets or configs. `ref` is an id, a name or a unique prefix of an id. */
 export class FileObjectsClient<Item, Spec extends { Name?: string }> {
@@ -19,24 +29,33 @@ export class FileObjectsClient<Item, Spec extends { Name?: string }> {
   }
 
   /** `Data` is base64. Returns the id. */
-  async create(spec: Spec): Promise<string> {
-    return (await this.client.json<{ ID: string }>('POST', `${this.path}/create`, { body: spec })).ID
+  async create(spec: Spec, options?: WriteOptions): Promise<string> {
+    return (
+      await this.client.json<{ ID: string }>('POST', `${this.path}/create`, { body: spec, ...headersOf(options) })
+    ).ID
   }
 
   /** Only labels can change. `version` is the last one that was read, and the daemon refuses outdated ones. */
-  update(id: string, version: number, spec: Spec): Promise<void> {
-    return this.client.json('POST', `${this.at(id)}/update`, { query: { version }, body: spec })
+  update(id: string, version: number, spec: Spec, options?: WriteOptions): Promise<void> {
+    return this.client.json('POST', `${this.at(id)}/update`, { query: { version }, body: spec, ...headersOf(options) })
   }
 
   /**
    * Not in Docker's API: changes the content too, and updates the services that use it, except those named. Returns the id
    * that the name has then, which is the same if the content is.
    */
-  async change(id: string, version: number, spec: Spec, exceptServices: readonly string[] = []): Promise<string> {
+  async change(
+    id: string,
+    version: number,
+    spec: Spec,
+    exceptServices: readonly string[] = [],
+    options?: WriteOptions & { dropsOld?: boolean },
+  ): Promise<string> {
     const path = `/skep/v1${this.at(id)}/content`
-    const body = { Spec: spec, ExceptServices: exceptServices }
+    const body = { Spec: spec, ExceptServices: exceptServices, ...(options?.dropsOld && { DropOld: true }) }
     try {
-      return (await this.client.json<{ ID: string }>('POST', path, { query: { version }, body })).ID
+      return (await this.client.json<{ ID: string }>('POST', path, { query: { version }, body, ...headersOf(options) }))
+        .ID
     } catch (thrown) {
       if (!messageOf(thrown).includes('page not found')) throw thrown
       const what = this.path.slice(1, -1)

@@ -20,8 +20,10 @@ export interface Changes {
   Stack?: string
   /** Removes what the stack has and these changes do not. */
   Prune?: boolean
-  /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
+  /** Names of secrets, configs and networks that the stack uses without defining them. Neither `Prune` nor `stack rm` removes them. */
   External?: string[]
+  /** The images that the client is about to build, so that one refusal names their grants too. */
+  Builds?: string[]
   /** The git commit that the stack is deployed from, for its history. */
   Commit?: string
   /** In place of objects: see `StacksClient.prepareRollback`. */

@@ -1,6 +1,8 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/access/grant.js'
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
+import { protectionSince } from '#model/access/protection.js'
+import type { KeptObjectJson } from '#model/stacks/stack.js'
 import type { Client } from './client.js'
 import type { Changes } from './plans.js'
 
@@ -31,6 +33,27 @@ export class StacksClient {
       .catch(explainMissing("cannot remove a stack's volumes"))
   }
 
+  /** What `stack rm` has to leave, or undefined if the daemon is too old to know. Throws `forbidden` if it may not run. */
+  async checkRemoval(name: string): Promise<KeptObjectJson[] | undefined> {
+    try {
+      const path = `/skep/v1/stacks/${encodeURIComponent(name)}/removal`
+      return (await this.client.json<{ Kept?: KeptObjectJson[] }>('GET', path)).Kept
+    } catch (thrown) {
+      // An authorization plugin may know only Docker's routes.
+      if (kindOf(thrown) === 'notFound' || messageOf(thrown).includes('denied by plugin')) return undefined
+      throw thrown
+    }
+  }
+
+  listProtected(): Promise<string[]> {
+    return this.client.json<string[]>('GET', '/skep/v1/protected-stacks').catch(explainUnprotected)
+  }
+
+  async setProtected(name: string, isProtected: boolean): Promise<void> {
+    const path = `/skep/v1/stacks/${encodeURIComponent(name)}/protection`
+    await this.client.json(isProtected ? 'PUT' : 'DELETE', path).catch(explainUnprotected)
+  }
+
   listGrants(): Promise<StackGrantJson[]> {
     return this.client.json<StackGrantJson[]>('GET', '/skep/v1/grants').catch(explainMissing('has no grants'))
   }
@@ -59,12 +82,16 @@ export class StacksClient {
 }
 
 /** `lack` continues the sentence "this daemon". */
-function explainMissing(lack: string): (cause: unknown) => never {
+function explainMissing(lack: string, since = '0.3.0'): (cause: unknown) => never {
   return (cause) => {
     if (messageOf(cause) !== 'page not found') throw cause
-    throw new StatusError('unsupported', `this daemon ${lack}: upgrade the managers to skep 0.3.0 or later`, { cause })
+    throw new StatusError('unsupported', `this daemon ${lack}: upgrade the managers to skep ${since} or later`, {
+      cause,
+    })
   }
 }
+
+const explainUnprotected = explainMissing('cannot protect stacks', protectionSince)
 
 /** Throws `invalid` unless the text is the number of a revision. */
 export function parseRevision(text: string): number {

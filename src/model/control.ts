@@ -107,21 +107,36 @@ export interface Control {
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>
-  createNetwork(spec: NetworkSpec, actor?: Actor): Promise<Network>
+  /** `isFromFile` says whether the request is a step of a stack's deployment, as for secrets and configs. */
+  createNetwork(spec: NetworkSpec, actor?: Actor, isFromFile?: boolean): Promise<Network>
   removeNetwork(ref: string, actor?: Actor): Promise<void>
 
   /** Secrets are returned without their data. */
   listSecrets(): Promise<Secret[]>
   getSecret(ref: string): Promise<Secret>
-  createSecret(spec: SecretSpec, actor?: Actor): Promise<Secret>
+  createSecret(spec: SecretSpec, actor?: Actor, isFromFile?: boolean): Promise<Secret>
   /** Only labels can change, or with `content` everything: see `NewContent`. */
-  updateSecret(id: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret>
+  updateSecret(
+    id: string,
+    version: number,
+    spec: SecretSpec,
+    content?: NewContent,
+    actor?: Actor,
+    isFromFile?: boolean,
+  ): Promise<Secret>
   removeSecret(ref: string, actor?: Actor): Promise<void>
 
   listConfigs(): Promise<Config[]>
   getConfig(ref: string): Promise<Config>
-  createConfig(spec: ConfigSpec, actor?: Actor): Promise<Config>
-  updateConfig(id: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config>
+  createConfig(spec: ConfigSpec, actor?: Actor, isFromFile?: boolean): Promise<Config>
+  updateConfig(
+    id: string,
+    version: number,
+    spec: ConfigSpec,
+    content?: NewContent,
+    actor?: Actor,
+    isFromFile?: boolean,
+  ): Promise<Config>
   removeConfig(ref: string, actor?: Actor): Promise<void>
 
   /** Cluster volumes. */
@@ -189,6 +204,8 @@ export interface WrittenService extends Service {
 export interface NewContent {
   /** Names of services that the caller updates itself. */
   exceptServices: string[]
+  /** No rollback leads to an earlier version any more. A spec without data then keeps the content. */
+  dropsOld?: boolean
 }
 
 /** The swarm's secrets to renew. */

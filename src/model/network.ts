@@ -42,6 +42,8 @@ export interface Network {
   pendingDelete: boolean
   /** Absent without an IPAM plugin. */
   leases?: Leases
+  /** Whether a stack's file defines it. Absent if that was not recorded: see `isFromStackFile`. */
+  isFromFile?: boolean
 }
 
 /** The subnets and addresses that a network has from its IPAM plugin, and has to give back. */

@@ -29,6 +29,8 @@ export interface Secret {
   spec: SecretSpec
   /** Created by skep itself, and hidden from users. */
   internal: boolean
+  /** Whether a stack's file defines it. Absent if that was not recorded: see `isFromStackFile`. */
+  isFromFile?: boolean
 }
 
 /** A user's settings for a config. */
@@ -44,4 +46,6 @@ export interface Config {
   id: ConfigId
   meta: Meta
   spec: ConfigSpec
+  /** Whether a stack's file defines it. Absent if that was not recorded: see `isFromStackFile`. */
+  isFromFile?: boolean
 }

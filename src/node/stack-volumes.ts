@@ -1,5 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { protectedError } from '#model/access/protection.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import { stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
@@ -31,6 +32,7 @@ export async function removeStackVolumes(
     // Each round asks again, because the stack may have been deployed again meanwhile.
     const needs = await listNeeds(names)
     if (needs.unanswered) throw unavailable('no manager has answered which volumes services need: try again')
+    if (needs.protection?.stacks.includes(stack)) throw protectedError(stack, 'its volumes cannot be removed')
     for (const name of names) {
       try {
         const isNeeded = needs.volumes.includes(name)

@@ -1,4 +1,5 @@
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
+import type { ReadTx } from '../../store/store.js'
 
 type RecordedBackups = Pick<BackupRecord, 'last' | 'others'>
 
@@ -21,4 +22,9 @@ export function withBackup(old: RecordedBackups | undefined, made?: LastBackup):
 /** A backup without a secret must not hide which secret opens the repository. */
 function replaces(newer: LastBackup, older: LastBackup): boolean {
   return newer.repository === older.repository && (newer.secret !== '' || older.secret === '')
+}
+
+/** A record whose last backup needs the secret. It outlives its service. */
+export function findBackupOpenedBy(tx: ReadTx, secret: string): BackupRecord | undefined {
+  return tx.list('volumeBackup').find(({ last }) => last?.secret.toLowerCase() === secret.toLowerCase())
 }

@@ -2,11 +2,12 @@ import { StatusError } from '#base/errors.js'
 import { describeActor, type Actor } from '#model/access/actor.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import type { HostConfig } from '#model/engine-api/container.js'
-import { grantCommand, imageRepositoryOf } from '#model/access/grant.js'
+import { imageRepositoryOf } from '#model/access/grant.js'
 import { isEmpty } from '#model/schema/message.js'
+import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { safeUlimits } from './container-rules.js'
 import { grantsOf, imageAccess, isGranted } from './owners.js'
-import { deployerRights, Refusal } from './refusal.js'
+import { deployerRights, lackOf, Refusal } from './refusal.js'
 import { quoted } from './rules.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -30,22 +31,9 @@ export function buildLimitsOf(tx: ReadTx, actor: Actor): BuildLimits | undefined
   const [stack = ''] = stacks
   if (!grantsOf(tx, stacks).some(({ kind }) => kind === 'build')) {
     const value = `${stack.toLowerCase().replace(/[-_.]*\*.*/, '') || 'NAME'}-*`
-    throw new StatusError(
-      'forbidden',
-      `${describeActor(actor)} may not build images. An admin can grant that with: ${grantCommand(stack, [{ kind: 'build', value }])}`,
-    )
+    throw new Refusal([lackOf(tx, `a build by ${describeActor(actor)}`, stack, { kind: 'build', value })])
   }
-  const refusal = (kind: 'build' | 'image', images: readonly string[]): Refusal =>
-    new Refusal(
-      images.map((image) => {
-        const value = imageRepositoryOf(image)
-        const need =
-          value === undefined
-            ? `${quoted(image)} is not the name of an image: only admins may use ids`
-            : { kind, value }
-        return { object: 'the build', stack, need }
-      }),
-    )
+  const refusal = (kind: 'build' | 'image', images: readonly string[]): Refusal => refuseImages(tx, stack, kind, images)
   return {
     cacheScope: stacks.toSorted().join(' '),
     checkTags(tags) {
@@ -59,10 +47,29 @@ export function buildLimitsOf(tx: ReadTx, actor: Actor): BuildLimits | undefined
     },
     checkDownload(address) {
       const need = { kind: 'allow', value: `Download=${hostOf(address)}` } as const
-      if (!isGranted(tx, stacks, need.kind, need.value)) throw new Refusal([{ object: 'the build', stack, need }])
+      if (!isGranted(tx, stacks, need.kind, need.value)) throw new Refusal([lackOf(tx, 'the build', stack, need)])
     },
     checkHostConfig,
   }
+}
+
+/** Throws a `Refusal` unless the actor may build the images that a deployment announces. */
+export function checkBuilds(tx: ReadTx, actor: Actor, { stack, builds }: ChangeRequest): void {
+  const stacks = deployerRights(tx, actor)?.stacks
+  if (!stacks || !builds || stack === undefined) return
+  const refused = builds.images.filter((image) => imageAccess(tx, stacks, image) !== 'own')
+  if (refused.length > 0) throw refuseImages(tx, stack, 'build', refused)
+}
+
+function refuseImages(tx: ReadTx, stack: string, kind: 'build' | 'image', images: readonly string[]): Refusal {
+  return new Refusal(
+    images.map((image) => {
+      const value = imageRepositoryOf(image)
+      const need =
+        value === undefined ? `${quoted(image)} is not the name of an image: only admins may use ids` : { kind, value }
+      return lackOf(tx, 'the build', stack, need)
+    }),
+  )
 }
 
 /** The forms of addresses in which Node.js, git, curl and ssh all find the same host. */

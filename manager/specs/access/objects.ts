@@ -1,21 +1,38 @@
-import type { Actor } from '#model/access/actor.js'
+import { StatusError } from '#base/errors.js'
+import { describeActor, type Actor } from '#model/access/actor.js'
 import { currentNameOf } from '#model/services/file-version.js'
 import { builtInIpam, type NetworkSpec } from '#model/network.js'
 import type { SecretSpec } from '#model/secret.js'
 import type { Service } from '#model/service.js'
 import { coversStack } from '#model/access/user.js'
+import type { Annotations } from '#model/object.js'
+import { isStackName, stackLabel } from '#model/stacks/stack.js'
 import { labelsOn } from './labels.js'
 import { ownerOf } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, checkOwns, contextOfWrite, deployerRights, refuse } from './refusal.js'
-import { allow, checkedAbove, closed, each, fields, only, onlyKeys, open } from './rules.js'
+import {
+  allow,
+  checkedAbove,
+  closed,
+  each,
+  fields,
+  only,
+  onlyKeys,
+  open,
+  type Need,
+  type RuleContext,
+} from './rules.js'
 import { scheduledMountsOf } from '../../data/rules/backup-plans.js'
 import type { ReadTx, Tables } from '../../store/store.js'
 
 type FileKind = 'secret' | 'config'
 
+/** Longer names are refused later. */
+const nameLengthMax = 255
+
 const networkRule = fields<NetworkSpec>({
-  name: (name, context) => (hasStackPrefix(name, context) ? [] : [{ kind: 'network', value: name }]),
+  name: (name, context) => needsOfName('network', name, context),
   labels: labelsOn(),
   driver: fields({ name: only('NetworkDriver', ['overlay']), options: onlyKeys('NetworkOptions', ['encrypted']) }),
   ipv6Enabled: open,
@@ -40,6 +57,34 @@ export const fileRule = fields<SecretSpec>({
   templating: fields({ name: open, options: open }),
 })
 
+function needsOfName(kind: FileKind | 'network', name: string, context: RuleContext): Need[] {
+  const hint = `The name ${context.stack}_${name} needs no grant`
+  return hasStackPrefix(name, context) ? [] : [{ kind, value: name, hint }]
+}
+
+/**
+ * Gives a deployer's new object the label of the stack that its name begins with, or else of the deployer's only stack.
+ * Of `pr-7` and `pr-7_db`, which `pr-*` both covers, a stack that the user has by name or that exists comes first.
+ */
+export function withDeployersStack<Spec extends Annotations>(tx: ReadTx, actor: Actor, spec: Spec): Spec {
+  const rights = deployerRights(tx, actor)
+  if (!rights || stackLabel in spec.labels) return spec
+  const name = spec.name.slice(0, nameLengthMax)
+  const prefixes = [...name.matchAll(/_/g)]
+    .map(({ index }) => name.slice(0, index))
+    .filter((one) => coversStack(rights, one))
+  const stack =
+    prefixes.findLast((one) => rights.stacks.includes(one) || tx.get('stack', one)) ??
+    prefixes[0] ??
+    (rights.stacks.length === 1 ? rights.stacks.find(isStackName) : undefined)
+  if (stack === undefined)
+    throw new StatusError(
+      'forbidden',
+      `${describeActor(actor)} may create objects only in stacks (${rights.stacks.join(', ')}). Begin the name with that of the stack, as in STACK_${name}`,
+    )
+  return { ...spec, labels: { ...spec.labels, [stackLabel]: stack } }
+}
+
 /** Throws `forbidden` unless the actor may create the network. */
 export function checkNetworkAccess(tx: ReadTx, actor: Actor, spec: NetworkSpec): void {
   const context = contextOfWrite(tx, actor, 'network', spec, undefined)
@@ -60,7 +105,7 @@ export function checkFileAccess(
   // A new file takes over the earlier versions of its name.
   if (!present)
     for (const file of tx.list(kind)) if (currentNameOf(file.spec.name) === name) checkOwns(tx, actor, kind, file, name)
-  const ofName = present || hasStackPrefix(name, context) ? [] : [{ kind, value: name }]
+  const ofName = present ? [] : needsOfName(kind, name, context)
   checkNeeds(context, kind, [...ofName, ...fileRule(spec, context)])
 }
 

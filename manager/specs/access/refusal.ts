@@ -1,10 +1,11 @@
 import { messageOf, StatusError } from '#base/errors.js'
 import { grpcMessageLengthMax } from '#base/grpc-status.js'
 import { describeActor, type Actor } from '#model/access/actor.js'
-import { covers, grantCommand, grantFlags, parseGrant } from '#model/access/grant.js'
+import { covers, grantCommand, grantFlags, parseGrant, type Grant } from '#model/access/grant.js'
 import type { Annotations } from '#model/object.js'
 import { isStackName, stackLabel } from '#model/stacks/stack.js'
 import { coversStack, type Rights } from '#model/access/user.js'
+import { describeRisk } from './grant-risks.js'
 import { grantsOf, ownerOf } from './owners.js'
 import { quoted, type Need, type RuleContext } from './rules.js'
 import { resolve } from '../../store/resolve.js'
@@ -19,6 +20,8 @@ interface Lack {
   object: string
   stack: string
   need: Need
+  /** Why the grant is dangerous. */
+  risk?: string
 }
 
 /** A refusal travels between managers in a header. */
@@ -32,17 +35,43 @@ export class Refusal extends StatusError {
   }
 }
 
+/** The refusal for all objects of a request. A stack that may build an image needs no second grant to use it. */
+export function joinRefusals(refusals: readonly Refusal[]): Refusal {
+  const lacks = refusals.flatMap((refusal) => refusal.lacks)
+  const valueOf = ({ need }: Lack, kind: Grant['kind']): string | undefined =>
+    typeof need !== 'string' && need.kind === kind ? need.value : undefined
+  const built = new Set(lacks.flatMap((lack) => valueOf(lack, 'build') ?? []))
+  return new Refusal(lacks.filter((lack) => !built.has(valueOf(lack, 'image') ?? '')))
+}
+
+/** A lack with the mark that its grant deserves. */
+export function lackOf(tx: ReadTx, object: string, stack: string, need: Need, alongside: readonly Grant[] = []): Lack {
+  const risk = typeof need === 'string' ? undefined : describeRisk(tx, stack, need, { alongside })
+  return { object, stack, need, ...(risk && { risk }) }
+}
+
 function describeLacks(lacks: readonly Lack[]): string {
   const lines = new Set<string>()
-  const byStack = new Map<string, Set<string>>()
-  for (const { object, stack, need } of lacks) {
-    lines.add(typeof need === 'string' ? `${object}: ${need}` : `${object} needs the grant ${grantFlags([need])}`)
-    if (typeof need !== 'string') byStack.set(stack, (byStack.get(stack) ?? new Set<string>()).add(grantFlags([need])))
+  /** For each stack, the flags with their warnings. A flag is never suggested without its warning. */
+  const byStack = new Map<string, Map<string, string>>()
+  for (const { object, stack, need, risk } of lacks) {
+    if (typeof need === 'string') {
+      lines.add(`${object}: ${need}`)
+      continue
+    }
+    const flag = grantFlags([need])
+    lines.add(`${object} needs the grant ${flag}${need.hint ? `. ${need.hint}` : ''}`)
+    const flags = byStack.get(stack) ?? new Map<string, string>()
+    byStack.set(stack, flags.set(flag, risk ? `WARNING: ${flag} ${risk}.\n` : (flags.get(flag) ?? '')))
   }
-  const commands = [...byStack].map(
-    ([stack, flags]) =>
-      `An admin can grant that with: ${grantCommand(stack, [])}${takeFitting([...flags], flagsLengthMax).join(' ')}`,
-  )
+  const commands = [...byStack].map(([stack, all]) => {
+    const count = takeFitting(
+      [...all].map((texts) => texts.join('')),
+      flagsLengthMax,
+    ).length
+    const [flags, warnings] = [[...all.keys()].slice(0, count), [...all.values()].slice(0, count)]
+    return `${warnings.join('')}An admin can grant that with: ${grantCommand(stack, [])}${flags.join(' ')}`
+  })
   const remedies = takeFitting(commands, lengthMax)
   const shown = takeFitting([...lines], lengthMax - remedies.join().length)
   const rest = lines.size > shown.length ? [`and ${lines.size - shown.length} more`] : []
@@ -68,12 +97,16 @@ export function checkNeeds(
     try {
       const wanted = parseGrant(need)
       const isCovered = (need.isExact ? exact : grants).some((grant) => covers(grant, wanted))
-      return isCovered || grants.some((one) => one.kind === wanted.kind && one.value === wanted.value) ? [] : [wanted]
+      return isCovered || grants.some((one) => one.kind === wanted.kind && one.value === wanted.value)
+        ? []
+        : [{ ...need, ...wanted }]
     } catch (thrown) {
       return [`no grant can allow this: ${messageOf(thrown)}`]
     }
   })
-  if (missing.length > 0) throw new Refusal(missing.map((need) => ({ object: objectName(kind, name), stack, need })))
+  if (missing.length === 0) return
+  const suggested = missing.filter((need) => typeof need !== 'string')
+  throw new Refusal(missing.map((need) => lackOf(tx, objectName(kind, name), stack, need, suggested)))
 }
 
 function objectName(kind: string, name: string): string {

@@ -4,7 +4,8 @@ import { isEmpty } from '#model/schema/message.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** A grant that a spec needs, or a sentence about something that no grant allows. */
-export type Need = (Grant & { /** No pattern covers it. */ isExact?: boolean }) | string
+export type Need =
+  (Grant & { /** No pattern covers it. */ isExact?: boolean /** A way without the grant. */; hint?: string }) | string
 
 export interface RuleContext {
   tx: ReadTx

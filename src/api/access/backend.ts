@@ -6,6 +6,8 @@ import type { Config, Secret } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { Rights } from '#model/access/user.js'
+import type { Grant } from '#model/access/grant.js'
+import type { KeptObjectJson } from '#model/stacks/stack.js'
 import type { Pattern } from '../filters.js'
 import type { LocatedTask } from '../remote/backend.js'
 
@@ -42,6 +44,10 @@ export interface AccessBackend {
   checkBackupUse(use: BackupUse): void
   /** Replaces the names of other stacks' services, tasks and networks in a message. */
   hideNames(rights: Rights, text: string): string
+  /** What the stack's removal leaves. Throws `forbidden` if the stack is protected. */
+  checkRemoval(stack: string): Promise<KeptObjectJson[]>
+  /** Resolves with a function that says why a grant is dangerous. */
+  judgeGrants(): Promise<(stack: string, grant: Grant) => string | undefined>
   /** Compiles a regular expression that is matched in linear time. Throws `invalid`. */
   compilePattern(text: string): Promise<Pattern>
   /** Throws `forbidden` without a grant for builds. */

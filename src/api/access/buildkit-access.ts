@@ -29,3 +29,10 @@ export const buildKitAccess: Readonly<Record<string, Role>> = {
   [`${content}/Info`]: 'admin',
   [`${content}/Read`]: 'admin',
 }
+
+/** The command that calls a method, for refusals. */
+export function buildKitCommandOf(method: string): string {
+  if (method === `${control}/DiskUsage`) return 'buildx du'
+  if (method === `${control}/Prune`) return 'builder prune'
+  return buildKitAccess[method] === 'deployer' ? 'build' : 'buildx history'
+}

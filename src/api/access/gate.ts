@@ -3,19 +3,19 @@ import { StatusError } from '#base/errors.js'
 import { RecentMap } from '#base/recent-map.js'
 import type { Actor } from '#model/access/actor.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
-import type { Role } from '#model/access/user.js'
+import { requireRole } from '#model/access/refusals.js'
+import { commandOf } from '../audit/actions.js'
 import { actorOn, authenticate, rightsOn } from '../connection-user.js'
 import type { Exchange } from '../exchange.js'
 import type { Route } from '../route.js'
 import type { AccessBackend } from './backend.js'
-import { buildKitAccess } from './buildkit-access.js'
+import { buildKitAccess, buildKitCommandOf } from './buildkit-access.js'
 import { checks, type CheckDeps } from './checks.js'
 import { routeAccess, type Access } from './route-access.js'
 import { Scope, type UserExecs } from './scope.js'
 
 /** The most execs of users to remember. Beyond that, the oldest is forgotten. */
 const execsMax = 10_000
-const ranks: Record<Role, number> = { viewer: 0, deployer: 1, admin: 2 }
 const adminsOnly: Access = { role: 'admin' }
 
 /** Wraps each route, so that it refuses what `routeAccess` does not allow. */
@@ -29,7 +29,8 @@ export function withAccessChecks(routes: readonly Route[], deps: CheckDeps): Rou
       const { rights } = exchange
       if (rights.role !== 'admin') {
         const user = nameOf(exchange.actor)
-        requireRole(user, rights.role, role, name)
+        if (rights.role === 'deployer' && isPullOfBuilder(name, exchange)) deps.access.buildLimitsOf(exchange.actor)
+        requireRole(user, rights.role, role, commandOf(route))
         const scope = new Scope(user, rights, deps.access, execs)
         exchange.scope = scope
         if (check) await checks[check]({ ...deps, exchange, scope })
@@ -42,6 +43,11 @@ export function withAccessChecks(routes: readonly Route[], deps: CheckDeps): Rou
   })
 }
 
+/** When a build is refused, buildx tries to run a builder of its own. The user needs the first refusal, with its grant. */
+function isPullOfBuilder(route: string, exchange: Exchange): boolean {
+  return route === 'POST /images/create' && /(^|\/)moby\/buildkit(:|$)/.test(exchange.query.text('fromImage') ?? '')
+}
+
 /** Checks one call of BuildKit's API. Returns undefined for an admin. */
 export async function admitBuildKitCall(
   access: Pick<AccessBackend, 'buildLimitsOf'>,
@@ -52,19 +58,11 @@ export async function admitBuildKitCall(
   const { role } = rightsOn(connection)
   if (role === 'admin') return undefined
   const actor = actorOn(connection)
-  requireRole(nameOf(actor), role, buildKitAccess[method] ?? 'admin', method)
+  requireRole(nameOf(actor), role, buildKitAccess[method] ?? 'admin', buildKitCommandOf(method))
   return { name: nameOf(actor), buildLimits: access.buildLimitsOf(actor) }
 }
 
 function nameOf(actor: Actor): string {
   if (actor.kind !== 'user') throw new StatusError('unauthorized', 'the connection belongs to no user')
   return actor.name
-}
-
-function requireRole(user: string, role: Role, needed: Role, operation: string): void {
-  if (ranks[role] >= ranks[needed]) return
-  throw new StatusError(
-    'forbidden',
-    `user ${user} is a ${role}, and ${operation} needs the role ${needed}: ask an admin to do it, or to change the role`,
-  )
 }

@@ -37,6 +37,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/watch': { role: 'viewer' },
   'GET /skep/v1/stacks': { role: 'viewer' },
   'GET /skep/v1/grants': { role: 'viewer' },
+  'GET /skep/v1/protected-stacks': { role: 'viewer' },
   'GET /skep/v1/doctor': { role: 'viewer' },
   'GET /skep/v1/problems': { role: 'viewer' },
   'GET /skep/v1/http/routes': { role: 'viewer' },
@@ -65,6 +66,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /containers/:id/logs': { role: 'viewer', check: 'containerLogs' },
   'GET /containers/:id/stats': { role: 'viewer', check: 'container' },
   'GET /skep/v1/services/:id/refusals': { role: 'deployer', check: 'service' },
+  'GET /skep/v1/stacks/:name/removal': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/tasks/:id/refusals': { role: 'deployer', check: 'task' },
 
   // The leader checks the content of these changes, in the transaction that writes them.
@@ -185,6 +187,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/nodes/:id/data': { role: 'admin' },
   'GET /skep/v1/nodes/:id/drain-plan': { role: 'admin' },
   'GET /skep/v1/nodes/:id/warnings': { role: 'admin' },
+  'PUT /skep/v1/stacks/:name/protection': { role: 'admin' },
+  'DELETE /skep/v1/stacks/:name/protection': { role: 'admin' },
   'POST /skep/v1/swarm/backup': { role: 'admin' },
   'POST /skep/v1/swarm/backup/verify': { role: 'admin' },
   'GET /skep/v1/swarm/rebalance': { role: 'admin' },

@@ -59,6 +59,9 @@ export const actionNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/images/:name/signatures': 'image sign',
   'POST /skep/v1/grants': 'stack grant',
   'POST /skep/v1/plan': 'stack plan',
+  'GET /skep/v1/stacks/:name/removal': 'stack rm',
+  'PUT /skep/v1/stacks/:name/protection': 'stack protect',
+  'DELETE /skep/v1/stacks/:name/protection': 'stack unprotect',
   'POST /skep/v1/apply': 'stack deploy',
   'POST /skep/v1/services/:id/one-off': 'service run',
   'POST /skep/v1/secrets/:id/content': 'secret update',
@@ -68,6 +71,61 @@ export const actionNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/alerts/channels/:name/test': 'alert test',
   'POST /skep/v1/alerts/silences': 'alert silence',
   'POST /skep/v1/users/:name/invitations': 'user invite',
+}
+
+/** The routes whose action in the audit log is not a command that a user could have typed. */
+export const commandNames: Readonly<Record<string, string>> = {
+  'POST /session': 'build',
+  'POST /grpc': 'build',
+  'POST /build/cancel': 'build',
+  'POST /build/prune': 'builder prune',
+  'POST /auth': 'login',
+  'POST /containers/create': 'run',
+  'GET /containers/:id/archive': 'cp',
+  'PUT /containers/:id/archive': 'cp',
+  'GET /containers/:id/changes': 'container diff',
+  'POST /skep/v1/containers/:id/connect': 'port-forward',
+  'POST /containers/:id/resize': 'attach',
+  'POST /exec/:id/start': 'exec',
+  'POST /exec/:id/resize': 'exec',
+  'GET /exec/:id/json': 'exec',
+  'GET /distribution/:name/json': 'service create',
+  'GET /images/:name/attestations': 'image inspect',
+  'GET /skep/v1/images/:name/manifests': 'image inspect',
+  'GET /metrics': 'metrics',
+  'POST /skep/v1/connection/user': 'system dial-stdio',
+  'POST /skep/v1/one-offs/:id/renew': 'service run',
+  'GET /skep/v1/services/:id/refusals': 'service update',
+  'GET /skep/v1/tasks/:id/refusals': 'service exec',
+  'POST /skep/v1/swarm/restore': 'swarm init',
+  'POST /skep/v1/distribution': 'stack deploy',
+  'GET /images/search': 'search',
+  'GET /plugins/privileges': 'plugin install',
+  'POST /plugins/pull': 'plugin install',
+  'GET /swarm/unlockkey': 'swarm unlock-key',
+  'POST /skep/v1/plan': 'stack deploy',
+  'DELETE /skep/v1/stacks/:name/volumes': 'stack rm --volumes',
+  'GET /skep/v1/audit': 'audit',
+  'GET /skep/v1/trace': 'network trace',
+  'GET /skep/v1/http/trace': 'network trace',
+  'GET /skep/v1/images/:name/packages': 'image scan',
+  'POST /skep/v1/migrations/:id/connect': 'migrate',
+  'POST /skep/v1/migrations/:id/open': 'migrate',
+  'POST /skep/v1/migrations/:id/step': 'migrate',
+  'POST /skep/v1/nodes/:id/connect': '--node or --all-nodes',
+  'GET /skep/v1/nodes/:id/data': 'node rm',
+  'GET /skep/v1/nodes/:id/drain-plan': 'node update',
+  'GET /skep/v1/nodes/:id/warnings': 'node update',
+  'GET /skep/v1/swarm/rebalance-plan': 'swarm rebalance',
+  'GET /skep/v1/volume-moves/:id': 'volume move',
+  'POST /skep/v1/volume-moves/:id/cancel': 'volume move',
+  'POST /skep/v1/volumes/:name/restore-as': 'volume restore',
+  'POST /skep/v1/volumes/:name/restore-copy': 'volume restore',
+}
+
+/** The command that a refusal of the route names. */
+export function commandOf(route: Pick<Route, 'method' | 'path'>): string {
+  return commandNames[`${route.method} ${route.path}`] ?? actionOf(route).name
 }
 
 export function actionOf({ method, path }: Pick<Route, 'method' | 'path'>): AuditedAction {

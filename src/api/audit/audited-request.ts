@@ -5,6 +5,7 @@ import type { BuildAction } from '#buildkit/audited-calls.js'
 import type { Actor } from '#model/access/actor.js'
 import type { AuditedClient } from '#model/access/api-user.js'
 import type { AuditEntry } from '#model/access/audit-json.js'
+import { shortKeyId } from '#model/access/user-json.js'
 import { actorOn, connectionUserOf, originOf, usersOfManagers } from '../connection-user.js'
 import { httpStatusOf } from '../error-status.js'
 import { actionOf, type AuditedAction } from './actions.js'
@@ -28,11 +29,14 @@ interface AuditedCall {
 
 /** Names come from clients, and so can have any length. */
 const textLengthMax = 256
+/** Only admins' requests have details. */
+const detailsLengthMax = 16_384
 
 /** Follows one request, and writes its entry if it deserves one. */
 export class AuditedRequest {
   private entry: AuditEntry | undefined
   private body: unknown
+  private subject: Subject | undefined
   private errorStatus: number | undefined
   private isAuthenticated = false
   private readonly isAlwaysRecorded: boolean
@@ -53,6 +57,11 @@ export class AuditedRequest {
   noteBody(body: unknown): void {
     this.body = body
     if (this.entry) this.deps.log.begin((this.entry = { ...this.entry, ...shorten(withBody(this.entry, body)) }))
+  }
+
+  /** For a read that turns out to be a step of another command, in case it is refused. */
+  rename(subject: Subject): void {
+    this.subject = subject
   }
 
   /** The first call decides the result. Streams call it too, because they report an error after the status 200. */
@@ -82,15 +91,15 @@ export class AuditedRequest {
 
   private createEntry(): AuditEntry {
     const { connection, action, params, search } = this.call
-    const { user, from } = auditedClientOf(connection)
+    const { user, key, from } = auditedClientOf(connection)
+    const subject = this.subject ?? subjectOfUrl(action.name, params, new URLSearchParams(search), this.deps.findObject)
     return {
       ID: this.deps.mintId(),
       Time: this.readTime(),
       User: cut(user),
+      ...(key && { Key: cut(key) }),
       From: cut(from),
-      ...shorten(
-        withBody(subjectOfUrl(action.name, params, new URLSearchParams(search), this.deps.findObject), this.body),
-      ),
+      ...shorten(withBody(subject, this.body)),
       Result: 'running',
     }
   }
@@ -118,11 +127,15 @@ export function auditRefusedGrpc(deps: AuditDeps, connection: Duplex, thrown: un
 /** The client of a connection, also behind a manager that has opened it. */
 export function auditedClientOf(connection: Duplex): AuditedClient {
   const behindManager = usersOfManagers.get(connection)
-  if (!behindManager)
+  if (!behindManager) {
+    const claimed = connectionUserOf(connection)
+    const keyId = claimed?.keyId?.()
     return {
-      user: connectionUserOf(connection)?.keyOwner?.() ?? nameOf(actorOn(connection)),
+      user: claimed?.keyOwner?.() ?? nameOf(actorOn(connection)),
+      ...(keyId && { key: shortKeyId({ ID: keyId }) }),
       from: originOf(connection),
     }
+  }
   const { client, user } = behindManager
   return client ?? { user: user === undefined ? 'unknown' : `tls:${user}`, from: 'manager' }
 }
@@ -137,9 +150,18 @@ function nameOf(actor: Actor): string {
   return 'name' in actor ? `${actor.kind}:${actor.name}` : actor.kind
 }
 
-function shorten({ Action, Object: name, Stack }: Subject): Subject {
-  // By mistake, the name of an image can be a URL with a password.
-  return { Action, Object: cut(name.slice(0, 16 * textLengthMax).replace(/:\/\/[^/]*@/g, '://')), Stack: cut(Stack) }
+function shorten({ Action, Object: name, Stack, Details }: Subject): Subject {
+  return {
+    Action,
+    Object: cut(withoutPasswords(name, textLengthMax)),
+    Stack: cut(Stack),
+    ...(Details && { Details: cut(withoutPasswords(Details, detailsLengthMax), detailsLengthMax) }),
+  }
 }
 
-const cut = (text: string): string => (text.length > textLengthMax ? `${text.slice(0, textLengthMax)}…` : text)
+/** A backup's repository can be a URL with a password, and by mistake the name of an image too. */
+const withoutPasswords = (text: string, lengthMax: number): string =>
+  text.slice(0, 16 * lengthMax).replace(/:\/\/[^/]*@/g, '://')
+
+const cut = (text: string, lengthMax = textLengthMax): string =>
+  text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text

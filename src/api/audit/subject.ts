@@ -1,9 +1,10 @@
-/** All that the audit log takes from a request: the names of things, and never other values. */
+/** All that the audit log takes from a request: the names of things and rights, and never other values. */
+import { joinWords } from '#base/words.js'
 import type { AuditEntry } from '#model/access/audit-json.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { FindObject } from './backend.js'
 
-export type Subject = Pick<AuditEntry, 'Action' | 'Object' | 'Stack'>
+export type Subject = Pick<AuditEntry, 'Action' | 'Object' | 'Stack' | 'Details'>
 
 /** The query parameters that name the object of a route without one in its path. */
 const namingParameters = ['container', 'name', 'names', 't', 'fromImage', 'repo', 'service']
@@ -49,16 +50,48 @@ export function withBody(subject: Subject, body: unknown): Subject {
   if (action === 'stack grant') {
     const stack = textOf(fieldOf(body, 'Stack'))
     const isRevocation = fieldOf(body, 'Remove') !== undefined && !fieldOf(fieldOf(body, 'Add'), 'length')
-    return { Action: isRevocation ? 'stack revoke' : action, Object: stack, Stack: stack }
+    const [added, removed] = [grantFlagsOf(fieldOf(body, 'Add')), grantFlagsOf(fieldOf(body, 'Remove'))]
+    const details = isRevocation ? removed : removed === '' ? added : `${added}, and revokes ${removed}`
+    return {
+      Action: isRevocation ? 'stack revoke' : action,
+      Object: stack,
+      Stack: stack,
+      ...(details && { Details: details }),
+    }
   }
   const labels = action.endsWith(' create') ? (fieldOf(body, 'labels') ?? fieldOf(body, 'Labels')) : undefined
   const name = textOf(fieldOf(body, 'name') ?? fieldOf(body, 'Name'))
   const image = textOf(fieldOf(body, 'Image'))
+  const details = action.startsWith('user ') ? userFlagsOf(body) : fieldOf(body, 'dropsOld') ? '--drop-old' : ''
   return {
     Action: action,
     Object: subject.Object || name || (image && `from ${image}`),
     Stack: subject.Stack || textOf(fieldOf(labels, stackLabel)),
+    ...(details && { Details: details }),
   }
+}
+
+/** The fields of a new or changed user, as the flags of `skep user`. */
+const userFlags = {
+  Role: 'role',
+  Stacks: 'stack',
+  AddStacks: 'stack-add',
+  RemoveStacks: 'stack-rm',
+  RemoveKeys: 'key-rm',
+}
+
+function userFlagsOf(body: unknown): string {
+  return joinWords(
+    Object.entries(userFlags).flatMap(([field, flag]) =>
+      [fieldOf(body, field) ?? []].flat().flatMap((value) => [`--${flag}`, textOf(value)]),
+    ),
+  )
+}
+
+function grantFlagsOf(grants: unknown): string {
+  return joinWords(
+    [grants ?? []].flat().flatMap((one) => [`--${textOf(fieldOf(one, 'Kind'))}`, textOf(fieldOf(one, 'Value'))]),
+  )
 }
 
 /** The objects of a deployment that names no stack. */

@@ -63,6 +63,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'Commit',
     'RollbackTo',
     'FirstTasks',
+    'Builds',
   ])(value, path)
   const read = <T, N>(name: string, check: Check<T>, absent: N): T | N =>
     orNull(check, absent)(given[name] ?? null, name)
@@ -71,6 +72,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const stack = read('Stack', text, undefined)
   const commit = read('Commit', text, '')
   const rollbackTo = read('RollbackTo', count, undefined)
+  const images = list('Builds', text)
   const firstTasks = list('FirstTasks', firstTask)
   return {
     secrets: list('Secrets', secretSpec.fromJson),
@@ -87,6 +89,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(commit !== '' && { commit }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(firstTasks.length > 0 && { firstTasks }),
+    ...(images.length > 0 && { builds: { images } }),
   }
 }
 

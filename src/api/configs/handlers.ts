@@ -4,14 +4,14 @@ import { encodeMeta } from '../encode.js'
 import { fileRoutes } from '../file-objects.js'
 import type { Route } from '../route.js'
 
-export function configRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
-  return fileRoutes(swarm, {
+export function configRoutes(deps: Pick<ApiDeps, 'swarm' | 'access'>): Route[] {
+  return fileRoutes(deps, {
     noun: 'config',
     body: configSpec.fromJson,
     encode: (config: Config) => ({ ...encodeMeta(config.id, config.meta), Spec: configSpec.toJson(config.spec) }),
     list: (control) => control.listConfigs(),
     get: (control, ref) => control.getConfig(ref),
-    create: (control, spec, actor) => control.createConfig(spec, actor),
+    create: (control, ...request) => control.createConfig(...request),
     update: (control, ...change) => control.updateConfig(...change),
     remove: (control, ref, actor) => control.removeConfig(ref, actor),
   })

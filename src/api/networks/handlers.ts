@@ -9,6 +9,8 @@ import { TaskState } from '#model/task-state.js'
 import { httpNetworkName } from '#model/http/http-network.js'
 import { filterNetwork, filterNetworks } from '../access/filters/resources.js'
 import type { ApiDeps } from '../backends.js'
+import type { Exchange } from '../exchange.js'
+import { isFromStackFile, listHiddenIds } from '../stacks/docker-commands.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import type { Filters } from '../filters.js'
@@ -19,7 +21,7 @@ import { checkClusterNetwork, checkNetworkName, isPredefined } from './new-netwo
 import { connectBody, createBody, disconnectBody } from './shape.js'
 import { statusText, subnetStatuses } from './status.js'
 
-export function networkRoutes(deps: Pick<ApiDeps, 'networks' | 'swarm' | 'clock'>): Route[] {
+export function networkRoutes(deps: Pick<ApiDeps, 'networks' | 'swarm' | 'access' | 'clock'>): Route[] {
   const handlers = networkHandlers(deps)
   return [
     { method: 'GET', path: '/networks', handle: handlers.list },
@@ -38,16 +40,17 @@ interface CreateAnswer {
 }
 
 /** The engine has the host's networks, and the manager the networks of the cluster. Clients see one list. */
-function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 'swarm' | 'clock'>) {
+function networkHandlers({ networks, swarm, access, clock }: Pick<ApiDeps, 'networks' | 'swarm' | 'access' | 'clock'>) {
   const creations = new KeyedSequencer()
 
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(networkFilters)
+    const hidden = await listHiddenIds(access, exchange, 'network', filters)
     const found = exchange.filter(await everyNetwork(), filterNetworks)
     exchange.json(
       200,
       found
-        .filter((network) => passes(network, filters))
+        .filter((network) => passes(network, filters) && !hidden.has(network.Id ?? ''))
         .map(({ Containers: _, ...summary }) => ({ ...summary, Containers: {} })),
     )
   }
@@ -111,7 +114,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
       )
     // The host and the managers each keep their names. Two requests at once would not see each other's network.
     const created = await creations.run(name, async () => {
-      if (!body.ConfigOnly && (await isOfCluster(body))) return createInCluster(body, exchange.actor)
+      if (!body.ConfigOnly && (await isOfCluster(body))) return createInCluster(body, exchange)
       // The leader never sees such a network, and so cannot refuse it.
       if (exchange.scope) throw exchange.scope.refusal('create a network of one host: use the driver overlay')
       return createOnHost(name, body)
@@ -126,12 +129,13 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     return { Id: created.Id ?? '', Warning: created.Warning ?? '' }
   }
 
-  const createInCluster = async (body: NetworkCreateBody, actor: Actor): Promise<CreateAnswer> => {
+  const createInCluster = async (body: NetworkCreateBody, exchange: Exchange): Promise<CreateAnswer> => {
     const control = swarm.control()
     const spec = decodeNetworkSpec(body)
     await checkClusterNetwork(networks, body)
     const warnings = bridgeWarnings({ ...spec, driver: spec.driver.name, options: spec.driver.options })
-    return { Id: (await control.createNetwork(spec, actor)).id, Warning: warnings.join('; ') }
+    const { id } = await control.createNetwork(spec, exchange.actor, isFromStackFile(exchange, spec.labels))
+    return { Id: id, Warning: warnings.join('; ') }
   }
 
   /** In a swarm, plugins with a global scope have their networks on all nodes, without a request for that. */

@@ -4,14 +4,14 @@ import { encodeMeta } from '../encode.js'
 import { fileRoutes } from '../file-objects.js'
 import type { Route } from '../route.js'
 
-export function secretRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
-  return fileRoutes(swarm, {
+export function secretRoutes(deps: Pick<ApiDeps, 'swarm' | 'access'>): Route[] {
+  return fileRoutes(deps, {
     noun: 'secret',
     body: secretSpec.fromJson,
     encode: encodeSecret,
     list: (control) => control.listSecrets(),
     get: (control, ref) => control.getSecret(ref),
-    create: (control, spec, actor) => control.createSecret(spec, actor),
+    create: (control, ...request) => control.createSecret(...request),
     update: (control, ...change) => control.updateSecret(...change),
     remove: (control, ref, actor) => control.removeSecret(ref, actor),
   })

@@ -20,6 +20,7 @@ import { mergedLogHandler } from './merged-log-handler.js'
 import { noticesFor } from './notices.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
+import { noteStackServices } from '../stacks/docker-commands.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'events' | 'randomName'> & CompletionDeps
 
@@ -58,6 +59,7 @@ function serviceHandlers(deps: Deps) {
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
     noteServiceList(exchange, filters)
+    noteStackServices(exchange, filters)
     for (const mode of filters.get('mode')) {
       if (!Object.values(modeNames).some((one) => one === mode)) throw invalid(`invalid filter 'mode=${mode}'`)
     }

@@ -15,11 +15,16 @@ const changeBody = complete<GrantChangeJson>({ Stack: text, Add: grantList, Remo
 const decode = (grants: GrantJson[] = []): Grant[] => grants.map(({ Kind: kind, Value: value }) => ({ kind, value }))
 
 /** Not in Docker's API: what the deployers of a stack may use beyond its own objects. */
-export function grantRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+export function grantRoutes({ swarm, access }: Pick<ApiDeps, 'swarm' | 'access'>): Route[] {
   const list: Handler = async (exchange) => {
     const records = await swarm.control().listGrants(exchange.actor)
+    // The warnings name other stacks.
+    const findWarning = exchange.scope ? undefined : await access.judgeGrants()
     const rows = records.flatMap(({ id, grants }) =>
-      grants.map(({ kind, value }): StackGrantJson => ({ Stack: id, Kind: kind, Value: value })),
+      grants.map((grant): StackGrantJson => {
+        const warning = findWarning?.(id, grant)
+        return { Stack: id, Kind: grant.kind, Value: grant.value, ...(warning && { Warning: warning }) }
+      }),
     )
     exchange.json(200, rows)
   }

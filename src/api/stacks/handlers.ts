@@ -4,10 +4,11 @@ import { filterHistory, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
+import { protectionRoutes } from './protection-handlers.js'
 import { volumeRemovalRoute } from './volume-removal.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
-export function stackRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route[] {
+export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'access' | 'clock'>): Route[] {
   const list: Handler = async (exchange) => {
     const stacks = await swarm.control().listStacks()
     exchange.json(200, exchange.filter(stacks.map(encodeStack), filterStacks))
@@ -29,7 +30,8 @@ export function stackRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>):
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
-    volumeRemovalRoute({ swarm, clock }),
-    ...grantRoutes({ swarm }),
+    volumeRemovalRoute({ swarm, access, clock }),
+    ...grantRoutes({ swarm, access }),
+    ...protectionRoutes({ swarm, access }),
   ]
 }

@@ -12,11 +12,12 @@ import type { Handler, Route } from '../route.js'
 const askedAtOnce = 32
 
 /** Removes the volumes of a removed stack. Every node is asked, because only the node knows a volume's owner. */
-export function volumeRemovalRoute({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route {
+export function volumeRemovalRoute({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'access' | 'clock'>): Route {
   const handle: Handler = async (exchange) => {
     const stack = exchange.param('name')
     checkStackName(stack)
     const control = swarm.control()
+    await access.checkRemoval(stack)
     if ((await control.listServices()).some(({ spec }) => spec.labels[stackLabel] === stack))
       throw invalid(`stack ${stack} still has services: remove them before its volumes`)
     const question = questions.removeStackVolumes

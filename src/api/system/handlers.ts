@@ -7,6 +7,7 @@ import type { ApiDeps } from '../backends.js'
 import { authConfig, registryAccess, withPair } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import { encodeClusterInfo } from '../swarm/encode.js'
+import { noteInfo } from '../stacks/docker-commands.js'
 import { apiVersionMax, apiVersionMin, atLeast, type ApiVersion } from '../versions.js'
 import { diskUsageHandler } from './disk-usage.js'
 
@@ -51,6 +52,7 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
   }
 
   const info: Handler = async (exchange) => {
+    noteInfo(exchange)
     const [host, cluster] = await Promise.all([system.info(), swarm.info()])
     const Swarm = { ...(await withCluster(cluster)) }
     if (Swarm.Cluster) Swarm.Cluster = exchange.filter(Swarm.Cluster, filterSwarm)

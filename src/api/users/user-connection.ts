@@ -28,6 +28,10 @@ export class UserConnection implements ConnectionUser {
     return this.session?.hasKnownKey() ? this.credential.name : undefined
   }
 
+  keyId(): string | undefined {
+    return this.credential.kind === 'key' ? this.credential.keyId : undefined
+  }
+
   confirm(): Promise<void> | undefined {
     return this.ensureSession().confirm()
   }

@@ -16,6 +16,7 @@ import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './c
 import { moveWarnings, volumeMoveRoutes } from './moves.js'
 import type { StackCopiesDeps } from './stack-copies.js'
 import type { StandbysBackend } from './standbys-backend.js'
+import { checkVolumeUnprotected, findProtectingStack } from './protection.js'
 import { volumeStatusRoute } from './statuses.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
@@ -144,6 +145,7 @@ function volumeHandlers(
     const [name, force] = [exchange.param('name'), exchange.query.flag('force')]
     const ofCluster = knowsCluster(exchange)
     const isMissing = (thrown: unknown): boolean => kindOf(thrown) === 'notFound'
+    await checkVolumeUnprotected({ volumes, swarm }, name, force)
     let missing = force
     try {
       await volumes.remove(name, force)
@@ -190,7 +192,7 @@ function volumeHandlers(
     const deleted: string[] = []
     let reclaimed = 0
     for (const volume of unused) {
-      if (needed.has(volume.Name ?? '')) continue
+      if (needed.has(volume.Name ?? '') || (needs && findProtectingStack(needs, volume))) continue
       try {
         await volumes.remove(volume.Name ?? '', false)
       } catch (thrown) {

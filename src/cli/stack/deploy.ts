@@ -60,7 +60,8 @@ function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack
     Configs: configs.own,
     Networks: networks.own,
     Services: targets.map(({ spec }) => spec),
-    ...(options.prune && { Prune: true, External: external }),
+    ...(options.prune && { Prune: true }),
+    ...((options.prune || external.length > 0) && { External: external }),
     ...(options.withRegistryAuth && {
       RegistryAuth: Object.fromEntries(targets.flatMap(({ spec, auth }) => (auth ? [[spec.Name ?? '', auth]] : []))),
     }),

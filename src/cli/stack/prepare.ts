@@ -15,6 +15,7 @@ import { Mistakes } from './mistakes.js'
 import { imageLabel, ofStack, scopedName } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
 import { checkPresentObjects } from './present-objects.js'
+import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
 import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
@@ -68,7 +69,14 @@ export async function prepareStack(
   const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
   if (options.build) {
     // A host that is no manager refuses now, and not after the builds.
-    await listPresent()
+    const deployed = await listPresent()
+    await checkGrantsBeforeBuilds(context, file, () => {
+      const { secrets, configs, networks, unordered } = convertFile(
+        dropIgnoredByDocker(file, stack, deployed).file,
+        stack,
+      )
+      return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
+    })
     await buildImages(context, file, stack, options.build.quiet)
   }
   const present = await listPresent()

@@ -4,6 +4,7 @@ import type { EngineApi } from '#client/engine.js'
 import { describeKeptSecret, isAboutKeptSecret } from '#model/data/volume-backup.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
+import { checkRights } from '../rights.js'
 import { ofStack } from './names.js'
 
 const pollPeriodMs = 200
@@ -51,17 +52,22 @@ export async function removeObject({ api, stderr }: Context, { kind, id, name }:
 }
 
 /**
- * Removes everything that belongs to a stack, also what a deployment adds meanwhile: that one finds its first objects
+ * Removes a stack's services and all that its file made, also what a deployment adds meanwhile: that one finds its first objects
  * gone, and removes what it makes later. With `wait`, returns when the stack's tasks have ended.
  */
 export async function removeStack(context: Context, stack: string, wait: boolean): Promise<void> {
   const { api, clock, signal, stderr } = context
+  const kept = await api.stacks.checkRemoval(stack)
+  if (!kept) await checkRights(context, 'deployer', stack)
+  for (const { Kind: kind, Name: name } of kept ?? [])
+    stderr.write(`Keeping ${kind} ${name}, which the stack's file did not create\n`)
+  const keptIds = new Set(kept?.map(({ ID }) => ID))
   const removed = new Map<string, StackObject>()
   let failed: { ids: Set<string>; why: unknown } | undefined
   let vain = 0
   for (let first = true; ; first = false) {
-    const found = (await objectsOf(api, stack)).filter(({ id }) => !removed.has(id))
-    if (first && found.length === 0) stderr.write(`Nothing found in stack: ${stack}\n`)
+    const found = (await objectsOf(api, stack)).filter(({ id }) => !removed.has(id) && !keptIds.has(id))
+    if (first && found.length === 0 && keptIds.size === 0) stderr.write(`Nothing found in stack: ${stack}\n`)
     if (found.length === 0) break
     // A deployment may have used an object for a moment. If nothing changes, trying again does not help.
     vain = failed && found.every(({ id }) => failed?.ids.has(id)) ? vain + 1 : 0
@@ -74,6 +80,8 @@ export async function removeStack(context: Context, stack: string, wait: boolean
         else stderr.write(`${describeKeptSecret(object.name, volume)}\n`)
         removed.set(object.id, object)
       } catch (thrown) {
+        // A refusal does not pass, and the rest of the stack needs what was refused.
+        if (kindOf(thrown) === 'forbidden') throw thrown
         failed ??= { ids: new Set(), why: thrown }
         failed.ids.add(object.id)
       }

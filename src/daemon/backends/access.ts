@@ -7,8 +7,10 @@ import { listRoutes } from '#manager/http/status.js'
 import type { Manager } from '#manager/manager.js'
 import { checkBackupUse } from '#manager/specs/access/backups.js'
 import { buildLimitsOf } from '#manager/specs/access/builds.js'
+import { describeRisk } from '#manager/specs/access/grant-risks.js'
 import { imageAccess, isGranted, ownerOf, ownerOfTask, stacksWithVolume } from '#manager/specs/access/owners.js'
 import { checkMayEnter, checkServiceAccess } from '#manager/specs/access/services.js'
+import { checkRemoval } from '#manager/stacks/removal.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -28,6 +30,11 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
     return must(swarm.membership?.manager, 'a node with the control API has a manager')
   }
   const view = (): ReadTx => requireManager().store.view()
+  const catchUp = async (): Promise<ReadTx> => {
+    const late = (): Error => unavailable('this manager does not hear from the leader')
+    await withTimeout(clock, catchUpMaxMs, requireManager().raft.confirmRead(), late)
+    return view()
+  }
   const findOwner = (object: Owned): string | undefined =>
     'serviceAnnotations' in object ? ownerOfTask(view(), object) : ownerOf(view(), object)
   return {
@@ -38,8 +45,7 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
       } catch (thrown) {
         if (kindOf(thrown) !== 'notFound') throw thrown
       }
-      const late = (): Error => unavailable('this manager does not hear from the leader')
-      await withTimeout(clock, catchUpMaxMs, requireManager().raft.confirmRead(), late)
+      await catchUp()
       return find()
     },
     locateTask: async (ref) => locateCurrentTask(requireManager(), swarm.membership?.identity.nodeId ?? '', ref, clock),
@@ -52,6 +58,11 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
     listStacksWithVolume: (name) => stacksWithVolume(view(), name),
     checkBackupUse: (use) => checkBackupUse(view(), use),
     hideNames: (rights, text) => hideNames(view(), rights, text),
+    checkRemoval: async (stack) => checkRemoval(await catchUp(), stack),
+    async judgeGrants() {
+      const tx = await catchUp()
+      return (stack, grant) => describeRisk(tx, stack, grant, { namesStacks: true })
+    },
     compilePattern: compileLinePattern,
     buildLimitsOf: (actor) => buildLimitsOf(view(), actor),
   }

@@ -8,7 +8,6 @@ import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import {
-  findBackupOpenedBy,
   findRepositories,
   findStackHomes,
   findStopCommand,
@@ -27,6 +26,7 @@ import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { findRunningUsers } from '#node/volume-users.js'
 import { Proxies } from '#registry/proxies.js'
+import { findBackupOpenedBy } from '#manager/data/rules/recorded-backups.js'
 import { proxySettings, type DaemonConfig } from '../config.js'
 import type { HostParts } from '../host-parts.js'
 

@@ -9,8 +9,9 @@ export interface ApiUser {
   isAudited?: boolean
 }
 
-/** See `User` and `From` of `AuditEntry`. */
+/** See `User`, `Key` and `From` of `AuditEntry`. */
 export interface AuditedClient {
   user: string
+  key?: string
   from: string
 }

@@ -13,12 +13,16 @@ export interface AuditEntry {
   EndedAt?: string
   /** A user's name, `tls:NAME`, `socket` or `unknown`. */
   User: string
+  /** The id of the client's key as `skep user keys` shows it, also if no user has that key. */
+  Key?: string
   /** The client's address, `ssh ADDRESS` or `socket`. */
   From: string
   /** Such as `service update`. */
   Action: string
   Object: string
   Stack: string
+  /** The rights that the request changes, as flags: `--role admin`. */
+  Details?: string
   Result: AuditResult
   /** The HTTP status that stands for the error. */
   Status?: number

@@ -70,12 +70,15 @@ export interface StackGrants {
   id: string
   meta: Meta
   grants: Grant[]
+  /** See `protection.ts`. Only a name can be protected, and no pattern. */
+  isProtected?: boolean
 }
 
 export interface GrantChange {
   stack: string
   added: Grant[]
   removed: Grant[]
+  isProtected?: boolean
 }
 
 export interface GrantJson {
@@ -85,6 +88,8 @@ export interface GrantJson {
 
 export interface StackGrantJson extends GrantJson {
   Stack: string
+  /** Why the grant is dangerous. Only admins get it. */
+  Warning?: string
 }
 
 /** Why the caller may not update or roll back a service, or work in a task's container. What is allowed is absent. */

@@ -63,3 +63,6 @@ export interface WhoamiJson {
   /** Each `host:port` of the API port. Empty while it is closed. */
   Managers: string[]
 }
+
+/** How commands and the audit log show the id of a key. */
+export const shortKeyId = ({ ID }: KeyJson): string => ID.slice(0, 12)

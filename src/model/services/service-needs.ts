@@ -6,6 +6,16 @@ export interface ServiceNeeds {
   images: string[]
   /** True only if the automatic cleanup has asked, and may remove the other images of services now. */
   allowsCleanup?: boolean
+  /** Absent if no stack is protected. */
+  protection?: VolumeProtection
+}
+
+/** The volumes that nobody may remove. Only a node knows the stack in a volume's label. */
+export interface VolumeProtection {
+  /** The protected stacks. */
+  stacks: string[]
+  /** For each volume that was asked about, a protected stack that mounts it. */
+  mounted: Record<string, string>
 }
 
 /** The images and volumes that a node leaves in a prune. */

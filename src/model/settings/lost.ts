@@ -30,6 +30,15 @@ export function volumeProtectionsOf(spec: ServiceSpec): string[] {
   )
 }
 
+/** The backups and copies that a volume has with `old` and lacks with `next`, such as `the standby copy`. */
+export function lostProtectionsOf(old: ServiceSpec, next: ServiceSpec | undefined, volume: string): string[] {
+  const { backupSchedule, backupKeep, copies } = volumeSettings
+  return [backupSchedule, backupKeep, copies].flatMap((setting: Setting) => {
+    const [before, after] = [old, next].map((spec) => spec && labelsWith(setting, labelSetsOf(spec)).get(volume))
+    return (before && setting.lost?.(valueOf(setting, before), valueOf(setting, after), before)) ?? []
+  })
+}
+
 /** By the names of volumes. Of several mounts of a volume, one with the label counts. */
 function labelsWith(setting: Setting, sets: readonly LabelSet[]): Map<string | undefined, LabelSet['labels']> {
   const found = new Map<string | undefined, LabelSet['labels']>()

@@ -23,7 +23,7 @@ export interface ChangeRequest {
   stack?: string
   /** Removes what the stack has and the request does not: services, and other objects unless something needs them. */
   prune?: boolean
-  /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
+  /** Names of secrets, configs and networks that the stack uses without defining them. Neither `prune` nor `stack rm` removes them. */
   external?: string[]
   /** The git commit that the stack is deployed from, for its history. */
   commit?: string
@@ -33,6 +33,8 @@ export interface ChangeRequest {
    */
   rollbackTo?: number
   firstTasks?: FirstTask[]
+  /** The images that the client is about to build, so that one refusal names their grants too. */
+  builds?: { images: string[] }
 }
 
 /** A task that a new service had in another swarm. It starts on the same node, unless it has completed. */

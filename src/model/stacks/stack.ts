@@ -52,3 +52,13 @@ export interface VolumeRemoval {
   /** Why it stays. Empty if it was removed. */
   error: string
 }
+
+/** On a request for one secret, config or network: it is a step of a stack's deployment. */
+export const stackFileHeader = 'x-skep-stack-file'
+
+/** What `stack rm` leaves although it has the stack's label, because the stack's file does not define it. */
+export interface KeptObjectJson {
+  Kind: 'secret' | 'config' | 'network'
+  ID: string
+  Name: string
+}

@@ -2213,6 +2213,9 @@ export namespace skep {
             /** StackGrants grants. */
             grants: skep.v1.Grant.$Properties[];
 
+            /** StackGrants isProtected. */
+            isProtected?: (boolean|null);
+
             /**
              * Creates a new StackGrants instance using the specified properties.
              * @param [properties] Properties to set
@@ -2253,6 +2256,9 @@ export namespace skep {
 
                 /** StackGrants grants */
                 grants?: (skep.v1.Grant.$Properties[]|null);
+
+                /** StackGrants isProtected */
+                isProtected?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2586,6 +2592,9 @@ export namespace skep {
             /** Network leases. */
             leases?: (skep.v1.Leases.$Properties|null);
 
+            /** Network isFromFile. */
+            isFromFile?: (boolean|null);
+
             /**
              * Creates a new Network instance using the specified properties.
              * @param [properties] Properties to set
@@ -2638,6 +2647,9 @@ export namespace skep {
 
                 /** Network leases */
                 leases?: (skep.v1.Leases.$Properties|null);
+
+                /** Network isFromFile */
+                isFromFile?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2838,6 +2850,9 @@ export namespace skep {
             /** Secret internal. */
             internal: boolean;
 
+            /** Secret isFromFile. */
+            isFromFile?: (boolean|null);
+
             /**
              * Creates a new Secret instance using the specified properties.
              * @param [properties] Properties to set
@@ -2882,6 +2897,9 @@ export namespace skep {
                 /** Secret internal */
                 internal?: (boolean|null);
 
+                /** Secret isFromFile */
+                isFromFile?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -2917,6 +2935,9 @@ export namespace skep {
 
             /** Config spec. */
             spec?: (skep.v1.ConfigSpec.$Properties|null);
+
+            /** Config isFromFile. */
+            isFromFile?: (boolean|null);
 
             /**
              * Creates a new Config instance using the specified properties.
@@ -2958,6 +2979,9 @@ export namespace skep {
 
                 /** Config spec */
                 spec?: (skep.v1.ConfigSpec.$Properties|null);
+
+                /** Config isFromFile */
+                isFromFile?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19305,6 +19329,9 @@ export namespace skep {
             /** CreateNetworkRequest spec. */
             spec?: (skep.v1.NetworkSpec.$Properties|null);
 
+            /** CreateNetworkRequest isFromFile. */
+            isFromFile?: (boolean|null);
+
             /**
              * Creates a new CreateNetworkRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -19340,6 +19367,9 @@ export namespace skep {
                 /** CreateNetworkRequest spec */
                 spec?: (skep.v1.NetworkSpec.$Properties|null);
 
+                /** CreateNetworkRequest isFromFile */
+                isFromFile?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -19369,6 +19399,9 @@ export namespace skep {
 
             /** CreateSecretRequest spec. */
             spec?: (skep.v1.SecretSpec.$Properties|null);
+
+            /** CreateSecretRequest isFromFile. */
+            isFromFile?: (boolean|null);
 
             /**
              * Creates a new CreateSecretRequest instance using the specified properties.
@@ -19405,6 +19438,9 @@ export namespace skep {
                 /** CreateSecretRequest spec */
                 spec?: (skep.v1.SecretSpec.$Properties|null);
 
+                /** CreateSecretRequest isFromFile */
+                isFromFile?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -19434,6 +19470,9 @@ export namespace skep {
 
             /** NewContent exceptServices. */
             exceptServices: string[];
+
+            /** NewContent dropsOld. */
+            dropsOld?: (boolean|null);
 
             /**
              * Creates a new NewContent instance using the specified properties.
@@ -19469,6 +19508,9 @@ export namespace skep {
 
                 /** NewContent exceptServices */
                 exceptServices?: (string[]|null);
+
+                /** NewContent dropsOld */
+                dropsOld?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19508,6 +19550,9 @@ export namespace skep {
 
             /** UpdateSecretRequest content. */
             content?: (skep.v1.NewContent.$Properties|null);
+
+            /** UpdateSecretRequest isFromFile. */
+            isFromFile?: (boolean|null);
 
             /**
              * Creates a new UpdateSecretRequest instance using the specified properties.
@@ -19553,6 +19598,9 @@ export namespace skep {
                 /** UpdateSecretRequest content */
                 content?: (skep.v1.NewContent.$Properties|null);
 
+                /** UpdateSecretRequest isFromFile */
+                isFromFile?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -19582,6 +19630,9 @@ export namespace skep {
 
             /** CreateConfigRequest spec. */
             spec?: (skep.v1.ConfigSpec.$Properties|null);
+
+            /** CreateConfigRequest isFromFile. */
+            isFromFile?: (boolean|null);
 
             /**
              * Creates a new CreateConfigRequest instance using the specified properties.
@@ -19617,6 +19668,9 @@ export namespace skep {
 
                 /** CreateConfigRequest spec */
                 spec?: (skep.v1.ConfigSpec.$Properties|null);
+
+                /** CreateConfigRequest isFromFile */
+                isFromFile?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19656,6 +19710,9 @@ export namespace skep {
 
             /** UpdateConfigRequest content. */
             content?: (skep.v1.NewContent.$Properties|null);
+
+            /** UpdateConfigRequest isFromFile. */
+            isFromFile?: (boolean|null);
 
             /**
              * Creates a new UpdateConfigRequest instance using the specified properties.
@@ -19700,6 +19757,9 @@ export namespace skep {
 
                 /** UpdateConfigRequest content */
                 content?: (skep.v1.NewContent.$Properties|null);
+
+                /** UpdateConfigRequest isFromFile */
+                isFromFile?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20574,6 +20634,9 @@ export namespace skep {
             /** ChangeRequest firstTasks. */
             firstTasks: skep.v1.FirstTask.$Properties[];
 
+            /** ChangeRequest builds. */
+            builds?: (skep.v1.Builds.$Properties|null);
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -20642,12 +20705,80 @@ export namespace skep {
                 /** ChangeRequest firstTasks */
                 firstTasks?: (skep.v1.FirstTask.$Properties[]|null);
 
+                /** ChangeRequest builds */
+                builds?: (skep.v1.Builds.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ChangeRequest. */
             type $Shape = skep.v1.ChangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a Builds.
+         * @deprecated Use skep.v1.Builds.$Properties instead.
+         */
+        interface IBuilds extends skep.v1.Builds.$Properties {
+        }
+
+        /** Represents a Builds. */
+        class Builds {
+
+            /**
+             * Constructs a new Builds.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Builds.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Builds images. */
+            images: string[];
+
+            /**
+             * Creates a new Builds instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Builds instance
+             */
+            static create(properties: skep.v1.Builds.$Shape): skep.v1.Builds & skep.v1.Builds.$Shape;
+            static create(properties?: skep.v1.Builds.$Properties): skep.v1.Builds;
+
+            /**
+             * Encodes the specified Builds message. Does not implicitly {@link skep.v1.Builds.verify|verify} messages.
+             * @param message Builds message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Builds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Builds message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Builds & skep.v1.Builds.$Shape} Builds
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Builds & skep.v1.Builds.$Shape;
+        }
+
+        namespace Builds {
+
+            /** Properties of a Builds. */
+            interface $Properties {
+
+                /** Builds images */
+                images?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Builds. */
+            type $Shape = skep.v1.Builds.$Properties;
         }
 
         /**
@@ -24494,6 +24625,9 @@ export namespace skep {
             /** ServiceNeeds allowsCleanup. */
             allowsCleanup?: (boolean|null);
 
+            /** ServiceNeeds protection. */
+            protection?: (skep.v1.VolumeProtection.$Properties|null);
+
             /**
              * Creates a new ServiceNeeds instance using the specified properties.
              * @param [properties] Properties to set
@@ -24535,12 +24669,86 @@ export namespace skep {
                 /** ServiceNeeds allowsCleanup */
                 allowsCleanup?: (boolean|null);
 
+                /** ServiceNeeds protection */
+                protection?: (skep.v1.VolumeProtection.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ServiceNeeds. */
             type $Shape = skep.v1.ServiceNeeds.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeProtection.
+         * @deprecated Use skep.v1.VolumeProtection.$Properties instead.
+         */
+        interface IVolumeProtection extends skep.v1.VolumeProtection.$Properties {
+        }
+
+        /** Represents a VolumeProtection. */
+        class VolumeProtection {
+
+            /**
+             * Constructs a new VolumeProtection.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeProtection.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeProtection stacks. */
+            stacks: string[];
+
+            /** VolumeProtection mounted. */
+            mounted: { [k: string]: string };
+
+            /**
+             * Creates a new VolumeProtection instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeProtection instance
+             */
+            static create(properties: skep.v1.VolumeProtection.$Shape): skep.v1.VolumeProtection & skep.v1.VolumeProtection.$Shape;
+            static create(properties?: skep.v1.VolumeProtection.$Properties): skep.v1.VolumeProtection;
+
+            /**
+             * Encodes the specified VolumeProtection message. Does not implicitly {@link skep.v1.VolumeProtection.verify|verify} messages.
+             * @param message VolumeProtection message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeProtection.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeProtection message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeProtection & skep.v1.VolumeProtection.$Shape} VolumeProtection
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeProtection & skep.v1.VolumeProtection.$Shape;
+        }
+
+        namespace VolumeProtection {
+
+            /** Properties of a VolumeProtection. */
+            interface $Properties {
+
+                /** VolumeProtection stacks */
+                stacks?: (string[]|null);
+
+                /** VolumeProtection mounted */
+                mounted?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeProtection. */
+            type $Shape = skep.v1.VolumeProtection.$Properties;
         }
 
         /**
@@ -24873,6 +25081,9 @@ export namespace skep {
             /** GrantChange removed. */
             removed: skep.v1.Grant.$Properties[];
 
+            /** GrantChange isProtected. */
+            isProtected?: (boolean|null);
+
             /**
              * Creates a new GrantChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -24913,6 +25124,9 @@ export namespace skep {
 
                 /** GrantChange removed */
                 removed?: (skep.v1.Grant.$Properties[]|null);
+
+                /** GrantChange isProtected */
+                isProtected?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

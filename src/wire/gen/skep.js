@@ -3391,6 +3391,15 @@ export const skep = $root.skep = (() => {
             StackGrants.prototype.id = "";
             StackGrants.prototype.meta = null;
             StackGrants.prototype.grants = $util.emptyArray;
+            StackGrants.prototype.isProtected = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackGrants.prototype, "_isProtected", {
+                get: $util.oneOfGetter($oneOfFields = ["isProtected"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             StackGrants.create = function(properties) {
                 return new StackGrants(properties);
@@ -3410,6 +3419,8 @@ export const skep = $root.skep = (() => {
                 if (message.grants != null && message.grants.length)
                     for (let i = 0; i < message.grants.length; ++i)
                         $root.skep.v1.Grant.encode(message.grants[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.isProtected != null)
+                    writer.uint32(32).bool(message.isProtected);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3464,6 +3475,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.grants && message.grants.length))
                                 message.grants = [];
                             message.grants.push($root.skep.v1.Grant.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isProtected = reader.bool();
+                            message._isProtected = "isProtected";
                             continue;
                         }
                     }
@@ -3895,6 +3913,15 @@ export const skep = $root.skep = (() => {
             Network.prototype.ipam = null;
             Network.prototype.pendingDelete = false;
             Network.prototype.leases = null;
+            Network.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Network.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Network.create = function(properties) {
                 return new Network(properties);
@@ -3921,6 +3948,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(48).bool(message.pendingDelete);
                 if (message.leases != null)
                     $root.skep.v1.Leases.encode(message.leases, writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(64).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4000,6 +4029,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.leases = $root.skep.v1.Leases.decode(reader, reader.size(), $undefined, _depth + 1, message.leases);
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
                             continue;
                         }
                     }
@@ -4269,6 +4305,15 @@ export const skep = $root.skep = (() => {
             Secret.prototype.meta = null;
             Secret.prototype.spec = null;
             Secret.prototype.internal = false;
+            Secret.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Secret.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Secret.create = function(properties) {
                 return new Secret(properties);
@@ -4289,6 +4334,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.SecretSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.internal != null && message.internal !== false)
                     writer.uint32(32).bool(message.internal);
+                if (message.isFromFile != null)
+                    writer.uint32(40).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4352,6 +4399,13 @@ export const skep = $root.skep = (() => {
                                 delete message.internal;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4384,6 +4438,15 @@ export const skep = $root.skep = (() => {
             Config.prototype.id = "";
             Config.prototype.meta = null;
             Config.prototype.spec = null;
+            Config.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Config.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Config.create = function(properties) {
                 return new Config(properties);
@@ -4402,6 +4465,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.spec != null)
                     $root.skep.v1.ConfigSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(32).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4454,6 +4519,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.spec = $root.skep.v1.ConfigSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.spec);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
                             continue;
                         }
                     }
@@ -29694,6 +29766,15 @@ export const skep = $root.skep = (() => {
             };
 
             CreateNetworkRequest.prototype.spec = null;
+            CreateNetworkRequest.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(CreateNetworkRequest.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             CreateNetworkRequest.create = function(properties) {
                 return new CreateNetworkRequest(properties);
@@ -29708,6 +29789,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.spec != null)
                     $root.skep.v1.NetworkSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(16).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29747,6 +29830,13 @@ export const skep = $root.skep = (() => {
                             message.spec = $root.skep.v1.NetworkSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.spec);
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -29777,6 +29867,15 @@ export const skep = $root.skep = (() => {
             };
 
             CreateSecretRequest.prototype.spec = null;
+            CreateSecretRequest.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(CreateSecretRequest.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             CreateSecretRequest.create = function(properties) {
                 return new CreateSecretRequest(properties);
@@ -29791,6 +29890,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.spec != null)
                     $root.skep.v1.SecretSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(16).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29830,6 +29931,13 @@ export const skep = $root.skep = (() => {
                             message.spec = $root.skep.v1.SecretSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.spec);
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -29861,6 +29969,15 @@ export const skep = $root.skep = (() => {
             };
 
             NewContent.prototype.exceptServices = $util.emptyArray;
+            NewContent.prototype.dropsOld = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NewContent.prototype, "_dropsOld", {
+                get: $util.oneOfGetter($oneOfFields = ["dropsOld"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             NewContent.create = function(properties) {
                 return new NewContent(properties);
@@ -29876,6 +29993,8 @@ export const skep = $root.skep = (() => {
                 if (message.exceptServices != null && message.exceptServices.length)
                     for (let i = 0; i < message.exceptServices.length; ++i)
                         writer.uint32(10).string(message.exceptServices[i]);
+                if (message.dropsOld != null)
+                    writer.uint32(16).bool(message.dropsOld);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29917,6 +30036,13 @@ export const skep = $root.skep = (() => {
                             message.exceptServices.push(reader.stringVerify());
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.dropsOld = reader.bool();
+                            message._dropsOld = "dropsOld";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -29950,6 +30076,15 @@ export const skep = $root.skep = (() => {
             UpdateSecretRequest.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             UpdateSecretRequest.prototype.spec = null;
             UpdateSecretRequest.prototype.content = null;
+            UpdateSecretRequest.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UpdateSecretRequest.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             UpdateSecretRequest.create = function(properties) {
                 return new UpdateSecretRequest(properties);
@@ -29970,6 +30105,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.SecretSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.content != null)
                     $root.skep.v1.NewContent.encode(message.content, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(40).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30033,6 +30170,13 @@ export const skep = $root.skep = (() => {
                             message.content = $root.skep.v1.NewContent.decode(reader, reader.size(), $undefined, _depth + 1, message.content);
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -30063,6 +30207,15 @@ export const skep = $root.skep = (() => {
             };
 
             CreateConfigRequest.prototype.spec = null;
+            CreateConfigRequest.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(CreateConfigRequest.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             CreateConfigRequest.create = function(properties) {
                 return new CreateConfigRequest(properties);
@@ -30077,6 +30230,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.spec != null)
                     $root.skep.v1.ConfigSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(16).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30116,6 +30271,13 @@ export const skep = $root.skep = (() => {
                             message.spec = $root.skep.v1.ConfigSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.spec);
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -30149,6 +30311,15 @@ export const skep = $root.skep = (() => {
             UpdateConfigRequest.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             UpdateConfigRequest.prototype.spec = null;
             UpdateConfigRequest.prototype.content = null;
+            UpdateConfigRequest.prototype.isFromFile = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UpdateConfigRequest.prototype, "_isFromFile", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromFile"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             UpdateConfigRequest.create = function(properties) {
                 return new UpdateConfigRequest(properties);
@@ -30169,6 +30340,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ConfigSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.content != null)
                     $root.skep.v1.NewContent.encode(message.content, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.isFromFile != null)
+                    writer.uint32(40).bool(message.isFromFile);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30230,6 +30403,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.content = $root.skep.v1.NewContent.decode(reader, reader.size(), $undefined, _depth + 1, message.content);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromFile = reader.bool();
+                            message._isFromFile = "isFromFile";
                             continue;
                         }
                     }
@@ -31374,6 +31554,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.commit = null;
             ChangeRequest.prototype.rollbackTo = null;
             ChangeRequest.prototype.firstTasks = $util.emptyArray;
+            ChangeRequest.prototype.builds = null;
 
             let $oneOfFields;
 
@@ -31444,6 +31625,8 @@ export const skep = $root.skep = (() => {
                 if (message.firstTasks != null && message.firstTasks.length)
                     for (let i = 0; i < message.firstTasks.length; ++i)
                         $root.skep.v1.FirstTask.encode(message.firstTasks[i], writer.uint32(98).fork(), _depth + 1).ldelim();
+                if (message.builds != null)
+                    $root.skep.v1.Builds.encode(message.builds, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31457,7 +31640,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -31569,6 +31752,12 @@ export const skep = $root.skep = (() => {
                             message.firstTasks.push($root.skep.v1.FirstTask.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.builds = $root.skep.v1.Builds.decode(reader, reader.size(), $undefined, _depth + 1, message.builds);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -31587,6 +31776,93 @@ export const skep = $root.skep = (() => {
             };
 
             return ChangeRequest;
+        })();
+
+        v1.Builds = (function() {
+
+            const Builds = function (properties) {
+                this.images = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Builds.prototype.images = $util.emptyArray;
+
+            Builds.create = function(properties) {
+                return new Builds(properties);
+            };
+
+            Builds.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.images != null && message.images.length)
+                    for (let i = 0; i < message.images.length; ++i)
+                        writer.uint32(10).string(message.images[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Builds.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Builds();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.images && message.images.length))
+                                message.images = [];
+                            message.images.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Builds;
         })();
 
         v1.FirstTask = (function() {
@@ -37430,6 +37706,7 @@ export const skep = $root.skep = (() => {
             ServiceNeeds.prototype.volumes = $util.emptyArray;
             ServiceNeeds.prototype.images = $util.emptyArray;
             ServiceNeeds.prototype.allowsCleanup = null;
+            ServiceNeeds.prototype.protection = null;
 
             let $oneOfFields;
 
@@ -37458,6 +37735,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(18).string(message.images[i]);
                 if (message.allowsCleanup != null)
                     writer.uint32(24).bool(message.allowsCleanup);
+                if (message.protection != null)
+                    $root.skep.v1.VolumeProtection.encode(message.protection, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -37471,7 +37750,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -37514,6 +37793,12 @@ export const skep = $root.skep = (() => {
                             message._allowsCleanup = "allowsCleanup";
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.protection = $root.skep.v1.VolumeProtection.decode(reader, reader.size(), $undefined, _depth + 1, message.protection);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -37532,6 +37817,134 @@ export const skep = $root.skep = (() => {
             };
 
             return ServiceNeeds;
+        })();
+
+        v1.VolumeProtection = (function() {
+
+            const VolumeProtection = function (properties) {
+                this.stacks = [];
+                this.mounted = {};
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeProtection.prototype.stacks = $util.emptyArray;
+            VolumeProtection.prototype.mounted = $util.emptyObject;
+
+            VolumeProtection.create = function(properties) {
+                return new VolumeProtection(properties);
+            };
+
+            VolumeProtection.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stacks != null && message.stacks.length)
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        writer.uint32(10).string(message.stacks[i]);
+                if (message.mounted != null)
+                    for (let keys = $Object.keys(message.mounted), i = 0; i < keys.length; ++i)
+                        writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.mounted[keys[i]]).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeProtection.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeProtection();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stacks && message.stacks.length))
+                                message.stacks = [];
+                            message.stacks.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.mounted === $util.emptyObject)
+                                message.mounted = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.mounted, key);
+                            message.mounted[key] = value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeProtection;
         })();
 
         v1.WakeServiceRequest = (function() {
@@ -37977,6 +38390,15 @@ export const skep = $root.skep = (() => {
             GrantChange.prototype.stack = "";
             GrantChange.prototype.added = $util.emptyArray;
             GrantChange.prototype.removed = $util.emptyArray;
+            GrantChange.prototype.isProtected = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(GrantChange.prototype, "_isProtected", {
+                get: $util.oneOfGetter($oneOfFields = ["isProtected"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             GrantChange.create = function(properties) {
                 return new GrantChange(properties);
@@ -37997,6 +38419,8 @@ export const skep = $root.skep = (() => {
                 if (message.removed != null && message.removed.length)
                     for (let i = 0; i < message.removed.length; ++i)
                         $root.skep.v1.Grant.encode(message.removed[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.isProtected != null)
+                    writer.uint32(32).bool(message.isProtected);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38053,6 +38477,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.removed && message.removed.length))
                                 message.removed = [];
                             message.removed.push($root.skep.v1.Grant.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isProtected = reader.bool();
+                            message._isProtected = "isProtected";
                             continue;
                         }
                     }

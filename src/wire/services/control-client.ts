@@ -63,21 +63,21 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     listNetworks: () => all(client.listNetworks({})),
     getNetwork: (ref) => client.getNetwork({ ref }),
-    createNetwork: (spec, actor) => client.createNetwork({ spec }, { actor }),
+    createNetwork: (spec, actor, isFromFile) => client.createNetwork({ spec, isFromFile }, { actor }),
     removeNetwork: (ref, actor) => done(client.removeNetwork({ ref }, { actor })),
 
     listSecrets: () => all(client.listSecrets({})),
     getSecret: (ref) => client.getSecret({ ref }),
-    createSecret: (spec, actor) => client.createSecret({ spec }, { actor }),
-    updateSecret: (id, version, spec, content, actor) =>
-      client.updateSecret({ id, version, spec, ...(content && { content }) }, { actor }),
+    createSecret: (spec, actor, isFromFile) => client.createSecret({ spec, isFromFile }, { actor }),
+    updateSecret: (id, version, spec, content, actor, isFromFile) =>
+      client.updateSecret({ id, version, spec, isFromFile, ...(content && { content }) }, { actor }),
     removeSecret: (ref, actor) => done(client.removeSecret({ ref }, { actor })),
 
     listConfigs: () => all(client.listConfigs({})),
     getConfig: (ref) => client.getConfig({ ref }),
-    createConfig: (spec, actor) => client.createConfig({ spec }, { actor }),
-    updateConfig: (id, version, spec, content, actor) =>
-      client.updateConfig({ id, version, spec, ...(content && { content }) }, { actor }),
+    createConfig: (spec, actor, isFromFile) => client.createConfig({ spec, isFromFile }, { actor }),
+    updateConfig: (id, version, spec, content, actor, isFromFile) =>
+      client.updateConfig({ id, version, spec, isFromFile, ...(content && { content }) }, { actor }),
     removeConfig: (ref, actor) => done(client.removeConfig({ ref }, { actor })),
 
     listVolumes: () => all(client.listVolumes({})),

@@ -50,6 +50,10 @@ import { emptyCodec, serverStream, service, unary, type CallerRole, type Handler
 export interface RefRequest {
   ref: string
 }
+export interface CreateRequest<Spec> {
+  spec: Spec
+  isFromFile?: boolean | undefined
+}
 export interface UpdateRequest<Spec> {
   id: string
   version: number
@@ -57,6 +61,7 @@ export interface UpdateRequest<Spec> {
 }
 export interface UpdateFileRequest<Spec> extends UpdateRequest<Spec> {
   content?: NewContent
+  isFromFile?: boolean | undefined
 }
 /** A part of a list. */
 export interface ListPart<T> {
@@ -207,18 +212,18 @@ export const controlService = service('Control', {
 
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
-  createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers),
+  createNetwork: unary(codec<CreateRequest<NetworkSpec>>(skep.v1.CreateNetworkRequest), networkCodec, managers),
   removeNetwork: actOnRef,
 
   listSecrets: serverStream(emptyCodec, codec<ListPart<Secret>>(skep.v1.SecretsPart), managers, readOnly),
   getSecret: get(secretCodec),
-  createSecret: unary(codec<{ spec: SecretSpec }>(skep.v1.CreateSecretRequest), secretCodec, managers),
+  createSecret: unary(codec<CreateRequest<SecretSpec>>(skep.v1.CreateSecretRequest), secretCodec, managers),
   updateSecret: unary(codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest), secretCodec, managers),
   removeSecret: actOnRef,
 
   listConfigs: serverStream(emptyCodec, codec<ListPart<Config>>(skep.v1.ConfigsPart), managers, readOnly),
   getConfig: get(configCodec),
-  createConfig: unary(codec<{ spec: ConfigSpec }>(skep.v1.CreateConfigRequest), configCodec, managers),
+  createConfig: unary(codec<CreateRequest<ConfigSpec>>(skep.v1.CreateConfigRequest), configCodec, managers),
   updateConfig: unary(codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest), configCodec, managers),
   removeConfig: actOnRef,
 
@@ -318,21 +323,21 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),
-    createNetwork: ({ spec }, { actor }) => control.createNetwork(spec, actor),
+    createNetwork: ({ spec, isFromFile }, { actor }) => control.createNetwork(spec, actor, isFromFile),
     removeNetwork: ({ ref }, { actor }) => done(control.removeNetwork(ref, actor)),
 
     listSecrets: () => parts(control.listSecrets()),
     getSecret: ({ ref }) => control.getSecret(ref),
-    createSecret: ({ spec }, { actor }) => control.createSecret(spec, actor),
-    updateSecret: ({ id, version, spec, content }, { actor }) =>
-      control.updateSecret(id, version, spec, content, actor),
+    createSecret: ({ spec, isFromFile }, { actor }) => control.createSecret(spec, actor, isFromFile),
+    updateSecret: ({ id, version, spec, content, isFromFile }, { actor }) =>
+      control.updateSecret(id, version, spec, content, actor, isFromFile),
     removeSecret: ({ ref }, { actor }) => done(control.removeSecret(ref, actor)),
 
     listConfigs: () => parts(control.listConfigs(), (config) => config.spec.data.length),
     getConfig: ({ ref }) => control.getConfig(ref),
-    createConfig: ({ spec }, { actor }) => control.createConfig(spec, actor),
-    updateConfig: ({ id, version, spec, content }, { actor }) =>
-      control.updateConfig(id, version, spec, content, actor),
+    createConfig: ({ spec, isFromFile }, { actor }) => control.createConfig(spec, actor, isFromFile),
+    updateConfig: ({ id, version, spec, content, isFromFile }, { actor }) =>
+      control.updateConfig(id, version, spec, content, actor, isFromFile),
     removeConfig: ({ ref }, { actor }) => done(control.removeConfig(ref, actor)),
 
     listVolumes: () => parts(control.listVolumes()),

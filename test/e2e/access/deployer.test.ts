@@ -280,6 +280,42 @@ describe('a deployer', function () {
     assert.equal(await lab.host(2).docker('volume', 'ls', '-q'), '')
   })
 
+  it("loses only what its file made to Docker's client, and nothing while its stack is protected", async () => {
+    const content = write('content', 'x')
+    for (const kind of ['secret', 'config']) await allowed('docker', `${kind} create app_hand ${content}`)
+    await allowed('docker', 'network create -d overlay app_hand')
+    const both = { hand: { external: true, name: 'app_hand' }, made: { file: content } }
+    const uses = ['hand', 'made']
+    const file = write('kept.yml', {
+      services: { web: { image: 'busybox', deploy: { replicas: 0 }, secrets: uses, configs: uses, networks: uses } },
+      secrets: both,
+      configs: both,
+      networks: { ...both, made: {} },
+    })
+    const listNames = async (): Promise<string[]> => {
+      const lists = ['service', 'secret', 'config', 'network'].map((kind) =>
+        admin.docker(kind, 'ls', '--format', '{{.Name}}'),
+      )
+      return (await Promise.all(lists)).join('\n').match(/^app_.*/gm) ?? []
+    }
+    for (const flag of ['', '--prune'])
+      await allowed('docker', `stack deploy ${flag} --resolve-image never -c ${file} app`)
+    await lab.host(2).docker('volume', 'create', ...splitWords(label), 'app_data')
+    const whole = await listNames()
+    await asAdmin('stack protect app')
+    for (const command of ['stack rm app', 'service rm app_web'])
+      await refused('docker', command, ['stack app is protected'])
+    await refused('docker', 'stack rm blog', ["outside the user's stacks"])
+    await assert.rejects(lab.host(2).docker('volume', 'rm', '-f', 'app_data'), /stack app is protected/)
+    assert.doesNotMatch(await lab.host(2).docker('volume', 'prune', '-af'), /app_data/)
+    assert.deepEqual(await listNames(), whole)
+    await asAdmin('stack unprotect app')
+    await allowed('docker', 'stack rm app')
+    assert.deepEqual(await listNames(), ['app_hand', 'app_hand', 'app_hand'])
+    await lab.host(2).docker('volume', 'rm', 'app_data')
+    for (const kind of ['secret', 'config', 'network']) await allowed('docker', `${kind} rm app_hand`)
+  })
+
   it('runs a command with variables from a file and from flags, and reads a detached one later', async () => {
     const job = { image: 'busybox', environment: { A: '${A}', B: '${B}' }, deploy: { replicas: 0 } }
     const [first, second] = [write('1.env', 'A=1\nB=1'), write('2.env', 'A=2')]

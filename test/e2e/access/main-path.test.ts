@@ -63,9 +63,13 @@ describe('the main path of users', function () {
   })
 
   it('refuses her key once she is removed', async () => {
+    const key = await manager.skep('user', 'keys', '-q', 'ada')
     await manager.skep('user', 'rm', 'ada')
     const { code, stderr } = await runAsAda('service', 'ls')
     assert.match(stderr, /does not know your key/)
     assert.equal(code, 1)
+    const log = await manager.skep('audit', '--format', '{{.User}} {{.Key}} {{.Action}} {{.Details}}')
+    for (const line of [`ada ${key} stack deploy`, `unknown ${key} `, 'user create --role deployer --stack shop'])
+      assert.ok(log.includes(line), `${line}\n${log}`)
   })
 })

@@ -546,6 +546,8 @@ export function fakeDeps(): FakeDeps {
       listStacksWithVolume: noUsers,
       checkBackupUse: noUsers,
       hideNames: noUsers,
+      checkRemoval: async () => [],
+      judgeGrants: async () => () => undefined,
       compilePattern: noUsers,
       buildLimitsOf: noUsers,
     },

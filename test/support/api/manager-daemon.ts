@@ -1,4 +1,5 @@
 import type { Reviewer } from '#api/review.js'
+import { accessBackend } from '#daemon/backends/access.js'
 import { watchSwarm } from '#daemon/backends/swarm-watch.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import type { Control } from '#model/control.js'
@@ -33,6 +34,8 @@ export async function startManagerDaemon(
   deps.system.version = () => Promise.resolve(version)
   const reached = around(control)
   Object.assign(deps.swarm, { state: 'manager', control: () => reached })
+  const member = { manager: { store, raft: { confirmRead: async () => undefined } }, identity: { nodeId: '' } }
+  deps.access = accessBackend({ control: () => reached, membership: member as never }, systemClock)
   deps.swarm.planDrainedTasks = (nodeId) => planDrainedTasks(store.view(), nodeId)
   // In real time, because the reader is a client that cannot move the manual clock.
   deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)

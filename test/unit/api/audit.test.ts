@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { actionNames, actionOf, recordedReads, unrecordedWrites } from '#api/audit/actions.js'
+import { actionNames, actionOf, commandNames, recordedReads, unrecordedWrites } from '#api/audit/actions.js'
 import { subjectOfUrl, withBody } from '#api/audit/subject.js'
 import { apiRoutes } from '#api/routes.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -8,7 +8,7 @@ import { fakeDeps } from '../../support/api/fake-backends.js'
 describe('requests in the audit log', () => {
   it('has exceptions only for routes that exist', () => {
     const routes = new Set(apiRoutes(fakeDeps()).map(({ method, path }) => `${method} ${path}`))
-    const listed = [...unrecordedWrites, ...recordedReads, ...Object.keys(actionNames)]
+    const listed = [...unrecordedWrites, ...recordedReads, ...Object.keys({ ...actionNames, ...commandNames })]
     assert.deepEqual(
       listed.filter((route) => !routes.has(route)),
       [],
@@ -29,6 +29,15 @@ describe('requests in the audit log', () => {
       Object: 'shop_web',
       Stack: 'shop',
     })
+  })
+
+  it('has the rights that a request changes', () => {
+    const detailsOf = (Action: string, body: object) => withBody({ Action, Object: '', Stack: '' }, body).Details
+    const grants = [{ Kind: 'path', Value: '/srv/a b' }]
+    assert.equal(detailsOf('user update', { Role: 'admin', RemoveStacks: ['a'] }), '--role admin --stack-rm a')
+    assert.equal(detailsOf('stack grant', { Stack: 'a', Add: grants }), "--path '/srv/a b'")
+    assert.equal(detailsOf('stack grant', { Stack: 'a', Remove: grants }), "--path '/srv/a b'")
+    assert.equal(detailsOf('invitation redeem', { Name: 'a', Secret: 'b' }), undefined)
   })
 
   it('lists the objects of a deployment without a stack', () => {

@@ -77,7 +77,7 @@ describe('the declared access', () => {
     const call = async (role: Role): Promise<void> =>
       checked?.handle({ rights: { role, stacks: ['*'] }, actor: { kind: 'user', name: 'ann' } } as unknown as Exchange)
     await assert.rejects(call('viewer'), { kind: 'forbidden' })
-    await assert.rejects(call('deployer'), /user ann is a deployer, and GET \/undeclared needs the role admin/)
+    await assert.rejects(call('deployer'), /user ann is a deployer, and "undeclared inspect" needs the role admin/)
     await call('admin')
     assert.deepEqual(served, ['admin'])
     assert.equal(checked?.atOnce, undefined)

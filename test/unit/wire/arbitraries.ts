@@ -129,6 +129,7 @@ export const anyNetwork = record<Network>(
     driverState: driver,
     ipam,
     pendingDelete: flag,
+    isFromFile: flag,
     leases: record<Leases>({
       pools: list(record<LeasedPool>({ id: text, addressSpace: text, subnet: text, gateway: text, refused: flag })),
       addresses: list(text),
@@ -137,6 +138,7 @@ export const anyNetwork = record<Network>(
   'driverState',
   'ipam',
   'leases',
+  'isFromFile',
 )
 
 const jobRun = record<JobRun>(
@@ -417,9 +419,15 @@ export const anyNode = record<Node>(
   'specChangedAfter',
 )
 
-export const anySecret = record<Secret>({ id, meta, spec: declared(secretSchema.secretSpec), internal: flag })
+export const anySecret = record<Secret>(
+  { id, meta, spec: declared(secretSchema.secretSpec), internal: flag, isFromFile: flag },
+  'isFromFile',
+)
 
-export const anyConfig = record<Config>({ id, meta, spec: declared(secretSchema.configSpec) })
+export const anyConfig = record<Config>(
+  { id, meta, spec: declared(secretSchema.configSpec), isFromFile: flag },
+  'isFromFile',
+)
 
 const topology = record<Topology>({ segments: labels })
 

@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs'
 import type { Config, Secret, SecretSpec } from '#model/engine-api/secret.js'
-import { errnoOf, invalid } from '#base/errors.js'
+import { errnoOf, invalid, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { isAtLeast } from '#model/release.js'
+import { dropOldSince } from '#model/services/file-version.js'
 import { noun, verb, type Noun } from '../../command.js'
 import type { Context, InputStream } from '../../context.js'
 import { forEachArgument, inspectEach } from '../../each.js'
@@ -119,26 +121,32 @@ function updateVerb(kind: Kind) {
   return verb({
     name: 'update',
     summary: `Change the content of a ${kind}, and update the services that use it`,
-    usage: `${kind.toUpperCase()} file|-`,
-    minArgs: 2,
+    usage: `${kind.toUpperCase()} [file|-]`,
+    minArgs: 1,
     maxArgs: 2,
     flags: {
       detach: flag.bool('Exit immediately instead of waiting for the services to converge', { short: 'd' }),
+      'drop-old': flag.bool('Drop all earlier content, so that no rollback brings it back (needs no file)'),
       ...planFlags,
       ...waitFlags,
       quiet: flag.bool('Suppress progress output', { short: 'q' }),
     },
     async run({ context, args: [ref = '', file], flags }) {
-      const data = await content(context.stdin, file, kind)
+      const dropsOld = flags['drop-old']
+      const keepsContent = dropsOld && file === undefined && !flags.plan && flags['if-plan'] === undefined
+      const data = keepsContent ? '' : await content(context.stdin, file, kind)
+      if (dropsOld && !keepsContent && data === '') throw invalid(`the ${kind}'s new content is empty`)
+      if (dropsOld) await checkCanDropOld(context)
       const client: FileObjectsClient<Secret | Config, SecretSpec> = clientOf(context, kind)
       const { ID: id = '', Version: version, Spec: spec } = await client.inspect(ref)
       const next = { ...spec, Data: data }
       const code = await reviewOnRequest(context, kind === 'secret' ? { Secrets: [next] } : { Configs: [next] }, flags)
       if (code !== undefined) return code
       const before = new Map((await context.api.services.list()).map((service) => [service.ID, service]))
-      const now = await client.change(id, version?.Index ?? 0, next)
+      const now = await client.change(id, version?.Index ?? 0, next, [], { dropsOld })
       context.stdout.write(`${ref}\n`)
-      if (now === id) {
+      if (dropsOld) context.stderr.write(`No rollback brings earlier content of ${kind} ${ref} back\n`)
+      else if (now === id) {
         context.stderr.write(`The ${kind} has this content already\n`)
         return 0
       }
@@ -146,7 +154,7 @@ function updateVerb(kind: Kind) {
       const updated = (await context.api.services.list()).filter(
         (service) => updatedFor(service, kind, now) || updatedFor(before.get(service.ID) ?? {}, kind, id),
       )
-      for (const { ID: service = '', Spec: { Name: name = '' } = {} } of updated)
+      for (const { ID: service = '', Spec: { Name: name = '' } = {} } of now === id ? [] : updated)
         context.stderr.write(`Updating service ${name} (id: ${service})\n`)
       const changes = updated.map((service) => ({
         ref: service.Spec?.Name ?? '',
@@ -165,6 +173,16 @@ function firstRolloutSince(
 ): number | undefined {
   const version = before.get(id)?.Version?.Index ?? 0
   return Skep?.Rollouts?.find(({ ID }) => ID >= version)?.ID
+}
+
+/** An older daemon would ignore the request, and keep a leaked value in silence. */
+async function checkCanDropOld({ api }: Context): Promise<void> {
+  const { Version: release = '' } = await api.system.version()
+  if (!isAtLeast(release, dropOldSince))
+    throw new StatusError(
+      'unsupported',
+      `--drop-old needs skep ${dropOldSince}, but the daemon runs ${release}: upgrade the managers`,
+    )
 }
 
 /** Whether the service uses the object. Jobs only get it with their next run. */

@@ -51,6 +51,8 @@ export const back = verb({
       ...plans.flatMap((plan) => plan.faults),
     ]
     if (faults.length > 0) throw refusedChanges([...new Set(faults)])
+    // A protected stack is refused now, and not in the middle of its move.
+    for (const name of entries.flatMap(({ Names }) => Names)) await swarms.skep.stacks.checkRemoval(name)
 
     await journal.sendPhasesToNodes()
     await removeReader(swarms)

@@ -10,6 +10,7 @@ import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
+import { withConfigHints } from '../../stack/refusals.js'
 import { impliedNames } from '../../stack/implied-names.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
 
@@ -62,6 +63,8 @@ export const deploy = verb({
       plan: flags.plan,
       ifPlan: flags['if-plan'],
       yes: flags.yes,
+    }).catch((thrown: unknown) => {
+      throw withConfigHints(thrown, project)
     })
     if (typeof deployed === 'number') return deployed
     return followStack(context, deployed, { ...flags, detach: isDetached(flags, givenFlags) })

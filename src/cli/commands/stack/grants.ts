@@ -1,10 +1,22 @@
 import { invalid, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { grantKinds, type GrantJson, type GrantKind, type StackGrantJson } from '#model/access/grant.js'
+import { joinWords } from '#base/words.js'
+import { amountsToRoot, rootRisk } from '#model/access/root-grants.js'
+import {
+  grantFlags,
+  grantKinds,
+  parseGrant,
+  type GrantJson,
+  type GrantKind,
+  type StackGrantJson,
+} from '#model/access/grant.js'
 import { matchesStack } from '#model/access/user.js'
 import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { checkRights } from '../../rights.js'
 import { naturalOrder } from '../../table.js'
+import { escapeControls } from '../../terminal-text.js'
 
 const kindFlags = {
   path: flag.list('Host path to bind-mount, not including paths below it (PATH[:ro])'),
@@ -28,7 +40,7 @@ export const grant = verb({
   name: 'grant',
   summary: 'Allow a stack to use host paths, ports, routes or shared objects',
   details:
-    'Grants apply to users with the role deployer. In STACK and in names, * is a wildcard. The stack need not exist. --path, --network host and most values of --allow can make a deployer root on every node.',
+    'Grants apply to users with the role deployer. In STACK and in names, * is a wildcard. The stack need not exist. Warns of a grant that can make a deployer root, or takes something from another stack.',
   usage: 'STACK',
   minArgs: 1,
   flags: kindFlags,
@@ -37,8 +49,25 @@ export const grant = verb({
     if (added.length === 0) throw invalid('name what to grant, as in --port 8080. "skep stack grants" lists the grants')
     await context.api.stacks.changeGrants({ Stack: stack, Add: added })
     context.stdout.write(`${stack}\n`)
+    await warnOfRisks(context, stack, added)
   },
 })
+
+/** An older daemon sends no warnings. */
+function warningOf({ Kind: kind, Value: value, Warning: warning }: StackGrantJson): string {
+  return warning ?? (amountsToRoot({ kind, value }) ? rootRisk : '')
+}
+
+async function warnOfRisks({ api, stderr }: Context, stack: string, added: readonly GrantJson[]): Promise<void> {
+  const flagOf = ({ Kind: kind, Value: value }: GrantJson): string => grantFlags([parseGrant({ kind, value })])
+  const given = new Set(added.map(flagOf))
+  const risky = (await api.stacks.listGrants()).filter(
+    (row) => row.Stack === stack && warningOf(row) !== '' && given.has(flagOf(row)),
+  )
+  for (const row of risky) stderr.write(`WARNING: ${flagOf(row)} ${escapeControls(warningOf(row))}.\n`)
+  if (risky.length > 0)
+    stderr.write(`To take that back, run: skep stack revoke ${joinWords([stack])} ${risky.map(flagOf).join(' ')}\n`)
+}
 
 export const revoke = verb({
   name: 'revoke',
@@ -49,6 +78,8 @@ export const revoke = verb({
   flags: { ...kindFlags, all: flag.bool('Revoke all grants of exactly this name or pattern') },
   async run({ context, args: [stack = ''], flags }) {
     const { stacks } = context.api
+    // Users get only their own stacks' grants.
+    if (flags.all) await checkRights(context, 'admin')
     const all = flags.all ? (await stacks.listGrants()).filter(({ Stack }) => Stack === stack) : []
     const removed = [...grantsIn(flags), ...all.map(({ Kind, Value }) => ({ Kind, Value }))]
     if (removed.length === 0)
@@ -65,8 +96,9 @@ const listing: Listing<StackGrantJson> = {
     Stack: { header: 'STACK', value: ({ Stack }) => Stack },
     Kind: { header: 'KIND', value: ({ Kind }) => Kind },
     Value: { header: 'VALUE', value: ({ Value }) => Value },
+    Warning: { header: 'WARNING', value: warningOf },
   },
-  table: ['Stack', 'Kind', 'Value'],
+  table: ['Stack', 'Kind', 'Value', 'Warning'],
   quiet: 'Value',
 }
 
@@ -80,6 +112,7 @@ export const grants = verb({
     const rows = (await context.api.stacks.listGrants())
       .filter(({ Stack }) => stack === undefined || matchesStack(Stack, stack))
       .sort((a, b) => naturalOrder(a.Stack, b.Stack) || naturalOrder(a.Kind, b.Kind) || naturalOrder(a.Value, b.Value))
+    if (rows.length === 0 && stack !== undefined) await checkRights(context, 'viewer', stack)
     printListing(context, rows, listing, { ...flags, quiet: false })
   },
 })

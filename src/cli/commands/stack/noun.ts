@@ -1,9 +1,11 @@
 import { flag } from '#base/flags.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { noun, verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
 import { filterValues, listFlags, printListing } from '../../formatter.js'
+import { checkRights } from '../../rights.js'
 import { logFlags } from '../../service-logs/flags.js'
 import { printMergedLogs } from '../../service-logs/merged.js'
 import { serviceSource } from '../../service-logs/sources.js'
@@ -16,6 +18,7 @@ import { config, deploy } from './deploy.js'
 import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
 import { ls } from './ls.js'
+import { protect, unprotect } from './protect.js'
 import { rollback } from './rollback.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 
@@ -32,6 +35,7 @@ const services = verb({
       filters: withStack(filterValues(flags.filter), stack),
     })
     if (found.length === 0) {
+      await checkRights(context, 'viewer', stack)
       context.stderr.write(`Nothing found in stack: ${stack}\n`)
       return
     }
@@ -53,7 +57,7 @@ const ps = verb({
   async run({ context, args: [stack = ''], flags }) {
     checkStackName(stack)
     const ids = (await context.api.services.list({ filters: ofStack(stack) })).map(({ ID: id = '' }) => id)
-    if (ids.length === 0) throw new ExitError(1, `nothing found in stack: ${stack}`)
+    if (ids.length === 0) await throwNothingFound(context, stack)
     await listTasks(context, flags, { service: ids })
   },
 })
@@ -67,7 +71,7 @@ const logs = verb({
   async run({ context, args: [stack = ''], flags }) {
     checkStackName(stack)
     const found = await context.api.services.list({ filters: ofStack(stack) })
-    if (found.length === 0) throw new ExitError(1, `nothing found in stack: ${stack}`)
+    if (found.length === 0) await throwNothingFound(context, stack)
     await printMergedLogs(context, found.map(serviceSource), flags, stack)
   },
 })
@@ -92,6 +96,11 @@ const rm = verb({
   },
 })
 
+async function throwNothingFound(context: Context, stack: string): Promise<never> {
+  await checkRights(context, 'viewer', stack)
+  throw new ExitError(1, `nothing found in stack: ${stack}`)
+}
+
 function withStack(filters: Record<string, string[]>, stack: string): Record<string, string[]> {
   return { ...filters, label: [...(filters['label'] ?? []), ...ofStack(stack).label] }
 }
@@ -104,9 +113,11 @@ export const stack = noun('stack', 'Manage Swarm stacks', [
   history,
   logs,
   ls,
+  protect,
   ps,
   revoke,
   rm,
   rollback,
   services,
+  unprotect,
 ])

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { verb } from '../../command.js'
 import { flag } from '#base/flags.js'
 import { prompt, secretFrom } from '../../prompt.js'
+import { checkRights } from '../../rights.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
@@ -11,7 +12,8 @@ export const joinToken = verb({
   usage: '(worker|manager)',
   minArgs: 1,
   flags: { quiet: flag.bool('Only display token', { short: 'q' }), rotate: flag.bool('Rotate join token') },
-  async run({ context: { api, stdout }, args: [role = ''], flags }) {
+  async run({ context, args: [role = ''], flags }) {
+    const { api, stdout } = context
     if (role !== 'worker' && role !== 'manager') throw invalid(`unknown role ${role}: use worker or manager`)
     if (flags.rotate) {
       const current = await api.swarm.inspect()
@@ -23,6 +25,7 @@ export const joinToken = verb({
     }
     const [swarm, info] = await Promise.all([api.swarm.inspect(), api.system.info()])
     const token = role === 'worker' ? swarm.JoinTokens?.Worker : swarm.JoinTokens?.Manager
+    if (!token) await checkRights(context, 'admin')
     if (flags.quiet) {
       stdout.write(`${token ?? ''}\n`)
       return

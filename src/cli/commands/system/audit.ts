@@ -141,6 +141,8 @@ const listing: Listing<Row> = {
     EndedAt: column('ENDED AT', 'EndedAt'),
     Node: column('NODE', 'Node'),
     User: column('USER', 'User'),
+    Key: column('KEY', 'Key'),
+    Details: column('DETAILS', 'Details'),
     From: column('FROM', 'From'),
     Action: column('ACTION', 'Action'),
     Object: column('OBJECT', 'Object'),
@@ -151,5 +153,5 @@ const listing: Listing<Row> = {
       cell: ({ Result, Status }) => (Result === 'failed' ? `failed (${Status})` : String(Result)),
     },
   },
-  table: ['Time', 'Node', 'User', 'From', 'Action', 'Object', 'Stack', 'Result'],
+  table: ['Time', 'Node', 'User', 'From', 'Action', 'Object', 'Stack', 'Result', 'Key', 'Details'],
 }

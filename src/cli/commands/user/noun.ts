@@ -3,13 +3,13 @@ import { flag, type FlagValues } from '#base/flags.js'
 import { parseDuration } from '#base/values.js'
 import { respellDuration } from '#model/settings/spelling.js'
 import { roles, type Role } from '#model/access/user.js'
-import type { InvitationSpecJson, KeyJson, UserJson } from '#model/access/user-json.js'
+import { shortKeyId, type InvitationSpecJson, type KeyJson, type UserJson } from '#model/access/user-json.js'
 import { noun, verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
-import { describeExpiry, describeStacks, shortKeyId } from './whoami.js'
+import { describeExpiry, describeStacks } from './whoami.js'
 
 const roleFlag = flag.string('Role of the user ("viewer", "deployer", "admin")')
 const expiryFlags = {

@@ -1,11 +1,10 @@
 import { flag } from '#base/flags.js'
-import type { KeyJson, WhoamiJson } from '#model/access/user-json.js'
+import { shortKeyId, type KeyJson, type WhoamiJson } from '#model/access/user-json.js'
 import { verb } from '../../command.js'
 import { inspectFormatHelp, printOne } from '../../formatter.js'
 
 export const describeStacks = (stacks: readonly string[]): string => stacks.join(', ') || '(all)'
 export const describeExpiry = ({ ExpiresAt }: KeyJson): string => ExpiresAt?.replace(/\.\d+/, '') ?? 'never'
-export const shortKeyId = ({ ID }: KeyJson): string => ID.slice(0, 12)
 
 export const whoami = verb({
   name: 'whoami',

@@ -20,6 +20,8 @@ import { pruneServices, pruneUnused } from './prune.js'
 
 type Kind = 'secret' | 'config'
 
+const fromFile = { isFromFile: true }
+
 /**
  * Deploys with a request for each object: secrets, configs and networks first, then the services. Prints each step. A
  * failure leaves the steps before it done. `plan` is absent if the daemon makes none.
@@ -85,7 +87,7 @@ async function createNetworks(
       continue
     }
     stdout.write(`Creating network ${name}\n`)
-    const { Id: id = '' } = await api.networks.create(network)
+    const { Id: id = '' } = await api.networks.create(network, fromFile)
     await deployed.recordCreated('network', name, id)
   }
 }
@@ -122,16 +124,16 @@ async function putData(
         owner === stack ? spec : { ...spec, Labels: owner === undefined ? labels : { ...labels, [stackLabel]: owner } }
       if (owner === stack) await deployed.recordFound(kind, name)
       try {
-        await client.update(id, version, next)
+        await client.update(id, version, next, fromFile)
       } catch (thrown) {
         if (!messageOf(thrown).includes('only updates to Labels are allowed')) throw thrown
         stdout.write(`Updating ${kind} ${name}\n`)
-        ids.set(name, await client.change(id, version, next, services))
+        ids.set(name, await client.change(id, version, next, services, fromFile))
       }
       deployed.recordFinished(kind, name)
     } else if (spec) {
       stdout.write(`Creating ${kind} ${name}\n`)
-      const id = await client.create(spec)
+      const id = await client.create(spec, fromFile)
       ids.set(name, id)
       await deployed.recordCreated(kind, name, id)
     } else throw new StatusError('notFound', `${kind} not found: ${name}`)

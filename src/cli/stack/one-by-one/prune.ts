@@ -19,8 +19,10 @@ export async function pruneUnused(context: Context, stack: string, wanted: Reado
     ({ kind, name }) => kind !== 'service' && !wanted.has(`${kind} ${name}`),
   )
   if (left.length === 0) return
+  // The deployment itself is done. Without the daemon's word on what the file has made, everything stays.
+  const kept = await context.api.stacks.checkRemoval(stack).catch(() => left.map(({ id }) => ({ ID: id })))
   const services = await context.api.services.list()
-  const used = new Set(services.flatMap(referencesOf))
+  const used = new Set([...services.flatMap(referencesOf), ...(kept ?? []).map(({ ID }) => ID)])
   const routeSecrets = new Set(services.flatMap(routeSecretsOf))
   for (const object of left) {
     if (used.has(object.id) || (object.kind === 'secret' && routeSecrets.has(object.name))) continue

@@ -1,0 +1,58 @@
+import { listSome } from '#base/list-some.js'
+import { protectionSince } from '#model/access/protection.js'
+import { isAtLeast } from '#model/release.js'
+import { checkStackName } from '#model/stacks/stack.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { forEachArgument } from '../../each.js'
+import { naturalOrder } from '../../table.js'
+import { escapeControls } from '../../terminal-text.js'
+
+export const protect = verb({
+  name: 'protect',
+  summary: 'Protect stacks against removal, and against the loss of their volumes and backups',
+  details:
+    'The protection holds for admins too, until "skep stack unprotect". Without STACK, lists the protected stacks.',
+  usage: '[STACK...]',
+  maxArgs: Infinity,
+  flags: {},
+  async run({ context, args }) {
+    if (args.length === 0) {
+      for (const stack of (await context.api.stacks.listProtected()).sort(naturalOrder))
+        context.stdout.write(`${stack}\n`)
+      return 0
+    }
+    const code = await setProtected(context, args, true)
+    if (code === 0) await warnOfOlderNodes(context)
+    return code
+  },
+})
+
+export const unprotect = verb({
+  name: 'unprotect',
+  summary: 'End the protection of stacks',
+  usage: 'STACK [STACK...]',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: {},
+  run: ({ context, args }) => setProtected(context, args, false),
+})
+
+function setProtected(context: Context, stacks: readonly string[], isProtected: boolean): Promise<number> {
+  stacks.forEach(checkStackName)
+  return forEachArgument(context, stacks, async (stack) => {
+    await context.api.stacks.setProtected(stack, isProtected)
+    return stack
+  })
+}
+
+/** Each node removes its own volumes. */
+async function warnOfOlderNodes({ api, stderr }: Context): Promise<void> {
+  const older = (await api.nodes.list()).flatMap(({ Description: node }) =>
+    isAtLeast(node?.Engine?.EngineVersion ?? '', protectionSince) ? [] : escapeControls(node?.Hostname ?? ''),
+  )
+  if (older.length > 0)
+    stderr.write(
+      `WARNING: volumes on ${listSome(older)} can still be removed there. Upgrade to skep ${protectionSince}.\n`,
+    )
+}
