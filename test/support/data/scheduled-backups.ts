@@ -12,6 +12,8 @@ export class ScheduledHost {
   /** `backup data` and `forget data 7`, as they begin. */
   readonly calls: string[] = []
   readonly credentials = new Set<string>()
+  /** The stack to which each backup was limited. */
+  readonly stacks: (string | undefined)[] = []
   readonly events: string[] = []
   backupMs = 1_000
   error: string | undefined
@@ -53,10 +55,11 @@ export class ScheduledHost {
     })
   }
 
-  private async backUp({ volume, credentials, signal }: BackupRequest): Promise<VolumeBackup> {
+  private async backUp({ volume, credentials, stack, signal }: BackupRequest): Promise<VolumeBackup> {
     const startedMs = this.clock.nowMs()
     this.calls.push(`backup ${volume}`)
     this.credentials.add(credentials)
+    this.stacks.push(stack)
     this.running++
     await delay(this.clock, this.backupMs, signal).finally(() => this.running--)
     if (this.error !== undefined) throw new Error(this.error)

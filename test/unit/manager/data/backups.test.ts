@@ -9,6 +9,7 @@ import type { Labels } from '#model/data/backup-labels.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { containerSpec } from '#test/support/cluster/objects.js'
 import { ScheduledHost } from '#test/support/data/scheduled-backups.js'
@@ -65,6 +66,21 @@ describe("the scheduled backups of a service's volume", () => {
     await loop[Symbol.asyncDispose]()
     for (const { scheduler } of hosts.values()) await scheduler[Symbol.asyncDispose]()
     await swarm[Symbol.asyncDispose]()
+  })
+
+  it("are limited to the stack's volumes if a deployer has asked for them, until an admin grants the volume", async () => {
+    const { store } = swarm.manager
+    const ofStack = { [stackLabel]: 'app' }
+    await swarm.deploy('db', { ...mounting({ ...labels, ...ofStack }), labels: ofStack })
+    const confinement = { stack: 'app', exemptVolumes: [], exemptImages: [], checksBackups: true }
+    await store.update((tx) => tx.update('service', { ...must(tx.byName('service', 'db'), 'it exists'), confinement }))
+    await pass(1.5)
+    await store.update((tx) => tx.create('stackGrants', { id: 'app', grants: [{ kind: 'volume', value: 'data' }] }))
+    await pass(1)
+    assert.deepEqual(
+      [...hosts.values()].flatMap(({ stacks }) => stacks),
+      ['app', undefined],
+    )
   })
 
   it('begin and end with the labels, without a new task, and only its node gets the secret', async () => {
