@@ -13,13 +13,15 @@ const silenceDaysMax = 30
 /** A node's silence covers all that the node causes, and a stack's silence covers its services. */
 export function isSilenced(
   tx: ReadTx,
-  { code, subject, nodeId }: Pick<Problem, 'code' | 'subject' | 'nodeId'>,
+  { id = '', code, subject, nodeId }: Pick<Problem, 'code' | 'subject' | 'nodeId'> & { id?: string },
   nowMs: number,
 ): boolean {
   const node = tx.get('node', subject.kind === 'node' ? subject.id : nodeId)
   const stack = subject.kind === 'service' ? tx.get('service', subject.id)?.spec.labels[stackLabel] : undefined
   const targets = [wholeSwarm, code, `${subject.kind}/${subject.name}`]
   if (node) targets.push(`node/${nodeName(node)}`)
+  // Its subject is the service, and its id ends with the route.
+  if (code === 'route-failing') targets.push(id.replace(`${code}/${subject.id}`, 'route'))
   if (stack !== undefined) targets.push(`stack/${stack}`)
   return targets.some((target) => (tx.get('alertSilence', target)?.untilMs ?? 0) > nowMs)
 }

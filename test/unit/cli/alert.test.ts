@@ -58,6 +58,23 @@ describe('skep alert', () => {
     assert.equal((await run('ls')).stderr, 'node/h2 is silenced until 2023-11-15T00:13:20Z\n')
   })
 
+  it('warns of a silence for a name that the swarm does not know, and sets it', async () => {
+    const listProtection = async () => [
+      { Service: 'shop_db', Kind: 'volume', Data: 'shop_pgdata', NodeID: '', NodeName: '', Details: [] },
+    ]
+    const deps = fakeDeps()
+    Object.assign(deps.swarm, { state: 'manager', control: () => swarm.control })
+    Object.assign(deps.copies, { listProtection })
+    await using other = await FakeDaemon.start(deps)
+    const line = 'alert silence volume/pgdata volume/shop_pgdata alert/osp alert/ops'
+    const { code, stdout, stderr } = await runLine(line, { host: other.host })
+    assert.deepEqual([code, stdout.match(/is silenced/g)?.length], [0, 4])
+    assert.deepEqual(stderr.trim().split('\n'), [
+      'WARNING: no service has the volume pgdata, so this silence may have no effect. Did you mean volume/shop_pgdata?',
+      'WARNING: there is no alert channel osp, so this silence may have no effect. Did you mean alert/ops?',
+    ])
+  })
+
   const mail = 'smtp://me:secret@mail.test?from=a@b.test&to=c@b.test'
   const refusals = {
     'add OPS https://example.test/secret': 'already exists',

@@ -10,6 +10,8 @@ import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
+import { escapeInLines } from '../../terminal-text.js'
+import { explainUnknownTarget } from './unknown-target.js'
 import { escapeControls } from '../../terminal-text.js'
 
 const add = verb({
@@ -118,6 +120,9 @@ const silence = verb({
     if (durationNs < 0) throw invalid('--for must not be negative: 0 ends a silence')
     return forEachArgument(context, args.length > 0 ? args : [wholeSwarm], async (target) => {
       await context.api.alerts.silence({ Target: target, Seconds: Math.ceil(durationNs / 1e9) })
+      // The silence is set, whether or not its target can be looked up.
+      const doubt = durationNs > 0 && (await explainUnknownTarget(context.api, target).catch(() => undefined))
+      if (doubt) context.stderr.write(escapeInLines(`WARNING: ${doubt}\n`))
       return durationNs === 0
         ? `${target} is no longer silenced`
         : `${target} is silenced for ${shortDuration(durationNs)}`

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { recordDecision } from '#manager/activities/rules/decisions.js'
+import { isSilenced, setSilence } from '#manager/monitoring/alerts/silences.js'
 import { withSchedule } from '#manager/specs/schedule.js'
 import { noCounts, statusClasses } from '#model/monitoring/request-figures.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -91,6 +92,16 @@ describe('the problems of work that is not done', function () {
       }))
       await send(16, { failed: 5 })
       assert.deepEqual(swarm.open(), [])
+    })
+
+    it("are covered by the route's silence", async () => {
+      const { store, clock } = swarm.manager
+      await create()
+      await send(16, { failed: 5 })
+      for (const route of ['other.test', 'shop.test']) {
+        await store.update((tx) => setSilence(tx, `route/${route}`, 60_000, clock.nowMs()))
+        assert.equal(isSilenced(store.view(), swarm.row(id), clock.nowMs()), route === 'shop.test')
+      }
     })
 
     it('leave out a service that was scaled to 0', async () => {
