@@ -13,6 +13,10 @@ const expiryMarginMs = 60_000
 export const lockWatchMs = 10 * 60_000
 const locksMax = 1_000
 
+/** restic's error for a file that the repository's server or file system refuses to delete. */
+export const undeletablePattern =
+  /(Remove\(<\w+\/|unable to remove |while unlocking)[^;]*(denied|forbidden|not permitted)/i
+
 interface Lock {
   hostname: string
   timeMs: number
@@ -32,8 +36,8 @@ export class DeadLocks {
 
   constructor(private readonly deps: DeadLocksDeps) {}
 
-  /** `watching` means that a lock seems expired, but has not been watched for long enough. */
-  async remove(): Promise<'removed' | 'watching' | 'none'> {
+  /** `watching` means that a lock seems expired, but has not been watched for long enough. `refused` has restic's messages. */
+  async remove(): Promise<'removed' | 'watching' | 'none' | { refused: string }> {
     const { owners, clock } = this.deps
     const locks = await this.list()
     const ended = new Set(locks.map(({ hostname }) => hostname).filter((name) => owners.hasEnded(name)))
@@ -42,8 +46,14 @@ export class DeadLocks {
     )
     if (expired.some(({ seenSinceMs }) => clock.monotonicMs() - seenSinceMs < lockWatchMs)) return 'watching'
     if (ended.size === 0 && expired.length === 0) return 'none'
-    for (const hostname of ended.size > 0 ? ended : [owners.createName()])
-      await this.deps.attempt(['unlock'], { hostname, isIsolated: true })
+    for (const hostname of ended.size > 0 ? ended : [owners.createName()]) {
+      const { messages } = await this.deps.attempt(['unlock'], {
+        hostname,
+        isIsolated: true,
+        stopAt: undeletablePattern,
+      })
+      if (undeletablePattern.test(messages)) return { refused: messages }
+    }
     return 'removed'
   }
 

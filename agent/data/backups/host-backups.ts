@@ -9,6 +9,7 @@ import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { grantCommand } from '#model/access/grant.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
+import { unusableTextsOf } from '#model/data/backup-status.js'
 import {
   backedUpWithLabel,
   backupSeriesLabel,
@@ -85,6 +86,8 @@ export class HostBackups implements VolumeBackups {
     const repository = await this.prepare(request)
     if (repository.name.startsWith('/') && `${resolve(repository.name)}/`.startsWith(`${volumes.root}/${volume}/`))
       throw invalid(`the repository is inside volume ${volume}: use a directory on another disk`)
+    if (this.writes.isBusy(repository.name))
+      request.onProgress?.({ phase: 'opening', waitsFor: 'another backup of this host to the same repository' })
     return this.writes.run(repository.name, async () => {
       await this.ensureExists(repository, request)
       request.onProgress?.({ phase: 'capturing' })
@@ -269,7 +272,7 @@ export class HostBackups implements VolumeBackups {
     if (!(await repository.exists())) {
       if (wasUsed && !isForced)
         throw unavailable(
-          `the repository ${repository.name} is gone, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"`,
+          `${unusableTextsOf(repository.name).gone}, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"`,
         )
       const mayRace = request.isScheduled === true && repository.isOnServer
       if (mayRace) await delay(clock, Number.parseInt(ids.hexId().slice(0, 8), 16) % creationSpreadMs, request.signal)

@@ -11,8 +11,9 @@ import {
   type Credentials,
   type Repository,
 } from '#model/data/backup-repository.js'
+import { unusableTextsOf } from '#model/data/backup-status.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
-import { DeadLocks, lockWatchMs } from './dead-locks.js'
+import { DeadLocks, lockWatchMs, undeletablePattern } from './dead-locks.js'
 import type { LockOwners } from './lock-owners.js'
 import { checkRestic, runRestic, type ResticDeps, type ResticEnd, type ResticOptions } from './restic.js'
 import { findUnmountedDisk } from './unmounted-disk.js'
@@ -51,7 +52,7 @@ export class ResticRepository {
     private readonly deps: RepositoryDeps,
     private readonly access: { repository: Repository; credentials: Credentials },
     private readonly strayText: Credentials,
-    private readonly signal: AbortSignal,
+    private readonly call: Pick<BackupCall, 'signal' | 'onProgress'>,
     readonly resticVersion: string,
   ) {}
 
@@ -60,13 +61,7 @@ export class ResticRepository {
     const repository = parseRepository(call.repository)
     const credentials = parseCredentials(call.credentials, repository.kind)
     const version = await checkRestic(deps.environment)
-    return new ResticRepository(
-      deps,
-      { repository, credentials },
-      explainStrayText(call.credentials),
-      call.signal,
-      version,
-    )
+    return new ResticRepository(deps, { repository, credentials }, explainStrayText(call.credentials), call, version)
   }
 
   get name(): string {
@@ -82,7 +77,7 @@ export class ResticRepository {
     const tooSlow = (): Error =>
       new StatusError('deadline', `the repository ${this.name} does not answer: check its address and the network`)
     using limit = new TimeLimit(this.deps.clock, openTimeoutMs, tooSlow)
-    using signal = anySignal(this.signal, limit.signal)
+    using signal = anySignal(this.call.signal, limit.signal)
     const end = await this.attempt(['cat', 'config', '--no-lock'], {
       signal,
       stopAt: finalAnswerPattern,
@@ -91,7 +86,7 @@ export class ResticRepository {
     if (absentPattern.test(end.messages)) return false
     const { RESTIC_PASSWORD: ofPassword = 'correct RESTIC_PASSWORD in the credentials', ...ofKeys } = this.strayText
     if (/wrong password or no key found/.test(end.messages))
-      throw invalid(`wrong password for the repository ${this.name}: ${ofPassword}`)
+      throw invalid(`${unusableTextsOf(this.name).wrongPassword}: ${ofPassword}`)
     if (damagedKeyPattern.test(end.messages)) throw this.explain('open the repository', end)
     const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
     const [remedy = `Check its address, and ${suspects}`] = Object.values(ofKeys)
@@ -122,6 +117,7 @@ export class ResticRepository {
   async attemptUnlocked(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
     const end = await this.waitForLock(args, options, lockWaitMs, lockWatchMs)
     if (!isLockedOut(end)) return end
+    if (undeletablePattern.test(end.messages)) throw this.explain('remove a lock', end)
     throw conflict(
       `the repository ${this.name} is locked: try again later. The lock of a host that has died ends after 30 minutes (${end.messages})`,
     )
@@ -160,8 +156,11 @@ export class ResticRepository {
       const end = await this.attemptAsOwner(args, options)
       if (!isLockedOut(end) || clock.monotonicMs() - startMs > limitMs) return end
       const outcome = await deadLocks.remove()
+      if (typeof outcome === 'object') return { ...end, messages: `repository is already locked; ${outcome.refused}` }
+      if (outcome !== 'removed')
+        this.call.onProgress?.({ phase: 'opening', waitsFor: "another restic's lock on the repository" })
       if (outcome === 'watching') limitMs = waitMs + watchMs
-      if (tries > 0 || outcome !== 'removed') await delay(clock, lockRetryMs, options.signal ?? this.signal)
+      if (tries > 0 || outcome !== 'removed') await delay(clock, lockRetryMs, options.signal ?? this.call.signal)
     }
   }
 
@@ -180,13 +179,17 @@ export class ResticRepository {
 
   /** For commands that take no lock. */
   attempt(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
-    return runRestic(this.deps, this.access, args, { signal: this.signal, ...options })
+    return runRestic(this.deps, this.access, args, { signal: this.call.signal, ...options })
   }
 
   explain(goal: string, { code, messages }: ResticEnd): Error {
     const cause = `cannot ${goal}: ${messages || (code === null ? 'restic was killed' : `restic has ended with ${code}`)}`
     if (/no space left on device|quota exceeded/i.test(messages))
       return new StatusError('exhausted', `${cause}. Free space on that disk, or enlarge it`)
+    if (undeletablePattern.test(messages))
+      return conflict(
+        `the repository ${this.name} does not allow deleting files, which restic needs for its locks and for old backups: allow that for these credentials (${messages})`,
+      )
     if (damagedKeyPattern.test(messages))
       return internal(
         `${cause}. If two hosts have created ${this.name} at the same time, it has two files in keys/: move the named one out of it`,

@@ -9,6 +9,7 @@ import type { Credentials, Repository } from '#model/data/backup-repository.js'
 import { hostPrograms } from '#model/hosts/host-programs.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
+import { stallMinutes, StallWatch } from './stall-watch.js'
 
 const oldestVersion = hostPrograms.restic.versionMin
 /** restic removes its lock after SIGINT. One that hangs on a server is killed after this time. */
@@ -94,7 +95,7 @@ export async function checkRestic(environment: NodeJS.ProcessEnv): Promise<strin
   throw new StatusError('unsupported', `${problem}: ${remedy}`)
 }
 
-/** Runs restic with low priority. Throws the signal's reason once restic has ended because of it. */
+/** Runs restic with low priority. Throws the signal's reason once restic has ended because of it, and `deadline` if it stalls. */
 export async function runRestic(
   deps: ResticDeps,
   { repository, credentials }: { repository: Repository; credentials: Credentials },
@@ -132,10 +133,22 @@ export async function runRestic(
   child.writer(0).end(input)
   let [line, messages] = ['', '']
   let failure: Error | undefined
+  let printedBytes = 0
+  let hasStalled = false
+  using _watch = new StallWatch({
+    pid: child.pid,
+    countPrintedBytes: () => printedBytes,
+    onStall() {
+      hasStalled = true
+      stop()
+    },
+    clock: deps.clock,
+  })
   child
     .reader(2)
     .setEncoding('utf8')
     .on('data', (text: string) => {
+      printedBytes += Buffer.byteLength(text)
       messages = hideCredentials(`${messages}${text}`, credentials).slice(-messageCharactersMax)
       if (!killer && stopAt?.test(messages)) stop()
     })
@@ -143,6 +156,7 @@ export async function runRestic(
     .reader(1)
     .setEncoding('utf8')
     .on('data', (text: string) => {
+      printedBytes += Buffer.byteLength(text)
       if (failure || !(onJson || onLine)) return
       const lines = text.split('\n')
       lines[0] = `${line}${lines[0]}`
@@ -162,6 +176,10 @@ export async function runRestic(
   killer?.cancel()
   if (failure) throw failure
   if (code !== 0 && signal.aborted) throw withMessages(signal.reason, summarize(messages))
+  if (code !== 0 && hasStalled) {
+    const stalled = `restic has made no progress with ${repository.text} for ${stallMinutes} minutes: check its server or disk`
+    throw withMessages(new StatusError('deadline', stalled), summarize(messages))
+  }
   return { code, messages: summarize(messages) }
 }
 

@@ -1,5 +1,6 @@
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
 import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
@@ -7,7 +8,13 @@ import { asksForBackups, type Labels } from '#model/data/backup-labels.js'
 import type { BackupOrder, BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#model/data/backup-schedule.js'
 import { parseBackupLabels, type BackupSettings } from '#model/data/backup-settings.js'
-import { backupEventsOf, backupStatusOf, damagedRepositoryText, type BackupStatus } from '#model/data/backup-status.js'
+import {
+  backupEventsOf,
+  backupStatusOf,
+  damagedRepositoryText,
+  unusableTextsOf,
+  type BackupStatus,
+} from '#model/data/backup-status.js'
 import type { BackupCall, BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
 import { deepEqual } from '#model/schema/equality.js'
 
@@ -37,7 +44,9 @@ export interface SchedulerDeps {
 
 type ReadAccess = () => Promise<Pick<BackupCall, 'credentials' | 'stack'>>
 
-const runsAtOnce = 2
+/** The runs of one repository share a turn, because they take place one after another. */
+const repositoriesAtOnce = 2
+const runsPerRepositoryMax = 2
 /** A backup that hangs must not keep its turn for ever. */
 const runTimeoutMs = 24 * 3_600_000
 /** Timers do not follow the wall clock when it is set. */
@@ -49,7 +58,7 @@ const errorLengthMax = 1_000
  * orders it: a node that is cut off cannot know whether the volume has been restored elsewhere.
  */
 export class BackupScheduler implements AsyncDisposable {
-  private readonly runs = new Map<string, Promise<void>>()
+  private readonly runs = new Map<string, { schedule: ScheduleState; ended: Promise<void> }>()
   /** Why the labels of a volume cannot be read. An older release, or a restore, may have written them. */
   private labelErrors = new Map<string, string>()
   private readonly changes = new Sequencer()
@@ -120,7 +129,7 @@ export class BackupScheduler implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.stopped.abort(unavailable('the daemon is stopping'))
     this.timer?.cancel()
-    await Promise.all(this.runs.values())
+    await Promise.all([...this.runs.values()].map(({ ended }) => ended))
     await this.changes.run(() => Promise.resolve())
   }
 
@@ -176,7 +185,7 @@ export class BackupScheduler implements AsyncDisposable {
 
   private startIfDue(volume: string, entry: ScheduleEntry, readAccess: ReadAccess): void {
     const { clock, log } = this.deps
-    if (this.stopped.signal.aborted || this.runs.has(volume) || this.runs.size >= runsAtOnce) return
+    if (this.stopped.signal.aborted || this.runs.has(volume) || !this.hasTurnFor(entry.schedule)) return
     if (clock.nowMs() < nextRunMs(entry.schedule)) return
     const run = this.run(volume, entry, readAccess).then(
       () => {
@@ -189,7 +198,16 @@ export class BackupScheduler implements AsyncDisposable {
         log.error('cannot record the result of a backup', { volume, err })
       },
     )
-    this.runs.set(volume, run)
+    this.runs.set(volume, { schedule: entry.schedule, ended: run })
+  }
+
+  /** A run that has failed may hang or wait for a lock next time too, so such repositories never get all turns. */
+  private hasTurnFor({ settings, error }: ScheduleState): boolean {
+    const running = [...this.runs.values()].map(({ schedule }) => schedule)
+    const turns = groupBy(running, (one) => one.settings.repository)
+    const ofRepository = turns.get(settings.repository)
+    if (ofRepository) return ofRepository.length < runsPerRepositoryMax
+    return turns.size < repositoriesAtOnce && (error === '' || running.every((one) => one.error === ''))
   }
 
   private async run(volume: string, started: ScheduleEntry, readAccess: ReadAccess): Promise<void> {
@@ -202,6 +220,7 @@ export class BackupScheduler implements AsyncDisposable {
     let error = ''
     let errorPrefix = ''
     let pauseMs = 0
+    let isChecked = false
     try {
       const call = { volume, repository, ...(await readAccess()), signal: limit.signal }
       const onCaptured = (ms: number): void => void (pauseMs = Math.round(ms))
@@ -218,6 +237,7 @@ export class BackupScheduler implements AsyncDisposable {
       // In a damaged repository, an old backup may be the only whole one, so the check comes before forgetting.
       errorPrefix = 'it was made, but its check has failed: '
       await backups.check?.(call)
+      isChecked = true
       errorPrefix = 'it was made, but old backups were not removed: '
       // The schedule may have been changed or removed meanwhile.
       if (keep > 0 && deepEqual(entries.get(volume)?.schedule.settings, started.schedule.settings))
@@ -230,7 +250,12 @@ export class BackupScheduler implements AsyncDisposable {
       // A check that was interrupted has not shown that the damage is gone.
       else if (started.schedule.error.includes(damagedRepositoryText)) error = started.schedule.error
     }
-    const run = { startedMs, endedMs: clock.nowMs(), isMade: last !== undefined, error: error.slice(0, errorLengthMax) }
+    const run = {
+      startedMs,
+      endedMs: clock.nowMs(),
+      isMade: last !== undefined,
+      error: withEarlierFinding(error, started.schedule, { isMade: last !== undefined, isChecked }),
+    }
     await this.changes.run(async () => {
       const entry = entries.get(volume)
       if (entry) await this.save(volume, { ...entry, schedule: afterRun(entry.schedule, run), ...(last && { last }) })
@@ -242,4 +267,17 @@ export class BackupScheduler implements AsyncDisposable {
     await this.deps.entries.put(volume, entry)
     for (const attributes of events) this.deps.publishEvent(volume, attributes)
   }
+}
+
+/** A run that fails for another reason has not shown that the repository is back, or whole again. */
+function withEarlierFinding(
+  error: string,
+  { settings, error: earlier }: ScheduleState,
+  { isMade, isChecked }: { isMade: boolean; isChecked: boolean },
+): string {
+  const { gone, wrongPassword, damaged } = unusableTextsOf(settings.repository)
+  const open = [...(isMade ? [] : [gone, wrongPassword]), ...(isChecked ? [] : [damaged])]
+  const kept = error === '' ? undefined : open.find((text) => earlier.includes(text) && !error.includes(text))
+  const note = kept === undefined ? '' : ` (earlier: ${kept})`
+  return `${error.slice(0, Math.max(0, errorLengthMax - note.length))}${note}`
 }

@@ -1,10 +1,13 @@
 import { messageOf } from '#base/errors.js'
-import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
+import type { BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
+import { unusableTextsOf } from '#model/data/backup-status.js'
+import { isLoopbackHost, serverOf } from '#model/data/repository-server.js'
 import type { DataProtection } from '#model/data/protection.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { runsAtLeast } from '#model/release.js'
 import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
 import type { ReadTx } from '../../store/store.js'
@@ -14,6 +17,9 @@ import { dataOnNode, type NodeData } from '../rules/node-data.js'
 import { backupRecordsOf } from '../rules/promotion-hint.js'
 import { listProtectionGaps } from '../rules/protection-gaps.js'
 import { listRecordedBackups } from '../rules/recorded-backups.js'
+
+/** Older nodes take every repository for a directory. */
+const locatesServersSince = '0.4.0'
 
 /** A copy. It has a moment only if it would outlive the host of its volume. */
 interface Fallback {
@@ -86,15 +92,17 @@ function judgeStandby(tx: ReadTx, nodeId: string, volume: string): Fallback[] {
   })
 }
 
-/** Finds out whether the last backups would outlive their hosts. It asks a node once about each directory. */
+/** Finds out whether the last backups would outlive their hosts. It asks a node once about each repository. */
 class BackupJudge {
   private readonly doubts = new Map<string, Promise<string | undefined>>()
   private readonly damaged: Set<string | undefined>
+  private readonly failures: ScheduleState[]
 
   constructor(
     private readonly deps: CopiesDeps,
     private readonly tx: ReadTx,
   ) {
+    this.failures = tx.list('volumeBackup').flatMap(({ schedule }) => (schedule?.error ? schedule : []))
     const statuses = listBackupStatuses(tx, deps.clock.nowMs())
     this.damaged = new Set(statuses.filter(({ status }) => status.Damaged).map(({ status }) => status.Repository))
   }
@@ -116,6 +124,7 @@ class BackupJudge {
     const { repository, timeMs, secret } = backup
     const text = `backup in ${repository}`
     if (this.damaged.has(repository)) return { text: `${text}, which is damaged` }
+    if (this.isGone(backup)) return { text: `${text}, which is gone` }
     if (secret !== '' && !this.tx.byName('secret', secret))
       return { text: `${text}, whose secret ${secret} was removed` }
     const former = findFormerPassword(this.tx, backup)
@@ -123,13 +132,42 @@ class BackupJudge {
       return {
         text: `${text}, but secret ${secret} has another password now (--secret ${former.id} has the former one)`,
       }
+    const isLockedOut =
+      schedule?.error.includes(unusableTextsOf(repository).wrongPassword) && schedule.endedMs >= timeMs
+    if (isLockedOut && repository === schedule?.settings.repository && secret === schedule.settings.credentialsFrom)
+      return { text: `${text}, which secret ${secret} does not open` }
     const key = `${nodeId} ${homeId} ${repository}`
-    if (repository.startsWith('/') && !this.doubts.has(key))
-      this.doubts.set(key, this.findDoubt(nodeId, homeId, repository))
+    if (!this.doubts.has(key))
+      this.doubts.set(
+        key,
+        repository.startsWith('/') ? this.findDoubt(nodeId, homeId, repository) : this.doubtServer(homeId, repository),
+      )
     const doubt = await this.doubts.get(key)
     if (doubt !== undefined) return { text: `${text}, ${doubt}` }
     const hasFailed = schedule?.error && (schedule.settings.repository === repository || backup === last)
     return { text: hasFailed ? `${text}, whose last run has failed` : text, momentMs: timeMs }
+  }
+
+  /** Whether the run of any volume has missed the repository on its server since. A directory is looked at instead. */
+  private isGone({ repository, timeMs }: LastBackup): boolean {
+    const { gone } = unusableTextsOf(repository)
+    return (
+      !repository.startsWith('/') &&
+      this.failures.some(({ error, endedMs }) => endedMs >= timeMs && error.includes(gone))
+    )
+  }
+
+  /** Why a server does not count. Without an answer of the volume's node, only its address can tell. */
+  private async doubtServer(homeId: string, repository: string): Promise<string | undefined> {
+    const home = this.tx.get('node', homeId)
+    const place =
+      canAnswer(home, questions.repositoryPlace) && runsAtLeast(home, locatesServersSince)
+        ? await ask(this.deps, homeId, questions.repositoryPlace, repository).catch(() => undefined)
+        : undefined
+    if (place !== undefined) return place === 'disk' ? 'but on the same host' : undefined
+    const { host = '' } = serverOf(repository) ?? {}
+    const names = [home?.status.address, home?.description?.hostname.toLowerCase()]
+    return isLoopbackHost(host) || names.includes(host) ? 'but at an address of the same host' : undefined
   }
 
   /** Why a directory does not count. If the node that has written to it is away, a manager may see the same share. */

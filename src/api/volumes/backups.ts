@@ -283,8 +283,12 @@ class BackupExchange {
   /** Sends the progress, and then the result as `aux`. */
   private async stream(work: (onProgress: (progress: BackupProgress) => void) => Promise<object>): Promise<void> {
     await withProgress(this.exchange, async (send) => {
-      const aux = await work(({ phase, doneBytes: current = 0, totalBytes: total = 0 }) =>
-        send({ status: phase, ...(total > 0 && { progressDetail: { current, total } }) }),
+      const aux = await work(({ phase, waitsFor, doneBytes: current = 0, totalBytes: total = 0 }) =>
+        send({
+          status: phase,
+          ...(waitsFor !== undefined && { waitsFor }),
+          ...(total > 0 && { progressDetail: { current, total } }),
+        }),
       ).catch((thrown: unknown) => {
         throw this.exchange.scope?.hideNamesInError(thrown) ?? thrown
       })

@@ -83,7 +83,7 @@ async function readResult<T>(response: IncomingMessage, call: BackupCall): Promi
       if (response.statusCode !== 200) throw errorOf(response.statusCode, message.message)
       if (message.errorDetail) throw errorOf(message.errorDetail.code, message.errorDetail.message)
       const { status: phase, progressDetail: { current: doneBytes = 0, total: totalBytes = 0 } = {} } = message
-      if (phase) call.onProgress?.({ phase, doneBytes, totalBytes })
+      if (phase) call.onProgress?.({ phase, waitsFor: message.waitsFor, doneBytes, totalBytes })
       else result = Array.isArray(message) ? (message as T) : message.aux
     }
   }

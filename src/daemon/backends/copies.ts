@@ -22,6 +22,7 @@ import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import { isStoredOnThisHost } from './repository-place.js'
 
 interface DaemonCopiesDeps {
   parts: AgentHost
@@ -98,16 +99,18 @@ export class DaemonCopies implements CopiesBackend {
     return listProtection(cluster, service)
   }
 
-  private async locateRepository(path: string): Promise<'disk' | 'share' | 'missing'> {
-    const { files } = this.deps.parts.engine.context
+  private async locateRepository(repository: string): Promise<'disk' | 'share' | 'missing'> {
+    const { parts, swarm } = this.deps
+    const { files } = parts.engine.context
     try {
       // Every repository of restic has this file.
-      await files.findBelow('/', `${path}/config`)
+      if (repository.startsWith('/')) await files.findBelow('/', `${repository}/config`)
     } catch (thrown) {
       if (kindOf(thrown) === 'notFound') return 'missing'
       throw thrown
     }
-    return (await files.isOnOwnDisk(path)) ? 'disk' : 'share'
+    const place = { files, tables: parts.networkTables, nodeId: swarm.membership?.identity.nodeId }
+    return (await isStoredOnThisHost(place, repository)) ? 'disk' : 'share'
   }
 
   /** Undefined unless this host is a manager. */

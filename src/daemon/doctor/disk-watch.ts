@@ -2,8 +2,8 @@ import type { StatsFs } from 'node:fs'
 import { readdir, realpath, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { TaskLabel } from '#agent/executor/container-spec.js'
-import { withTimeout, type Clock } from '#base/clock.js'
-import { kindOf, unavailable } from '#base/errors.js'
+import type { Clock } from '#base/clock.js'
+import { kindOf } from '#base/errors.js'
 import { getOrCreate } from '#base/get-or-create.js'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
@@ -15,6 +15,7 @@ import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { withCode } from './finding.js'
 import { diskFinding } from './host-findings.js'
+import { Reading, waitBriefly } from './reading.js'
 
 type WatchedContainer = Pick<Container, 'isUp' | 'status' | 'name' | 'record'>
 
@@ -31,26 +32,7 @@ type OwnDirectory = Disk & { path: string }
 
 /** How long the disks of skep's own directories count as known. Those of a container are looked up with each start. */
 const ownDisksKeptMs = 5 * 60_000
-/** A share that hangs must not hold up the other checks. */
-const waitMaxMs = 2_000
 const findingsMax = 15
-
-/** The result of a question to a disk, which is never asked twice at once. */
-class Reading<T> {
-  value: T | undefined
-  isKnown = false
-  private pending: Promise<void> | undefined
-
-  /** After a failure, the last value stays. */
-  refresh(read: () => Promise<T>): Promise<void> {
-    if (this.pending) return Promise.resolve()
-    this.pending = read()
-      .then((value) => void Object.assign(this, { value, isKnown: true }))
-      .catch(() => undefined)
-      .finally(() => (this.pending = undefined))
-    return this.pending
-  }
-}
 
 /** Watches the room on the disks beside the data directory's: those with skep's other files, and with containers' data. */
 export class DiskWatch {
@@ -98,11 +80,12 @@ export class DiskWatch {
   }
 
   private async checkData(ownDevices: ReadonlySet<string>): Promise<Finding[]> {
-    const { files } = this.deps
+    const { files, clock } = this.deps
     const uses = listWrittenPaths(this.deps.listContainers())
     const known = this.disks
     this.disks = new Map(uses.map(({ key }) => [key, known.get(key) ?? new Reading()]))
-    await this.waitBriefly(
+    await waitBriefly(
+      clock,
       uses.flatMap(({ key, path }) => {
         const reading = this.disks.get(key)
         return reading && !reading.isKnown ? reading.refresh(() => files.findDisk(path).catch(unlessSilent)) : []
@@ -114,7 +97,8 @@ export class DiskWatch {
     })
     const byDevice = groupBy(onOthers, ({ device }) => device)
     this.spaces = new Map([...this.spaces].filter(([device]) => byDevice.has(device)))
-    await this.waitBriefly(
+    await waitBriefly(
+      clock,
       [...byDevice].map(([device, [{ path } = { path: '' }]]) =>
         getOrCreate(this.spaces, device, () => new Reading<StatsFs>()).refresh(() => files.readSpace(path)),
       ),
@@ -125,12 +109,6 @@ export class DiskWatch {
       const owners = [...new Set(users.map(({ owner }) => owner))].sort()
       return stats ? describeDataDisk(mountPoint, owners, stats) : []
     })
-  }
-
-  private async waitBriefly(readings: readonly Promise<void>[]): Promise<void> {
-    if (readings.length === 0) return
-    const tooSlow = (): Error => unavailable('a disk does not answer')
-    await withTimeout(this.deps.clock, waitMaxMs, Promise.all(readings), tooSlow).catch(() => undefined)
   }
 }
 

@@ -3,6 +3,7 @@ import { withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { asSentence } from '#base/sentence.js'
+import type { BackupStatus } from '#model/data/backup-status.js'
 import { withoutSession, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
@@ -19,6 +20,7 @@ import type { SwarmNode } from '#node/swarm-node.js'
 import { resolveHostName } from '#sys/host-lookup.js'
 import type { AuditLog } from '../audit/audit-log.js'
 import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
+import { isStoredOnThisHost } from '../backends/repository-place.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
@@ -26,6 +28,7 @@ import type { LastSwarmBackup } from '../swarm-backups/last-backup.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import { backupFindings } from './backup-findings.js'
+import { BackupPlaces } from './backup-places.js'
 import { DiskWatch } from './disk-watch.js'
 import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
@@ -67,14 +70,24 @@ const membershipProblem = (message: string, remedy?: string): Finding =>
 /** Examines this host, and on a manager shows the problems of the swarm. */
 export class Doctor {
   private readonly disks: DiskWatch
+  private readonly backupPlaces: BackupPlaces
 
   constructor(private readonly deps: DoctorDeps) {
-    const { config, parts, clock } = deps
+    const { config, parts, swarm, clock } = deps
+    const { files } = parts.engine.context
+    this.backupPlaces = new BackupPlaces({
+      isOnThisHost: (repository) =>
+        isStoredOnThisHost(
+          { files, tables: parts.networkTables, nodeId: swarm.membership?.identity.nodeId },
+          repository,
+        ),
+      clock,
+    })
     this.disks = new DiskWatch({
       dataRoot: config['data-root'],
       execRoot: config['exec-root'],
       listContainers: () => parts.engine.all(),
-      files: parts.engine.context.files,
+      files,
       clock,
     })
   }
@@ -117,6 +130,15 @@ export class Doctor {
     )
     const ofNames = await nameFindings({ lookUp: resolveHostName, clock }, tx, signal, seesService)
     return swarmReport(tx, faults, answers, ofNames)
+  }
+
+  /** With several managers, the swarm itself outlives this host. */
+  private listSchedules(): { what: string; status: BackupStatus }[] {
+    const { schedules, swarmSchedule, swarm } = this.deps
+    const ofVolumes = schedules.listHere().map(({ volume, status }) => ({ what: `volume ${volume}`, status }))
+    const status = swarmSchedule.status()
+    const isOnlyManager = status && swarm.membership?.manager?.store.view().managers().length === 1
+    return isOnlyManager ? [...ofVolumes, { what: 'the swarm', status }] : ofVolumes
   }
 
   /** This host's answer comes first. */
@@ -165,6 +187,7 @@ export class Doctor {
       ...(await snapshotFindings(parts.volumes).catch(() => [])),
       ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
+      ...(await this.backupPlaces.listFindings(this.listSchedules())),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),
     ]
     const { problem: auditProblem, recentLoss } = this.deps.audit

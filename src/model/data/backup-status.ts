@@ -34,6 +34,15 @@ export interface VolumeBackupStatus {
 /** Marks the error of a check that has found damage. */
 export const damagedRepositoryText = 'the repository is damaged'
 
+/** The words in the errors of runs that show a repository's backups to be of no use. */
+export function unusableTextsOf(repository: string): Record<'gone' | 'wrongPassword' | 'damaged', string> {
+  return {
+    gone: `the repository ${repository} is gone`,
+    wrongPassword: `wrong password for the repository ${repository}`,
+    damaged: `${damagedRepositoryText} (${repository})`,
+  }
+}
+
 const timeText = (ms: number): string => new Date(ms).toISOString()
 
 export function backupStatusOf(state: ScheduleState, last: LastBackup | undefined, nowMs: number): BackupStatus {

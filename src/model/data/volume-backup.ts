@@ -54,6 +54,8 @@ export interface VolumeBackup {
 
 export interface BackupProgress {
   phase: 'opening' | 'capturing' | 'saving' | 'restoring' | 'replacing'
+  /** What holds it up. */
+  waitsFor?: string | undefined
   doneBytes?: number
   totalBytes?: number
 }
@@ -166,6 +168,7 @@ export type BackupQuery = Partial<
 /** A line of the answer to a backup or restore: progress, the result, or an error. */
 export interface BackupMessage<Result> {
   status?: BackupProgress['phase']
+  waitsFor?: string | undefined
   progressDetail?: { current?: number; total?: number }
   aux?: Result
   errorDetail?: { message: string; code?: number }

@@ -313,6 +313,12 @@ export const problemCodes = {
     meaning: "The scheduled backup of a host's own volume has failed, or is overdue.",
     remedy: 'Fix the cause, then run "skep volume backup VOLUME".',
   },
+  'backup-on-same-host': {
+    section: 'host',
+    check: 'backup',
+    meaning: 'Scheduled backups are stored on the host that they are meant to outlive.',
+    remedy: 'Back up to a network share, or to a server on another host.',
+  },
   'swarm-backup-late': {
     section: 'host',
     check: 'swarm backup',

@@ -128,7 +128,7 @@ export const questions = {
     body: json(copies.copyRestoreOrder),
     answer: json(listOf(copies.restoredVolume), 256 * 1024),
   }),
-  /** Where the restic repository in this directory of the node is stored. */
+  /** Where a restic repository is stored: `disk` is the node's own, also behind a server, and `share` any other host. */
   repositoryPlace: question({
     kind: 'repository-place',
     timeoutMs: 5_000,

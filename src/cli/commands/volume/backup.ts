@@ -167,8 +167,9 @@ async function readAccess(
 
 function progressOf({ stdout }: Context, id: string, isQuiet: boolean): (message: BackupMessage<unknown>) => void {
   const lines = new ProgressLines(isQuiet ? undefined : stdout)
-  return ({ status, progressDetail: { current = 0, total = 0 } = {} }) => {
+  return ({ status, waitsFor, progressDetail: { current = 0, total = 0 } = {} }) => {
     const counts = `${humanSize(current, 3)}/${humanSize(total, 3)}`
-    if (status) lines.show({ id, text: phaseTexts[status], ...(total > 0 && { bar: { current, total, counts } }) })
+    if (waitsFor !== undefined) lines.show({ id, text: escapeInLines(`waiting for ${waitsFor}`) })
+    else if (status) lines.show({ id, text: phaseTexts[status], ...(total > 0 && { bar: { current, total, counts } }) })
   }
 }

@@ -2,12 +2,15 @@ import { strict as assert } from 'node:assert'
 import type { StatsFs } from 'node:fs'
 import type { SwarmBackupsBackend } from '#api/swarm/backups.js'
 import { nullLogger } from '#base/log.js'
+import { isStoredOnThisHost, type RepositoryPlaceDeps } from '#daemon/backends/repository-place.js'
+import { BackupPlaces } from '#daemon/doctor/backup-places.js'
 import { DiskWatch } from '#daemon/doctor/disk-watch.js'
 import { memoryFindings } from '#daemon/doctor/memory-findings.js'
 import { LastSwarmBackup } from '#daemon/swarm-backups/last-backup.js'
 import { Container } from '#engine/containers/container.js'
 import type { ContainerRecord, StateRecord } from '#engine/containers/container-record.js'
 import { diskOf } from '#engine/containers/files/own-disk.js'
+import { userFilesHere } from '#engine/containers/files/user-files.js'
 import type { MountInfo } from '#engine/kernel/mount.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
@@ -112,6 +115,44 @@ describe('a process that is killed for memory', () => {
       'A process in a task of web was killed for lack of memory at 1970-01-01 00:00:01 UTC. The task has a limit of 32MiB.',
     ])
     assert.deepEqual([messagesAt(2_000), messagesAt(6_000, 'exited'), messagesAt(3_601_000)], [[], [], []])
+  })
+})
+
+describe('the place of backups', () => {
+  it('is this host for its own addresses, unless a service with tasks elsewhere answers there', async () => {
+    const s3 = {
+      serviceId: 's3',
+      ports: [{ protocol: 'tcp', publishMode: 'ingress', publishedPort: 9000 }],
+    }
+    const isHere = (repository: string, taskNodeId: string): Promise<boolean> => {
+      const tables = {
+        networks: new Map([['ingress', { services: new Map([['s3', s3]]) }]]),
+        peers: new Map([['n2', { address: '198.51.100.2' }]]),
+        backends: () => [{ nodeId: taskNodeId }],
+      } as unknown as RepositoryPlaceDeps['tables']
+      return isStoredOnThisHost({ files: userFilesHere, tables, nodeId: 'n1' }, repository)
+    }
+    for (const [repository, taskNodeId, expected] of [
+      ['s3:http://127.0.0.1:9001/b', 'n2', true],
+      ['sftp://me@[::1]:22//b', 'n2', true],
+      ['s3:http://127.0.0.1:9000/b', 'n2', false],
+      ['s3:http://198.51.100.2:9000/b', 'n1', true],
+      ['s3:http://198.51.100.9:9000/b', 'n1', false],
+    ] as const)
+      assert.equal(await isHere(repository, taskNodeId), expected, repository)
+  })
+
+  it('is a warning if it is this host, and is examined once after each backup', async () => {
+    let examinations = 0
+    const places = new BackupPlaces({ isOnThisHost: async () => ++examinations === 1, clock: new ManualClock() })
+    const messagesAfter = async (LastID?: string): Promise<string[]> => {
+      const status = { State: 'ok', Repository: '/backups', ...(LastID && { LastID }) } as const
+      return (await places.listFindings([{ what: 'volume data', status }])).map(({ Message }) => Message)
+    }
+    const warned = ['The backups of volume data would be lost with this host. /backups is stored on it.']
+    assert.deepEqual(await messagesAfter(), [])
+    assert.deepEqual([await messagesAfter('a'), await messagesAfter('a'), examinations], [warned, warned, 1])
+    assert.deepEqual(await messagesAfter('b'), [])
   })
 })
 

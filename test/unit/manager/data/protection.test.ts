@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { listProtection } from '#manager/data/copies/list-protection.js'
 import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
+import { applySettings } from '#model/data/backup-schedule.js'
+import { unusableTextsOf } from '#model/data/backup-status.js'
 import { describeLoss } from '#model/data/protection.js'
 import { questions } from '#model/questions/questions.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
@@ -41,6 +43,57 @@ describe("the protection of a service's volume", () => {
     )
     await control.removeSecret('s')
     assert.equal(await lossWith('share'), 'everything')
+  })
+
+  describe('by backups on a server', () => {
+    const judge = async (place: 'disk' | 'share'): Promise<string> => {
+      const askNode = nodesAnswering(questions.repositoryPlace, () => place)
+      const [row] = await listProtection({ ...standby.swarm.manager.deps, askNode })
+      return `${row?.LossSeconds === undefined ? 'lost' : 'kept'}: ${row?.Details.join()}`
+    }
+    async function backUp(repository: string): Promise<void> {
+      const { manager, control } = standby.swarm
+      const last = { repository, secret: 's', series: 'a', id: 'b', timeMs: manager.clock.nowMs() }
+      await control.recordBackup({ nodeId: 'n1', volume: 'data', last })
+    }
+    beforeEach(async () => {
+      await standby.swarm.deploy('db', withLabels({}))
+      await standby.swarm.control.createSecret({ name: 's', labels: {}, data: Buffer.from('RESTIC_PASSWORD=p') })
+    })
+
+    it('is none if the server is on the same host, also while that is down', async () => {
+      await backUp('s3:http://127.0.0.1:9001/b')
+      assert.match(await judge('share'), /^kept/)
+      assert.match(await judge('disk'), /^lost.*on the same host/)
+      await standby.setState('n1', 'down')
+      assert.match(await judge('share'), /^lost.*address of the same host/)
+      await backUp('sftp:me@nas.test:b')
+      assert.match(await judge('share'), /^kept/)
+    })
+
+    for (const [kind, reason] of [
+      ['gone', /^lost.*is gone/],
+      ['wrongPassword', /^lost.*does not open/],
+    ] as const)
+      it(`is none from a run that ends with ${kind} until the next backup`, async () => {
+        const { manager } = standby.swarm
+        const repository = 's3:https://s3.test/b'
+        manager.leaveOut('backup loop')
+        await backUp(repository)
+        const settings = { schedule: '@daily', repository, keep: 0, credentialsFrom: 's' }
+        const fail = (error: string): Promise<void> =>
+          manager.store.update((tx) => {
+            const schedule = { ...applySettings(undefined, { settings, secretId: '' }, manager.clock.nowMs()), error }
+            for (const record of tx.list('volumeBackup')) tx.update('volumeBackup', { ...record, schedule })
+          })
+        await fail('the repository does not answer')
+        assert.match(await judge('share'), /^kept.*last run has failed/)
+        await fail(unusableTextsOf(repository)[kind])
+        assert.match(await judge('share'), reason)
+        await standby.pass(1_000)
+        await backUp(repository)
+        assert.match(await judge('share'), /^kept/)
+      })
   })
 
   it('is reported as ended without its label, also after a rename, until it is turned off', async () => {

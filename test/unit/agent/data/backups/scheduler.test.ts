@@ -84,6 +84,33 @@ describe("the scheduler of a host's backups", () => {
     assert.deepEqual([host.calls.includes('backup mail'), host.running], [true, 2])
   })
 
+  it('keeps a turn free of repositories whose backups fail, and gives each repository only one', async () => {
+    const often = { 'skep.backup.schedule': '* * * * *' }
+    host.error = 'no progress'
+    for (const volume of ['a', 'b']) await label({ ...often, 'skep.backup.to': `/${volume}` }, volume)
+    await clock.advance(minuteMs + 2_000)
+    host.calls.length = 0
+    host.backupMs = 30 * minuteMs
+    await clock.advance(2 * minuteMs)
+    for (const volume of ['a2', 'c', 'd']) await label({ ...often, 'skep.backup.to': `/${volume[0]}` }, volume)
+    await clock.advance(5 * minuteMs)
+    assert.deepEqual(host.calls, ['backup a', 'backup a2', 'backup c'])
+  })
+
+  it('remembers through other failures that the repository is gone or damaged', async () => {
+    const errorAfter = async (error: string | undefined, checkError?: string): Promise<string | undefined> => {
+      Object.assign(host, { error, checkError })
+      await clock.advance(2 * minuteMs)
+      return host.scheduler.statusOf('data')?.Error
+    }
+    await label({ 'skep.backup.schedule': '* * * * *' })
+    await errorAfter('the repository /backups is gone, though this host has backed up to it')
+    assert.equal(await errorAfter('no route'), 'no route (earlier: the repository /backups is gone)')
+    assert.doesNotMatch(String(await errorAfter(undefined, 'the repository is damaged (/backups): pack 1')), /gone/)
+    assert.match(String(await errorAfter(undefined, 'no route')), /no route \(earlier: the repository is damaged/)
+    assert.equal(await errorAfter(undefined), undefined)
+  })
+
   it('forgets nothing once the schedule is removed during a backup', async () => {
     await clock.advance(hourMs + 1)
     await label({ 'skep.backup.schedule': 'off' })
