@@ -26,6 +26,14 @@ import {
   waitForOutput,
 } from './faults.js'
 import { halfBrokenBreaks } from './half-broken.js'
+import {
+  failRequests,
+  fillDataDisk,
+  mountBreakableConfig,
+  mountDataDisk,
+  scheduleHangingJob,
+  starveChild,
+} from './result-faults.js'
 import { startDaemon, type SwarmShape } from './swarm.js'
 import type { Break, Lane } from './trial.js'
 
@@ -40,6 +48,7 @@ const firewalls: Lane = { swarm: fleet, host: 4 }
 const tunnels: Lane = { swarm: fleet, host: 5 }
 const daemons: Lane = { swarm: fleet, host: 6 }
 const ports: Lane = { swarm: fleet, host: 7 }
+const dataDisks: Lane = { swarm: fleet, host: 2 }
 /** For a row that harms only its own service. */
 const ownLane = (): Lane => ({ swarm: fleet, host: 2 })
 
@@ -281,6 +290,42 @@ export const breaks: Break[] = [
       site.remedies.defer(() => site.manager.skep('service', 'update', '-d', '--force', site.name))
     },
     alerts: ['service SITE\\n.*port 80'],
+  },
+  {
+    what: 'nginx answers every request with 500',
+    lane: ownLane(),
+    prepare: mountBreakableConfig,
+    cause: failRequests,
+    alerts: ['route-failing. service SITE\\n.*SITE.test'],
+  },
+  {
+    what: 'a child of the task is killed for memory',
+    lane: ownLane(),
+    prepare: () => ({ flags: ['--limit-memory', '48m'] }),
+    cause: starveChild,
+    sparesClient: true,
+    alerts: ['task-out-of-memory. service SITE\\n.*48MiB'],
+  },
+  {
+    what: 'the run of a scheduled job hangs',
+    lane: ownLane(),
+    cause: scheduleHangingJob,
+    sparesClient: true,
+    alerts: ['job-late. service SITE-job\\n.*Run 1 has not ended'],
+  },
+  {
+    what: "the second disk with a task's data fills",
+    lane: dataDisks,
+    prepare: mountDataDisk,
+    cause: fillDataDisk('for name in a b c; do dd if=/dev/zero of=$name bs=1k || sync -f .; done'),
+    alerts: ['data-disk-filling. node HOST\\n.*GB free.*data of SITE'],
+  },
+  {
+    what: "the second disk with a task's data runs out of inodes",
+    lane: dataDisks,
+    prepare: mountDataDisk,
+    cause: fillDataDisk('! seq 5000 | xargs touch'),
+    alerts: ['data-disk-filling. node HOST\\n.*more files.*data of SITE'],
   },
   {
     what: 'a certificate expires',
