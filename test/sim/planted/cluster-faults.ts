@@ -111,7 +111,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a new leader forgets which addresses tasks have',
     plant: () => replaceMethod(Allocations.prototype, 'restoreAttachment', nothing),
-    check: life(6),
+    check: life(5),
   },
   {
     name: 'a port is published by two services',
@@ -179,7 +179,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a drained node gets new tasks',
     plant: () => replaceMethod(readyFilter, 'prepare', nothing),
-    check: life(101),
+    check: life(7),
   },
   {
     name: 'constraints are ignored',
@@ -258,7 +258,7 @@ export const clusterFaults: readonly PlantedFault[] = [
       ]
       return () => removals.forEach((remove) => remove())
     },
-    check: life(3),
+    check: life(104),
   },
   {
     name: 'an agent does not come back after its session broke',
@@ -445,7 +445,7 @@ export const clusterFaults: readonly PlantedFault[] = [
             )
           },
       ),
-    check: life(1, 'mistakes'),
+    check: life(6, 'mistakes'),
   },
   {
     name: 'a leader does not recognise a repeated deployment',
@@ -494,7 +494,7 @@ export const clusterFaults: readonly PlantedFault[] = [
             return { ...(original.apply(this, args) as object), replaced: 0 }
           },
       ),
-    check: life(5, 'stacks'),
+    check: life(6, 'stacks'),
   },
   {
     name: 'a promoted node does not become a manager',
