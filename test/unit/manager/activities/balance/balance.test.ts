@@ -154,7 +154,8 @@ describe('rebalancing', () => {
       ],
     )
     assert.deepEqual(swarm.counts, [2, 2, 2])
-    assert.deepEqual({ ...swarm.web, meta: 0, decisions: 0 }, { ...before, meta: 0, decisions: 0 })
+    const rollouts = { recent: [{ id: 0, outcome: 'completed', message: '' }] }
+    assert.deepEqual({ ...swarm.web, meta: 0, decisions: 0 }, { ...before, rollouts, meta: 0, decisions: 0 })
   })
 
   it('evens out ten services of one replica, as its plan says', async () => {

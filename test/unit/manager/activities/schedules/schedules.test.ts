@@ -355,6 +355,8 @@ describe('a job with a schedule', () => {
   it('notices within 10 s that the clock was set forward, and repeats nothing when it is set back', async () => {
     await using swarm = await Swarm.withJob('30 * * * *')
     swarm.manager.agent.behave = () => 'complete'
+    // The verdict on the new job would wake the loop.
+    await swarm.manager.pass(100)
     swarm.manager.clock.setWall(30 * minuteMs)
     await swarm.manager.pass(10_000, 5_000)
     swarm.manager.clock.setWall(-2 * minuteMs)
