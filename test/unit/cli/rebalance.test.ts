@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import type { Availability } from '#model/node.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
-import { runLine } from './support/run-line.js'
+import { JumpingClock, runLine } from './support/run-line.js'
 
 describe('swarm rebalance', () => {
   let daemon: ManagerDaemon
-  const run = (line: string) => runLine(line, { host: daemon.host })
+  const run = (line: string) => runLine(line, { host: daemon.host, clock: new JumpingClock() })
   const setAvailability = (availability: Availability): Promise<void> =>
     daemon.manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, availability } }))
   const reason = 'web.2 from n1 to n2: n1 runs 2 tasks of web and n2 runs 0.'
