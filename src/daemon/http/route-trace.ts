@@ -177,7 +177,7 @@ function tasksStep(view: ReadTx, { service }: ServiceRoute, status: HttpRouteSta
     const reason = state === TaskState.running ? '' : err || message
     return `${taskStateName(state)}${node ? ` on ${nodeName(node)}` : ''}${reason === '' ? '' : ` (${reason})`}`
   })
-  const message = `${healthy} of ${desired} are healthy${tasks.length > 0 ? `: ${listSome(described)}` : ''}`
+  const message = `${healthy} of ${desired} take requests${tasks.length > 0 ? `: ${listSome(described)}` : ''}`
   if (healthy > 0 && healthy >= desired) return ok('tasks', message)
   const { name } = service.spec
   const remedy = desired === 0 ? `skep service scale ${name}=1` : `"skep service ps ${name}" says why`

@@ -12,7 +12,7 @@ export interface ContainerSample {
 export const containerOperations = {
   /** The facts that the list of containers lacks. */
   'container.inspect': defineCall('read', async ({ api }, { id }: { id: string }) => {
-    const { State, RestartCount, HostConfig } = await api.containers.inspect(id)
+    const { State, RestartCount, HostConfig } = await api.containers.inspect(id, { task: true })
     const { StartedAt, FinishedAt, ExitCode, Error, OOMKilled, Health } = State ?? {}
     return {
       StartedAt,

@@ -192,7 +192,7 @@ describe('the state of routes and certificates', () => {
         `ok port: 127.0.0.1 port ${proxy.port} is the swarm's proxy`,
         "ok certificate: the certificate from the swarm's authority is valid until",
         'ok route: *.app.internal leads to port 80 of service web',
-        'ok tasks: 1 of 1 are healthy',
+        'ok tasks: 1 of 1 take requests',
         'problem answer: HEAD /downhill at 127.0.0.1: status 503',
       ],
     )
@@ -202,7 +202,7 @@ describe('the state of routes and certificates', () => {
     assert.deepEqual(await problems('https://a.app.internal/down/x', 0), [
       'problem name: a.app.internal has no address',
       `problem port: 127.0.0.1 port ${proxy.port}: the proxy lacks the certificate of a.app.internal`,
-      'problem tasks: 0 of 1 are healthy',
+      'problem tasks: 0 of 1 take requests',
       'problem answer: HEAD /down/x at 127.0.0.1: status 503',
     ])
     const closed = await freePort()
