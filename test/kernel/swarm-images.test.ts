@@ -44,12 +44,25 @@ describe('images between the nodes of a swarm', function () {
     writeFileSync(path, readFileSync(path).fill(7, 100, 200))
   }
   /** Lets time pass until the work has ended. */
-  const withTime = async (work: Promise<void>): Promise<void> => {
+  const withTime = async (work: Promise<void>, stepMs = 500): Promise<void> => {
     let hasEnded = false
     const settled = work.finally(() => (hasEnded = true))
     settled.catch(() => undefined)
-    await eventually('the work ends', () => hasEnded || swarm.clock.advance(500).then(() => false), { everyMs: 50 })
+    await eventually('the work ends', () => hasEnded || swarm.clock.advance(stepMs).then(() => false), { everyMs: 50 })
     await settled
+  }
+
+  /** Node a is too busy to answer for a minute of the work. */
+  const withBusyHolder = async (begin: () => Promise<void>): Promise<void> => {
+    swarm.busy.add('a')
+    const work = begin()
+    for (let step = 0; step < 3; step++) {
+      const asked = swarm.streams.length
+      await Promise.race([work, eventually('the node is asked again', () => swarm.streams.length > asked + 8)])
+      await swarm.clock.advance(20_000)
+    }
+    swarm.busy.clear()
+    await work
   }
 
   beforeEach(async () => {
@@ -172,6 +185,13 @@ describe('images between the nodes of a swarm', function () {
       })
     }
 
+    it('wait for a busy node once the registry refuses the login', async () => {
+      await a.pull(web.name)
+      failRegistry(403, 'DENIED')
+      await withBusyHolder(() => b.pull(web.name))
+      assert.equal(b.host.store.find(web.name).id, web.id)
+    })
+
     it("fail with the registry's error when nobody has them", async () => {
       failRegistry(404, 'MANIFEST_UNKNOWN')
       await assert.rejects(b.pull(web.name), /^StatusError: manifest for \S+ not found/)
@@ -232,9 +252,14 @@ describe('images between the nodes of a swarm', function () {
       assert.equal(b.host.store.find(web.id).id, web.id)
     })
 
+    it('wait for the only node that has them while it is too busy to answer', async () => {
+      await withBusyHolder(() => b.fetch(web.id))
+      assert.equal(b.host.store.find(web.id).id, web.id)
+    })
+
     it('fail and name that node if it stays out of reach', async () => {
       swarm.dead.add('a')
-      await assert.rejects(withTime(b.fetch(web.id)), { kind: 'notFound', message: /node a / })
+      await assert.rejects(withTime(b.fetch(web.id), 10_000), { kind: 'notFound', message: /node a / })
     })
 
     it('leave out and name a node that sends wrong bytes', async () => {

@@ -1,6 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
+import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Peers } from '#wire/peer/peers.js'
 import type { Client } from '#wire/service-table.js'
@@ -16,7 +16,7 @@ import { TemporaryError } from '#agent/executor/controller.js'
 import type { ContentStore, Ingested } from '#engine/image/content-store.js'
 import { countBytes, type BlobProgress } from '#engine/image/registry/arrival.js'
 import type { ParentDocument } from './blob-request.js'
-import { anyPace, briskPace, downloadFromPeer, PeerError, type Pace } from './peer-download.js'
+import { anyPace, briskPace, downloadFromPeer, passingKinds, PeerError, type Pace } from './peer-download.js'
 
 export interface BlobFetcherDeps {
   content: ContentStore
@@ -37,7 +37,8 @@ export interface BlobToFetch extends WantedBlob {
 
 /** Longer than the leader holds a call. */
 const findTimeoutMs = 15_000
-export const trackerTimeoutMs = 3_000
+/** Short, because a pull goes on without its reports. */
+const reportTimeoutMs = 3_000
 /** Long enough for most elections. */
 const trackerAwayMs = 3_000
 const trackerRetryMs = 250
@@ -47,6 +48,13 @@ const trackerRetryMs = 250
  */
 const slowBlobsMax = 4
 const overtaken = new StatusError('cancelled', 'another node gets the blob from the registry sooner')
+
+/** A node that has the image, or the leader that knows it, has not answered. Another attempt may reach it. */
+export class BusyHolderError extends StatusError {
+  constructor(message: string) {
+    super('unavailable', message)
+  }
+}
 
 /** Gets the blobs of one image from the sources that the leader names, and remembers which of them have failed. */
 export class BlobFetcher {
@@ -61,8 +69,8 @@ export class BlobFetcher {
 
   /**
    * Stores a verified blob, taken whole from one source: other nodes, then the registry, then nodes that were slow or
-   * reported. Throws the registry's error, `TemporaryError`, or each node's failure: as `unavailable` if another
-   * attempt may reach one, and otherwise as `notFound`.
+   * reported. Throws the registry's error, `TemporaryError`, or each node's failure: as `BusyHolderError` if
+   * another attempt may reach one, and otherwise as `notFound`.
    */
   async fetch(blob: BlobToFetch, signal: AbortSignal): Promise<Ingested> {
     let registryFailure: { thrown: unknown } | undefined
@@ -191,7 +199,7 @@ export class BlobFetcher {
   private async report(report: TransferReport): Promise<boolean> {
     if (this.trackerFailure) return false
     try {
-      return (await this.deps.tracker().reportTransfer(report, { timeoutMs: trackerTimeoutMs })).stop
+      return (await this.deps.tracker().reportTransfer(report, { timeoutMs: reportTimeoutMs })).stop
     } catch {
       return false
     }
@@ -217,9 +225,10 @@ export class BlobFetcher {
     const reasons = [...(registryFailure ? [messageOf(registryFailure.thrown)] : []), ...failures].join('; ')
     if (!registryFailure && this.trackerFailure) return explainTrackerFailure(this.trackerFailure.thrown)
     if (!isComplete) return new TemporaryError(`waiting for nodes to report their images${reasons && `: ${reasons}`}`)
+    if (this.trackerFailure && passingKinds.includes(kindOf(this.trackerFailure.thrown))) return new BusyHolderError(reasons)
     if (registryFailure && failures.size === 0) return registryFailure.thrown
     const faults = [...this.failures.values()].map(({ fault }) => fault)
-    if (!registryFailure && faults.includes('unreachable') && !faults.includes('wrong')) return unavailable(reasons)
+    if (faults.includes('unreachable') && !faults.includes('wrong')) return new BusyHolderError(reasons)
     return notFound(reasons || `no node that is up has its blob ${digest}`)
   }
 }

@@ -1,6 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { delay, type Clock, type Timer } from '#base/clock.js'
-import { kindOf, messageOf } from '#base/errors.js'
+import { kindOf, messageOf, type ErrorKind } from '#base/errors.js'
 import type { Peers } from '#wire/peer/peers.js'
 import { blobService, type BlobRequest } from './blob-request.js'
 
@@ -36,6 +36,8 @@ interface PeerDownload {
 
 const resumeAfterMs = 250
 const emptyAttemptsMax = 2
+/** The errors of a node that is busy or restarts, or whose leader is. */
+export const passingKinds: readonly ErrorKind[] = ['unavailable', 'deadline', 'exhausted']
 
 /**
  * The bytes of a blob from one node. A stream that is cut continues at the same position. Throws `PeerError` and the
@@ -67,7 +69,7 @@ export async function* downloadFromPeer(
       if (thrown instanceof PeerError) throw thrown
       // A partial download gets more tries, above all if no other source is left.
       const mayRetry = ++emptyAttempts < emptyAttemptsMax + Math.sign(offset) || (offset > 0 && pace === anyPace)
-      const fault = kindOf(thrown) === 'unavailable' ? 'unreachable' : 'failed'
+      const fault = passingKinds.includes(kindOf(thrown)) ? 'unreachable' : 'failed'
       if (fault === 'failed' || !mayRetry) throw new PeerError(fault, `failed: ${messageOf(thrown)}`)
       await delay(clock, resumeAfterMs * Math.min(4, emptyAttempts), signal)
     }
@@ -107,7 +109,7 @@ class PaceWatch implements Disposable {
   private tick(): void {
     if (this.isPaused || ++this.seconds < this.pace.seconds) this.timer = this.clock.setTimer(1_000, () => this.tick())
     else {
-      const fault = this.pace === anyPace ? 'failed' : 'slow'
+      const fault = this.pace === anyPace ? 'unreachable' : 'slow'
       this.tooSlow.abort(new PeerError(fault, `sent ${this.bytes} bytes in ${this.seconds} s`))
     }
   }

@@ -17,11 +17,10 @@ import type { Progress } from '#engine/image/progress.js'
 import { pullImage, type PullRequest } from '#engine/image/registry/pull.js'
 import { repositorySource } from '#engine/image/registry/pull-source.js'
 import type { PullOptions, Registries } from '#engine/image/registry/registries.js'
-import { explainTrackerFailure, isDiskFull, trackerTimeoutMs } from './blob-fetcher.js'
+import { BusyHolderError, explainTrackerFailure, isDiskFull } from './blob-fetcher.js'
 import { blobService } from './blob-request.js'
 import { serveBlob } from './blob-server.js'
 import { ImageReporter } from './image-reporter.js'
-import { anyPace } from './peer-download.js'
 import { SavedSignatures } from './saved-signatures.js'
 import { SwarmSource, type ImageRegistry } from './swarm-source.js'
 
@@ -35,10 +34,13 @@ interface SwarmImagesDeps {
   log: Logger
 }
 
-/** The report of a node that has just built an image may arrive after the tasks. */
-const reportWaitMs = 3_000
+/** The report of a node that has just built an image may arrive after the tasks, and that node is often busy. */
+const reportWaitMs = 15_000
 const reportPollMs = 100
-const unreachableRetryMs = 500
+/** How long a node that is up and has an image is asked again. A failed task would roll the service's update back. */
+const busyHolderWaitMs = 120_000
+const retryMs = 500
+const trackerTimeoutMs = 10_000
 
 /** This node's part in sharing images: it pulls those of its tasks through the swarm, and serves what it has. */
 export class SwarmImages {
@@ -88,7 +90,7 @@ export class SwarmImages {
           work(repositorySource(deps, client, reference.path)),
         ),
     }
-    await this.pullFromSwarm({ reference }, registry, progress, signal)
+    await this.retryWhileBusy(() => this.pullFromSwarm({ reference }, registry, progress, signal), signal)
   }
 
   /**
@@ -96,21 +98,25 @@ export class SwarmImages {
    * signatures. Throws `notFound` with the reason, `forbidden`, and `TemporaryError`.
    */
   async fetch(id: Digest, reference: Reference, progress: Progress, signal: AbortSignal): Promise<void> {
+    await this.retryWhileBusy(() => this.fetchOnce(id, reference, progress, signal), signal)
+  }
+
+  private async retryWhileBusy(attempt: () => Promise<void>, signal: AbortSignal): Promise<void> {
     const { clock } = this.deps
-    const deadlineMs = clock.monotonicMs() + anyPace.seconds * 1000
+    let deadlineMs: number | undefined
     for (;;) {
       try {
-        return await this.fetchOnce(id, reference, progress, signal)
+        return await attempt()
       } catch (thrown) {
-        if (signal.aborted || thrown instanceof TemporaryError || kindOf(thrown) !== 'unavailable') throw thrown
+        if (signal.aborted || !(thrown instanceof BusyHolderError)) throw thrown
+        deadlineMs ??= clock.monotonicMs() + busyHolderWaitMs
         if (clock.monotonicMs() >= deadlineMs) throw notFound(messageOf(thrown))
       }
-      // The only node with the image may be busy, or restart its daemon. A failed task would pause the service's update.
-      await delay(clock, unreachableRetryMs, signal)
+      await delay(clock, retryMs, signal)
     }
   }
 
-  /** Throws `unavailable` if a node that has the image is out of reach. */
+  /** Throws `BusyHolderError` if a node that has the image is out of reach. */
   private async fetchOnce(id: Digest, reference: Reference, progress: Progress, signal: AbortSignal): Promise<void> {
     const failures = new Set<string>()
     let isUnreachable = false
@@ -120,19 +126,20 @@ export class SwarmImages {
       } catch (thrown) {
         signal.throwIfAborted()
         if (thrown instanceof TemporaryError || kindOf(thrown) === 'forbidden' || isDiskFull(thrown)) throw thrown
-        isUnreachable ||= kindOf(thrown) === 'unavailable'
+        isUnreachable ||= thrown instanceof BusyHolderError
         const isWrong = kindOf(thrown) === 'invalid'
         if (isWrong) this.deps.log.warn('the image of a node is damaged', { node: nodeName, image: id, err: thrown })
         failures.add(isWrong ? `the image of node ${nodeName} is damaged: ${messageOf(thrown)}` : messageOf(thrown))
       }
     }
-    throw (isUnreachable ? unavailable : notFound)([...failures].join('; '))
+    const reasons = [...failures].join('; ')
+    throw isUnreachable ? new BusyHolderError(reasons) : notFound(reasons)
   }
 
   /** Throws if there is none. */
   private async findManifests(id: Digest, signal: AbortSignal): Promise<FindManifestsResponse['manifests']> {
     const { clock } = this.deps
-    for (let waitedMs = 0, pauseMs = reportPollMs; ; waitedMs += pauseMs, pauseMs *= 2) {
+    for (let waitedMs = 0, pauseMs = reportPollMs; ; waitedMs += pauseMs, pauseMs = Math.min(2 * pauseMs, retryMs)) {
       let answer: FindManifestsResponse
       try {
         answer = await this.tracker().findManifests({ image: id }, { signal, timeoutMs: trackerTimeoutMs })

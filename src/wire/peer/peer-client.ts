@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { onAbort, unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { abortError, NotAppliedError } from '../grpc/error-status.js'
 import type { PeerConnections } from './peer-connections.js'
@@ -24,7 +24,8 @@ interface PeerClientDeps {
 
 /** Short, because a manager can relay. */
 const directTimeoutMs = 1_000
-const managerTimeoutMs = 2_500
+/** The first round passes quickly over a manager that is away. The second one waits for a manager that is busy. */
+const managerTimeoutsMs = [2_500, 10_000]
 /** How long a manager's answer about a node is used, and so how long a removed node can still open streams. */
 const memberMaxAgeMs = 2_000
 const probeSilentPortAfterMs = 60_000
@@ -59,19 +60,19 @@ export class PeerClient {
     if (manager) return Promise.resolve(manager.findMember(nodeId))
     const known = this.members.get(nodeId)
     if (known) return known
-    const asked = this.askManagers((address) => this.askForMember(address, nodeId))
+    const asked = this.askManagers((address, timeoutMs) => this.askForMember(address, nodeId, timeoutMs))
     const forget = (): void => void this.members.delete(nodeId)
     this.members.set(nodeId, asked)
     asked.then((member) => (member ? this.deps.clock.setTimer(memberMaxAgeMs, forget) : forget()), forget)
     return asked
   }
 
-  private async askForMember(manager: PeerAddress, nodeId: string): Promise<Member | undefined> {
+  private async askForMember(manager: PeerAddress, nodeId: string, timeoutMs: number): Promise<Member | undefined> {
     const { connections, clock } = this.deps
-    const late = (): Error => unavailable(`no answer from ${manager.host}, port ${manager.port}`)
-    using limit = new TimeLimit(clock, managerTimeoutMs, late)
+    const late = (): Error => new StatusError('deadline', `no answer from ${manager.host}, port ${manager.port}`)
+    using limit = new TimeLimit(clock, timeoutMs, late)
     try {
-      const stream = await connections.connect(manager, managerTimeoutMs, limit.signal)
+      const stream = await connections.connect(manager, timeoutMs, limit.signal)
       const { member } = await exchangeMessages(stream, { type: 'find', nodeId }, limit.signal)
       stream.destroy()
       return member
@@ -111,9 +112,9 @@ export class PeerClient {
 
   private async relay(member: Member, request: PeerRequest, signal: AbortSignal): Promise<PeerStream> {
     const { nodeId, connections, relay } = this.deps
-    return this.askManagers(async (manager) => {
+    return this.askManagers(async (manager, timeoutMs) => {
       if (manager.nodeId === nodeId) return relay.open(nodeId, request, signal)
-      const stream = await connections.connect(manager, managerTimeoutMs, signal).catch((thrown: unknown) => {
+      const stream = await connections.connect(manager, timeoutMs, signal).catch((thrown: unknown) => {
         if (signal.aborted) throw thrown
         throw new NotAppliedError(`no manager relays to node ${member.name}: ${messageOf(thrown)}`, { cause: thrown })
       })
@@ -121,20 +122,26 @@ export class PeerClient {
     })
   }
 
-  /** Tries one manager after another, this node first, as long as they throw `NotAppliedError`. */
-  private async askManagers<T>(ask: (manager: PeerAddress) => Promise<T>): Promise<T> {
+  /** Tries one manager after another, this node first, as long as they throw `NotAppliedError`. Late ones are asked again. */
+  private async askManagers<T>(ask: (manager: PeerAddress, timeoutMs: number) => Promise<T>): Promise<T> {
     const firstId = this.deps.manager() ? this.deps.nodeId : this.preferredManagerId
     const rank = ({ nodeId }: PeerAddress): number => (nodeId === firstId ? 0 : 1)
     let failure: Error | undefined
-    for (const manager of this.deps.listManagers().sort((a, b) => rank(a) - rank(b))) {
-      try {
-        const result = await ask(manager)
-        this.preferredManagerId = manager.nodeId
-        return result
-      } catch (thrown) {
-        if (!(thrown instanceof NotAppliedError)) throw thrown
-        failure ??= thrown
+    let managers = this.deps.listManagers().sort((a, b) => rank(a) - rank(b))
+    for (const timeoutMs of managerTimeoutsMs) {
+      const late: PeerAddress[] = []
+      for (const manager of managers) {
+        try {
+          const result = await ask(manager, timeoutMs)
+          this.preferredManagerId = manager.nodeId
+          return result
+        } catch (thrown) {
+          if (!(thrown instanceof NotAppliedError)) throw thrown
+          failure ??= thrown
+          if (kindOf(thrown.cause) === 'deadline') late.push(manager)
+        }
       }
+      managers = late
     }
     throw failure ?? unavailable('this node knows no manager yet')
   }

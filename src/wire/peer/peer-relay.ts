@@ -23,7 +23,8 @@ interface PeerRelayDeps {
   ids: IdSource
 }
 
-const callbackTimeoutMs = 2_500
+/** Long enough for a node whose CPUs are all in use, because no other way to it is left. */
+const callbackTimeoutMs = 10_000
 
 /** Opens streams from a manager to nodes that accept no connections, by asking them to connect. */
 export class PeerRelay {

@@ -32,7 +32,7 @@ const streamsMax = 1_024
 const connectionsOfPeerMax = 2 * streamsMax
 const messageTimeoutMs = 10_000
 /** Shorter than the manager waits, so that it can report the reason. */
-const callbackTimeoutMs = 2_000
+const callbackTimeoutMs = 8_000
 
 /** Serves the streams that other nodes open. A manager also relays them, and answers who is a member. */
 export class PeerServer {

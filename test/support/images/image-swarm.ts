@@ -1,7 +1,7 @@
 import { Duplex, PassThrough, Transform } from 'node:stream'
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { unavailable } from '#base/errors.js'
+import { StatusError, unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { WatchQueue } from '#base/watch-queue.js'
 import { ImageTracker } from '#manager/dispatcher/image-tracker.js'
@@ -96,6 +96,8 @@ export class ImageSwarm extends TrackerFixture implements AsyncDisposable {
   limit: (stream: SeenStream) => { bytes: number; end: 'cut' | 'silence' } | undefined = () => undefined
   /** Nodes that cannot be reached. */
   readonly dead = new Set<string>()
+  /** Nodes that answer too late. */
+  readonly busy = new Set<string>()
   private readonly nodes = new Map<string, ImageNode>()
   private readonly ended = new AbortController()
   /** Pauses before a retry pass by themselves. Deadlines pass only when a test advances the clock. */
@@ -149,6 +151,7 @@ export class ImageSwarm extends TrackerFixture implements AsyncDisposable {
     this.streams.push(seen)
     const handler = this.nodes.get(to)?.peers.findHandler(service)
     if (!handler || this.dead.has(to)) return Promise.reject(unavailable(`cannot reach node ${to}`))
+    if (this.busy.has(to)) return Promise.reject(new StatusError('deadline', `node ${to} did not answer`))
     const { bytes = Infinity, end } = this.limit(seen) ?? {}
     const [up, down] = [new PassThrough(), new PassThrough()]
     const caller = Duplex.from({ readable: down, writable: up }).on('error', () => undefined)

@@ -279,14 +279,27 @@ describe('a stream between nodes', () => {
     await assert.rejects(open(m1), { kind: 'unavailable', message: /^no manager answers/ })
   })
 
+  it('asks a manager again that was too busy for the first limit, and waits longer', async () => {
+    const { port } = m1.member
+    const waiting: Socket[] = []
+    m1.member.port = (await listen((socket) => void waiting.push(socket))).port
+    const found = w1.peers.client.findMember('w2')
+    await eventually('the manager is asked', () => waiting.length === 1)
+    await w1.clock.advance(2_500)
+    const second = await Promise.race([found.then(() => undefined), eventually('it is asked again', () => waiting[1])])
+    await w1.clock.advance(5_000)
+    second?.pipe(connect(port, '127.0.0.1').on('error', () => undefined)).pipe(second)
+    assert.equal((await found)?.name, 'w2')
+  })
+
   it('names a node that is down, unknown or silent', async () => {
     members.set('down', { ...w2.member, name: 'down', isDown: true })
     members.set('away', { ...w2.member, nodeId: 'away', name: 'away' })
     await assert.rejects(open(w1, 'down'), { message: 'node down is down' })
     await assert.rejects(open(w1, 'other'), { message: 'node other is not a member of the swarm' })
-    const failed = assert.rejects(open(w1, 'away'), { message: 'node away did not answer in 2500 ms' })
+    const failed = assert.rejects(open(w1, 'away'), { message: 'node away did not answer in 10000 ms' })
     await eventually('the node is asked', () => callbacks === 1)
-    await m1.clock.advance(2_500)
+    await m1.clock.advance(10_000)
     await failed
   })
 
