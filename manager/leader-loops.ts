@@ -38,6 +38,7 @@ import { fileVersionReaperLoop } from './orchestrator/file-version-reaper.js'
 import { globalLoop } from './orchestrator/global/loop.js'
 import { imageCopiesLoop } from './orchestrator/image-copies.js'
 import { jobLoops } from './orchestrator/jobs/loop.js'
+import { privateImagesLoop } from './orchestrator/private-images.js'
 import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
@@ -128,6 +129,7 @@ export function leaderLoops({
     restoreLoop(asking),
     backupLoop(asking),
     imageCopiesLoop({ ...asking, images: dispatcher.images }),
+    privateImagesLoop({ ...asking, images: dispatcher.images }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),
     ...(acmeNetwork ? [acmeLoop({ ...acme, network: acmeNetwork })] : []),
     schedulerLoop({ ...orchestration, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),

@@ -4,6 +4,7 @@ import { parseReference, type Reference } from '#model/images/image-reference.js
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
+import { loginFor } from '#model/images/registry-login.js'
 import { containerSpec } from './container-spec.js'
 import { TaskError } from './controller.js'
 
@@ -52,13 +53,9 @@ export async function checkImageLogins(
 ): Promise<void> {
   if (!task.confinement || !owners) return
   const { stack } = task.confinement
-  const { image, registryAuth } = containerSpec(task)
   for (const name of imagesToCheck(task)) {
     try {
-      const reference = parseReference(name)
-      // The registry of a mounted image must not get the password for another one.
-      const auth = reference.domain === parseReference(image).domain ? registryAuth : undefined
-      await owners.checkMayPull(stack, reference, auth, signal)
+      await owners.checkMayPull(stack, parseReference(name), loginFor(containerSpec(task), name), signal)
     } catch (thrown) {
       signal.throwIfAborted()
       const command = grantCommand(stack, [{ kind: 'image', value: imageRepositoryOf(name) ?? name }])

@@ -21,6 +21,7 @@ import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
+import { loginFor } from '#model/images/registry-login.js'
 import {
   hasRun,
   type ImagePuller,
@@ -393,13 +394,14 @@ export class ContainerController implements Controller {
    */
   private async ensureProofs(signal: AbortSignal): Promise<void> {
     const { gate, puller } = this.deps
-    const { image, mounts, registryAuth, pullPolicy } = containerSpec(this.task)
+    const spec = containerSpec(this.task)
+    const { image, mounts, pullPolicy } = spec
     if (!gate || !puller || pullPolicy === 'never') return
     const mounted = mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
     for (const ref of [image, ...mounted]) {
       if (!gate.lacksProof(ref, ref === image ? this.pinnedImageId : undefined)) continue
       try {
-        await puller.pull(ref, registryAuth, signal)
+        await puller.pull(ref, loginFor(spec, ref), signal)
       } catch (thrown) {
         signal.throwIfAborted()
         throw new TaskError(`the signature of ${ref} cannot be verified: ${messageOf(thrown)}`)

@@ -10,6 +10,7 @@ import { isOneOff } from '#model/jobs/one-off.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { describeForeignObject, stackLabel } from '#model/stacks/stack.js'
+import { loginFor } from '#model/images/registry-login.js'
 import type { ControlDeps } from '../control/deps.js'
 import {
   isSameFile,
@@ -218,12 +219,12 @@ class ChangeWriter {
   }
 
   /**
-   * A service keeps its credentials unless it gets new ones. In a stack, it also keeps the count of its forced updates,
-   * which no file has: a lower one would replace its tasks.
+   * A service keeps its credentials unless it gets new ones, or its image moves to another registry. In a stack, it also
+   * keeps the count of its forced updates, which no file has: a lower one would replace its tasks.
    */
   private withKeptParts(spec: ServiceSpec, { task: old }: ServiceSpec): ServiceSpec {
     const task = { ...spec.task }
-    const registryAuth = task.container?.registryAuth ?? old.container?.registryAuth
+    const registryAuth = task.container?.registryAuth ?? loginFor(old.container, task.container?.image ?? '')
     if (task.container && registryAuth !== undefined) task.container = { ...task.container, registryAuth }
     if (this.request.stack !== undefined) task.forceUpdate = Math.max(task.forceUpdate, old.forceUpdate)
     return { ...spec, task }

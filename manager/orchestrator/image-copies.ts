@@ -11,18 +11,20 @@ import type { Loop } from '../store/loop-scope.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
-interface ImageCopiesDeps extends LoopDeps, AskDeps {
-  /** What the nodes have reported. */
-  images: {
-    /** False until every node has reported. */
-    readonly isComplete: boolean
-    holdersOf(id: string): string[]
-    /** Lets a node fetch an image for which it has no task. */
-    allow(nodeId: string, id: string): Disposable
-  }
+/** What the nodes have reported. */
+export interface ReportedImages {
+  /** False until every node has reported. */
+  readonly isComplete: boolean
+  holdersOf(id: string): string[]
+  /** Lets a node fetch an image for which it has no task. */
+  allow(nodeId: string, id: string): Disposable
 }
 
-const copiesMin = 2
+interface ImageCopiesDeps extends LoopDeps, AskDeps {
+  images: ReportedImages
+}
+
+export const copiesMin = 2
 /** How often the copies are counted. */
 const checkPeriodMs = 2_000
 /** How long a node that has failed to keep an image is passed over. */
@@ -182,7 +184,7 @@ function requestsOf({ spec, previousSpec }: Pick<Service, 'spec' | 'previousSpec
 }
 
 /** Prefers a node that needs the image for a task, then one that is in service, then a manager. */
-function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Node | undefined {
+export function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Node | undefined {
   const withTask = new Set<string>(
     tx
       .tasksByService(serviceId)

@@ -3,6 +3,8 @@ import type { AuthConfig } from '#model/engine-api/image.js'
 import { decodeBase64 } from '#base/base64.js'
 import { shape, text } from '#model/schema/json-check.js'
 import type { ServiceSpec } from '#model/service.js'
+import { parseReference } from '#model/images/image-reference.js'
+import { isLoginAddressOf } from '#model/images/registry-login.js'
 
 const headerBytesMax = 64 * 1024
 
@@ -33,6 +35,15 @@ export function registryAuth(headers: IncomingHttpHeaders): AuthConfig {
     return {}
   }
   return parsed === null ? {} : withPair(authConfig(parsed, 'X-Registry-Auth'))
+}
+
+/**
+ * Decodes a service's login for an image. It is empty if the login names another registry, as in a spec that an older
+ * manager has written. Throws `invalid`.
+ */
+export function serviceLogin(encoded: string | undefined, image: string): AuthConfig {
+  const login = registryAuth({ 'x-registry-auth': encoded })
+  return !login.serveraddress || isLoginAddressOf(login.serveraddress, parseReference(image).domain) ? login : {}
 }
 
 /** The header `X-Registry-Auth` unchanged, after checking it. Undefined if it contains nothing. Throws `invalid`. */

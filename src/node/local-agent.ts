@@ -34,7 +34,7 @@ import { newestContainerField } from '#model/containers/container-spec.js'
 import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
 import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
-import { Answers } from '#model/questions/question.js'
+import { answerWaitMaxMs, Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
 import { issuerOf } from '#pki/issuer.js'
@@ -52,6 +52,7 @@ import { isLocalImage } from '#engine/image/local-image.js'
 import { keepForUser } from '#engine/image/service-images.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { version } from '#sys/version.js'
+import { familiarName, parseReference } from '#model/images/image-reference.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { CleanupSwitch } from './cleanup/cleanup-switch.js'
 import type { CopiedVolumes } from './copied-volumes.js'
@@ -212,6 +213,10 @@ export class LocalAgent implements AgentSide, Disposable {
       platform: { os: 'linux', architecture: machineName },
     })
     this.answers.set(questions.moveImage, (image) => this.moveImages.fetch(image))
+    this.answers.set(questions.checkLogin, ({ stack, image, registryAuth }) => {
+      const credentials = taskCredentials(registryAuth, image)
+      return registries.checkMayPull(stack, parseReference(image), credentials, AbortSignal.timeout(answerWaitMaxMs))
+    })
     this.data = new TaskDataParts({
       ...deps,
       peers: this.peers,
@@ -487,7 +492,7 @@ export class LocalAgent implements AgentSide, Disposable {
           volumeLabels: (name) => (parts.volumes.has(name) ? parts.volumes.labelsOf(name) : undefined),
           isLocalImage: (name) => isLocalImage(parts.images.store, name),
           checkMayPull: (stack, image, auth, signal) =>
-            parts.registries.checkMayPull(stack, image, taskCredentials(auth), signal),
+            parts.registries.checkMayPull(stack, image, taskCredentials(auth, familiarName(image)), signal),
         },
         files: this.files,
         fileSource: dependencies,

@@ -1,12 +1,12 @@
 import { onAbort, unlessAborted } from '#base/abort.js'
-import { registryAuth } from '#api/registry-auth.js'
+import { serviceLogin } from '#api/registry-auth.js'
 import type { Clock } from '#base/clock.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { TaskError, TemporaryError } from '#agent/executor/controller.js'
 import type { ImagePuller, PullListener } from '#agent/executor/task-engine.js'
 import { familiarName, parseReference, withDefaultTag } from '#model/images/image-reference.js'
-import { anonymous, credentialsOf, type Credentials } from '#registry/credentials.js'
+import { credentialsOf, type Credentials } from '#registry/credentials.js'
 import { RegistryError } from '#registry/errors.js'
 import type { Progress } from '#engine/image/progress.js'
 import { summarizeProgress } from './images/pull-progress.js'
@@ -47,7 +47,7 @@ export class TaskPuller implements ImagePuller {
     const run: Pull['run'] = async (progress, until) => {
       await this.deps.images.pull(
         reference,
-        auth === undefined ? {} : { credentials: taskCredentials(auth) },
+        auth === undefined ? {} : { credentials: taskCredentials(auth, ref) },
         progress,
         until,
       )
@@ -100,9 +100,9 @@ export class TaskPuller implements ImagePuller {
   }
 }
 
-/** Decodes a service's `X-Registry-Auth`. */
-export function taskCredentials(auth: string | undefined): Credentials {
-  return auth === undefined ? anonymous : credentialsOf(registryAuth({ 'x-registry-auth': auth }))
+/** Decodes a service's `X-Registry-Auth`, for the registry of an image. */
+export function taskCredentials(auth: string | undefined, image: string): Credentials {
+  return credentialsOf(serviceLogin(auth, image))
 }
 
 const isFromRegistry = (thrown: unknown): boolean => thrown instanceof Error && thrown.cause instanceof RegistryError

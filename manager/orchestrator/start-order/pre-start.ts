@@ -6,6 +6,7 @@ import { PreStartLabel, preStartJobName, preStartOwnerOf } from '#model/settings
 import { isInherited } from '#model/settings/settings.js'
 import type { Task } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
+import { loginFor } from '#model/images/registry-login.js'
 import { groupBySlot } from '../slots.js'
 
 const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
@@ -19,8 +20,10 @@ export function hookOf(job: Service, service: Service): number | undefined {
 /** The service's pinned image does not hold for a hook with another image. */
 function withImage(container: ContainerSpec, image: string): ContainerSpec {
   if (image === '') return container
-  const { fixedImage: _, ...unpinned } = container
-  return { ...(isSameImageName(image, container.image) ? container : unpinned), image }
+  if (isSameImageName(image, container.image)) return { ...container, image }
+  const { fixedImage: _pin, registryAuth: _login, ...others } = container
+  const registryAuth = loginFor(container, image)
+  return { ...others, image, ...(registryAuth !== undefined && { registryAuth }) }
 }
 
 /** A job with the settings of the service's tasks, and the command of one hook. */

@@ -92,11 +92,20 @@ export function confinementOf(
     exemptVolumes: exempt(volumesOf, old?.exemptVolumes, (source) =>
       isGranted(tx, [stack], 'volume', patternOfTemplate(source, spec.name) ?? source),
     ),
-    exemptImages: exempt(imagesOf, old?.exemptImages, (image) =>
-      ['own', 'granted'].includes(imageAccess(tx, [stack], image)),
+    exemptImages: withEarlierDigests(
+      exempt(imagesOf, old?.exemptImages, (image) => ['own', 'granted'].includes(imageAccess(tx, [stack], image))),
+      old?.stack === stack ? old.exemptImages : [],
     ),
     ...((old?.checksBackups || (!isAdmin && changesBackups(spec, present?.spec))) && { checksBackups: true }),
   }
+}
+
+/** The rollback of a stack may need these long after their logins have expired. Each task has a copy of the list. */
+const earlierDigestsMax = 10
+
+function withEarlierDigests(images: string[], before: readonly string[]): string[] {
+  const earlier = before.filter((image) => image.includes('@') && !images.includes(image))
+  return [...images, ...earlier.slice(0, earlierDigestsMax)]
 }
 
 function sourcesOf({ task }: ServiceSpec, type: string): string[] {

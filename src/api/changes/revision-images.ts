@@ -2,8 +2,9 @@ import { setMaxListeners } from 'node:events'
 import { TimeLimit } from '#base/clock.js'
 import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
+import { loginFor } from '#model/images/registry-login.js'
 import type { ApiDeps } from '../backends.js'
-import { registryAuth } from '../registry-auth.js'
+import { serviceLogin } from '../registry-auth.js'
 
 const lookUpsMaxMs = 10_000
 const lookUpsAtOnce = 16
@@ -26,8 +27,8 @@ export async function findLostImages(
       if (kindOf(thrown) !== 'notFound') throw thrown
     })
   if (!details || details.servicesToPull.length === 0) return []
-  const logins = new Map(
-    (await control.listServices()).map(({ spec }) => [spec.name, spec.task.container?.registryAuth]),
+  const containers = new Map(
+    (await control.listServices()).map(({ spec }) => [spec.name, spec.task.container]),
   )
   const users = new Map(details.servicesToPull.map((service) => [details.images[service] ?? '', service]))
   using limit = new TimeLimit(clock, lookUpsMaxMs, () => unavailable('the registry does not answer'))
@@ -36,7 +37,7 @@ export async function findLostImages(
   const errors = await Promise.all(
     [...users].map(async ([image, service]) => {
       try {
-        const auth = registryAuth({ 'x-registry-auth': logins.get(service) })
+        const auth = serviceLogin(loginFor(containers.get(service), image), image)
         await turns.run(() => images.distribution(image, auth, limit.signal), limit.signal)
         return []
       } catch (thrown) {

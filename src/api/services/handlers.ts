@@ -3,6 +3,7 @@ import { invalid } from '#base/errors.js'
 import { autoscaleWarningsOf } from '#model/services/autoscale-warnings.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { loginFor } from '#model/images/registry-login.js'
 import { filterObjects, filterService } from '../access/filters/services.js'
 import type { Exchange } from '../exchange.js'
 import type { Filters } from '../filters.js'
@@ -123,9 +124,9 @@ function serviceHandlers(deps: Deps) {
     }
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
-    // Without new credentials, the service keeps its own.
+    // Without new credentials, the service keeps its own, unless its image moves to another registry.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
-    const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
+    const auth = rawAuthHeader(exchange.headers) ?? loginFor(known?.task.container, spec.task.container?.image ?? '')
     const { spec: wanted, warnings, notices } = await completeSpec(deps, withAuth(spec, auth), service, intent)
     const deployed = noteDeployedService(exchange, wanted)
     const updated = await control.updateService(

@@ -12,8 +12,9 @@ import {
 } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { loginFor } from '#model/images/registry-login.js'
 import type { ApiDeps } from '../backends.js'
-import { registryAuth } from '../registry-auth.js'
+import { serviceLogin } from '../registry-auth.js'
 
 type Deps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
 
@@ -48,7 +49,7 @@ async function findDeclaredPaths(
   if (!image.includes('@')) return []
   const over = new AbortController()
   try {
-    const auth = registryAuth({ 'x-registry-auth': container.registryAuth ?? before?.registryAuth })
+    const auth = serviceLogin(container.registryAuth ?? loginFor(before, image), image)
     const lookUp = images.declaredVolumes(image, auth, over.signal)
     return await withTimeout(clock, lookUpTimeoutMs, lookUp, () => new Error('the registry does not answer'))
   } finally {

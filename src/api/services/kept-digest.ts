@@ -2,7 +2,7 @@ import { withTimeout } from '#base/clock.js'
 import { isPinnedForm, keptDigestWarning } from '#model/images/pinned-digest.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
-import { registryAuth } from '../registry-auth.js'
+import { serviceLogin } from '../registry-auth.js'
 
 /** The client has waited for the same registry already. */
 const lookUpTimeoutMs = 5_000
@@ -22,7 +22,7 @@ export async function withKeptDigest(
   if (!container || !before || !isPinnedForm(before.image, container.image)) return { spec, warnings: [] }
   const over = new AbortController()
   try {
-    const auth = registryAuth({ 'x-registry-auth': container.registryAuth ?? before.registryAuth })
+    const auth = serviceLogin(container.registryAuth ?? before.registryAuth, container.image)
     const lookUp = images.distribution(container.image, auth, over.signal)
     await withTimeout(clock, lookUpTimeoutMs, lookUp, () => new Error('the registry does not answer'))
     return { spec, warnings: [] }

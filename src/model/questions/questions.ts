@@ -1,5 +1,6 @@
 import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../schema/json-check.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
+import type { LoginCheck } from '../images/registry-login.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
@@ -52,7 +53,14 @@ export const questions = {
     body: json(complete<KeepImageRequest>({ id: text, name: text, service: text })),
     answer: nothing,
   }),
-  /** Has the node get the image of a task that may come to it with its volume. The answer comes when it is there. */
+  /** Fails unless the registry gives the image for the login, or has once given it to the stack. */
+  checkLogin: question({
+    kind: 'check-login',
+    since: '0.4.0',
+    body: json(complete<LoginCheck>({ stack: text, image: text, registryAuth: text })),
+    answer: nothing,
+  }),
+  /** Has the node get the image of a task that may come to it, as with its volume. The answer comes when it is there. */
   moveImage: question({
     kind: 'volume-move-image',
     body: json(data.moveImage),

@@ -4,6 +4,7 @@ import { json } from 'node:stream/consumers'
 import type { Control } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
+import { withAuth } from '#api/registry-auth.js'
 import { FakeDaemon } from '../../support/api/fake-backends.js'
 import { task } from '../../support/cluster/objects.js'
 
@@ -39,6 +40,19 @@ describe('services and tasks in the API', () => {
     assert.deepEqual(rollbacks, [])
     assert.deepEqual(await update('previous'), { Warnings: [] })
     assert.deepEqual(rollbacks, [id])
+  })
+
+  it('keep their registry login only while the image stays in that registry', async () => {
+    const { theControl: control } = daemon.deps.swarm
+    const service = await control.getService(id)
+    await control.updateService(id, service.meta.version, withAuth(service.spec, 'e30='), false)
+    const loginAfter = async (Image: string): Promise<string | undefined> => {
+      const path = `/services/${id}/update?version=${control.services.get(id)?.meta.version}`
+      await call('POST', path, { ...spec, TaskTemplate: { ContainerSpec: { Image } } })
+      return control.services.get(id)?.spec.task.container?.registryAuth
+    }
+    assert.equal(await loginAfter('team/app:v2'), 'e30=')
+    assert.equal(await loginAfter('reg.test/app:v2'), undefined)
   })
 
   it('say that they wait for their volume, but repeat no other warning, if an update changes nothing', async () => {

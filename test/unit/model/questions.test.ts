@@ -36,6 +36,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     `{"Builds":[{"Platform":"linux/amd64","ID":"${id}"}],"TaggedAtMs":5,"isInRegistry":true}`,
   ],
   keepImage: ['keep-image', `{"id":"${id}","name":"web:1","service":"web"}`, ''],
+  checkLogin: ['check-login', '{"stack":"shop","image":"web:1","registryAuth":"e30="}', ''],
   moveImage: [
     'volume-move-image',
     `{"image":"db:1","fixedImage":{"builds":[{"platform":"linux/amd64","id":"${id}"}],"taggedAtMs":5},"pullPolicy":""}`,
