@@ -3,6 +3,7 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import { outdatedPlan, type AppliedChange, type ApplyResult, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
+import { findImageChange } from '#model/images/image-change.js'
 import type { ControlDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
 import { changeBytesMax } from '../stacks/record.js'
@@ -43,7 +44,7 @@ export async function applyChanges(
     if (result.errors.length > 0) throw new Refusal(result.errors)
     // Others have had their turns while the plan was made.
     if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)
-    return { ...result, changes: yield* withEffects(tx, result.changes, bases, deps) }
+    return { ...result, changes: yield* withEffects(tx, result.changes, bases, deps, request.rollbackTo !== undefined) }
   }
   try {
     return await deps.store.update(decide, changeBytesMax)
@@ -54,12 +55,13 @@ export async function applyChanges(
   }
 }
 
-/** Tells which updates of services change nothing, and adds the warnings about their volumes. */
+/** Tells which updates of services change nothing, and adds their new images and the warnings about their volumes. */
 function* withEffects(
   tx: ReadTx,
   changes: AppliedChange[],
   bases: Outcome['bases'],
   deps: ControlDeps,
+  isRollback: boolean,
 ): Steps<AppliedChange[]> {
   let forecast: Map<string, TaskChanges> | undefined
   const told: AppliedChange[] = []
@@ -69,14 +71,21 @@ function* withEffects(
       continue
     }
     const service = must(tx.get('service', change.id), 'a written service is there')
-    const isSame = deepEqual(bases[`service ${change.name}`], service.spec)
+    const base = bases[`service ${change.name}`]
+    const isSame = deepEqual(base, service.spec)
+    const newImage = typeof base === 'object' ? findImageChange(base, service.spec, isRollback) : undefined
     if (isSame) forecast ??= yield* forecastTasks(deps.store.view(), tx, deps)
     const tasks = forecast?.get(change.name)
     told.push({
       ...change,
       ...(service.rollouts && { rollout: must(service.rollouts.recent.at(-1), 'there is one').id }),
       action: isSame && (!tasks || isIdle(tasks)) ? 'unchanged' : change.action,
-      warnings: [...change.warnings, ...(isSame ? [] : volumeRisksOf(tx, service)), ...volumeWaitsOf(tx, service)],
+      warnings: [
+        ...(newImage ? [newImage.text] : []),
+        ...change.warnings,
+        ...(isSame ? [] : volumeRisksOf(tx, service)),
+        ...volumeWaitsOf(tx, service),
+      ],
     })
     yield
   }

@@ -23,7 +23,10 @@ import type { ReadTx } from '../store/store.js'
 /** Warnings look at the first slots of a service only. */
 const slotsMax = 20
 
-/** Says where the service's spec puts the data of its local volumes at risk. */
+/**
+ * Says where the service's latest change puts the data of its local volumes at risk. A risk that the previous spec had too
+ * was named then.
+ */
 export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
   if (volumePolicyOf(service.spec) === 'fresh') return warnOfNewFreshPolicy(tx, service)
   return [
@@ -46,18 +49,26 @@ function warnOfNewFreshPolicy(tx: ReadTx, service: Service): string[] {
 
 /** Warns of volumes that two tasks of the service may have open at once. */
 function warnOfSharedUse(tx: ReadTx, service: Service): string[] {
+  const known = service.previousSpec && findSharedUses(tx, { ...service, spec: service.previousSpec })
+  return [...findSharedUses(tx, service)].flatMap(([cause, warning]) => (known?.has(cause) ? [] : warning))
+}
+
+/** The warnings by their causes, which stay the same when the number of replicas changes. */
+function findSharedUses(tx: ReadTx, service: Service): Map<string, string> {
   const { spec } = service
   const replicas = slotCountOf(atLargestScale(spec)) ?? 0
   const order = (['update', 'rollback'] as const).find((kind) => spec[kind]?.order === UpdateOrder.startFirst)
-  const warnings: string[] = []
+  const warnings = new Map<string, string>()
   for (const { name, isPerSlot, readOnly } of localVolumesOf(volumeUserOf(service, 1))) {
     if (ownLocation(tx, service, name)?.kind === 'mounted') continue
     if (replicas > 1 && !isPerSlot)
-      warnings.push(
+      warnings.set(
+        `replicas ${name}`,
         `the ${replicas} replicas of ${spec.name} use the local volume ${name}, which is not shared between nodes. Replicas on different nodes see different data, and replicas on one node open the same files. For one volume per replica, put {{.Task.Slot}} into its name. For a cache, set --volume-policy fresh`,
       )
     if (order && !readOnly)
-      warnings.push(
+      warnings.set(
+        `${order} ${name}`,
         `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time, which damages most databases. Use --${order}-order stop-first`,
       )
   }
@@ -79,7 +90,8 @@ function warnOfPlacement(tx: ReadTx, service: Service): string[] {
 
 /** Warns of a task that will start away from its directory, or have it open together with its successor. */
 function warnOfDirectories(tx: ReadTx, service: Service): string[] {
-  const { name, update } = service.spec
+  const { spec, previousSpec, previousSpecVersion = 0 } = service
+  const { name, update } = spec
   return firstTasks(tx, service).flatMap((task) => {
     const home = directoryHomeOf(tx, task)
     if (!home) return []
@@ -87,7 +99,9 @@ function warnOfDirectories(tx: ReadTx, service: Service): string[] {
     const isUsable = node?.spec.availability === Availability.active && node.status.state !== NodeState.down
     if (!home.isRequired && !(isUsable && new VolumeHomes(tx).allows(task, home.nodeId)))
       return `new tasks of ${name} start without the data in ${describeDirectory(home)} on ${home.nodeName}, which cannot take them. With --volume-policy stay they wait for that node`
-    if (update?.order !== UpdateOrder.startFirst) return []
+    // A directory is known only once a task has written there.
+    const wasSaid = previousSpec?.update?.order === UpdateOrder.startFirst && home.meta.version < previousSpecVersion
+    if (update?.order !== UpdateOrder.startFirst || wasSaid) return []
     return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time, which damages most databases. Use --update-order stop-first`
   })
 }

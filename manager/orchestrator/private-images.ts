@@ -148,7 +148,9 @@ class PrivateImages implements LoopHandler {
 /** Only a digest can be passed on without the registry. */
 function privateImageOf(container: ContainerSpec | undefined): Pick<Attempts, 'image' | 'registryAuth'> | undefined {
   const { image = '', registryAuth, pullPolicy } = container ?? {}
-  return registryAuth !== undefined && image.includes('@') && pullPolicy !== 'never' ? { image, registryAuth } : undefined
+  return registryAuth !== undefined && image.includes('@') && pullPolicy !== 'never'
+    ? { image, registryAuth }
+    : undefined
 }
 
 function eligibleNodes(view: ReadTx, { spec }: Service): Node[] {

@@ -4,8 +4,8 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
-import type { ReadTx } from '../store/store.js'
 import { withoutSchedules } from './access/backups.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
 import { checkNetworkPrefixes, checkServiceAccess } from './access/services.js'
 import { checkAutoscale } from './autoscale.js'
 import { checkBackupLabels, checkBackupSecrets } from './backups.js'
@@ -89,7 +89,7 @@ export interface Admitted {
  * a warning: an older release has accepted it, or the swarm has changed since, and the service must stay manageable.
  * Before that, it throws all that the actor has no right to, new or not.
  */
-export function admit(tx: ReadTx, { spec: given, owner, actor, isFromFile, ...rest }: Candidate): Admitted {
+export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...rest }: Candidate): Admitted {
   const context = { tx, ...rest }
   const old = rest.present?.spec
   checkNetworkPrefixes(tx, actor, given)
@@ -121,19 +121,19 @@ export function admit(tx: ReadTx, { spec: given, owner, actor, isFromFile, ...re
       if (faults.size < namedFaultsMax) faults.add(`service ${spec.name} ${what}: ${fault.message}`)
     }
   }
+  const said = old ? lastingWarnings(tx.base, old) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]
   return {
     spec,
     losses,
-    warnings: [
-      ...losses,
-      ...settingWarnings(spec),
-      ...sharedVolumeWarnings(tx, spec),
-      ...routeWarnings(tx, spec),
-      ...kept,
-    ],
+    warnings: [...losses, ...lastingWarnings(tx, spec).filter((warning) => !said.includes(warning)), ...kept],
   }
+}
+
+/** These hold as long as the spec does, so only the write that brings their cause gets them. */
+function lastingWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+  return [...settingWarnings(spec), ...sharedVolumeWarnings(tx, spec), ...routeWarnings(tx, spec)]
 }
 
 /** Whether a spec can be read at all, for work that comes before its admission. */

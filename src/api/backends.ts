@@ -7,6 +7,7 @@ import type { EventsBackend } from './events/backend.js'
 import type { ExecBackend } from './exec/backend.js'
 import type { HttpBackend } from './http/backend.js'
 import type { ImagesBackend } from './images/backend.js'
+import type { ManagerImagesBackend } from './images/manager-images.js'
 import type { MigrationBackend } from './migration/backend.js'
 import type { NetworksBackend } from './networks/backend.js'
 import type { PluginsBackend } from './plugins/backend.js'
@@ -29,6 +30,7 @@ export interface Backends {
   containers: ContainersBackend
   exec: ExecBackend
   images: ImagesBackend
+  managerImages: ManagerImagesBackend
   build: BuildBackend
   networks: NetworksBackend
   http: HttpBackend

@@ -12,6 +12,7 @@ import { eventRoutes } from './events/handlers.js'
 import { execRoutes } from './exec/handlers.js'
 import { httpRoutes } from './http/handlers.js'
 import { imageRoutes } from './images/handlers.js'
+import { withManagerImages } from './images/manager-images.js'
 import { migrationRoutes } from './migration/handlers.js'
 import { networkRoutes } from './networks/handlers.js'
 import { nodeRoutes } from './nodes/handlers.js'
@@ -46,7 +47,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
       withStartWaits([...containerRoutes(deps), ...execRoutes(deps), ...connectionRoutes(deps)], deps),
       deps,
     ),
-    ...imageRoutes(deps),
+    ...withManagerImages(imageRoutes(deps), deps),
     ...buildRoutes(deps),
     ...networkRoutes(deps),
     ...volumeRoutes(deps),

@@ -19,7 +19,7 @@ const serviceCommands: Readonly<Record<string, (service: string) => string>> = {
   'container kill': (service) => `scale ${service}=0`,
   'container logs': (service) => `logs ${service}`,
   'container port': (service) => `inspect --pretty ${service}`,
-  'container restart': (service) => `update --force ${service}`,
+  'container restart': (service) => `restart ${service}`,
   'container rm': (service) => `rm ${service}`,
   'container stats': (service) => `stats ${service}`,
   'container stop': (service) => `scale ${service}=0`,

@@ -3,7 +3,6 @@ const commands: Readonly<Record<string, string>> = {
   buildx: "use `skep build`, or `docker buildx` with DOCKER_HOST set to the daemon's socket",
   checkpoint: 'skep cannot save the state of running containers',
   manifest: 'skep cannot create or change lists of images; pull, push and load keep them',
-  'service restart': 'use `skep service update --force SERVICE`',
   trust: 'skep has no Docker Content Trust; use `skep image sign` and `skep image verify`',
 }
 

@@ -14,6 +14,10 @@ export interface Changes {
   RemovedServices?: string[]
   /** The entries of `Services` that get their previous spec by a rollback. */
   RolledBackServices?: string[]
+  /** The entries of `Services` that keep their build although their tasks are replaced by force. */
+  RestartedServices?: string[]
+  /** Only for a plan: images for which their planned builds stand, tagged `TAG.skep-plan`. */
+  PlannedImages?: string[]
   /** Credentials for the services' images, by the services' names, as in `X-Registry-Auth`. */
   RegistryAuth?: Record<string, string>
   /** The stack that the objects belong to. */

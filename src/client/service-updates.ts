@@ -14,24 +14,30 @@ export interface ServiceUpdate {
   spec: ServiceSpec | 'previous'
   /** The value of `X-Registry-Auth`. */
   auth?: string
+  /** The service keeps its build, even if a manager has a newer one. */
+  keepImage?: true
 }
 
 /** The request for the update's plan. */
-export function changesOf({ service, spec, auth }: ServiceUpdate): Changes {
+export function changesOf({ service, spec, auth, keepImage }: ServiceUpdate): Changes {
   const name = service.Spec?.Name ?? ''
   if (spec === 'previous') return { Services: [service.PreviousSpec ?? service.Spec ?? {}], RolledBackServices: [name] }
-  return { Services: [spec], ...(auth !== undefined && { RegistryAuth: { [name]: auth } }) }
+  return {
+    Services: [spec],
+    ...(keepImage && { RestartedServices: [name] }),
+    ...(auth !== undefined && { RegistryAuth: { [name]: auth } }),
+  }
 }
 
 /** Returns the daemon's warnings, and the id under which the service has the verdict on the update. */
 export async function submitUpdate(
   api: EngineApi,
-  { service, spec, auth }: ServiceUpdate,
+  { service, spec, ...options }: ServiceUpdate,
 ): Promise<{ warnings: string[]; rollout: number | undefined }> {
   const [id, version] = [service.ID ?? '', service.Version?.Index ?? 0]
   const { Warnings: warnings, Skep: own } = await (spec === 'previous'
     ? api.services.update(id, version, service.Spec ?? {}, { rollback: 'previous' })
-    : api.services.update(id, version, spec, auth === undefined ? {} : { auth }))
+    : api.services.update(id, version, spec, options))
   return { warnings: warnings ?? [], rollout: own?.Rollout }
 }
 

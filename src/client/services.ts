@@ -34,7 +34,12 @@ export class ServicesClient {
     id: string,
     version: number,
     spec: ServiceSpec,
-    options: { rollback?: 'previous'; registryAuthFrom?: 'spec' | 'previous-spec'; auth?: string } = {},
+    options: {
+      rollback?: 'previous'
+      registryAuthFrom?: 'spec' | 'previous-spec'
+      keepImage?: boolean
+      auth?: string
+    } = {},
   ): Promise<ServiceUpdateResponse> {
     const { auth, ...query } = options
     if (!query.rollback) await checkDaemonKnowsService(this.client, spec)

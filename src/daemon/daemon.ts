@@ -74,6 +74,7 @@ import { EventReader } from '#manager/history/event-reader.js'
 import { questions } from '#model/questions/questions.js'
 import { ImageCleanup } from '#node/cleanup/image-cleanup.js'
 import { ImagePinner } from '#node/image-pinner.js'
+import { ManagerImages } from '#node/manager-images.js'
 import { KeptImages } from '#node/kept-images.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { findNamedImage } from '#node/named-image.js'
@@ -278,11 +279,21 @@ export async function startDaemon(
         stopping.signal,
       ),
     )
-    agent.answers.set(questions.keepImage, (request) =>
-      keptImages.keep(request, async (imageId, name) => {
-        if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
-      }),
-    )
+    const fetchImage = async (imageId: string, name: string, signal = stopping.signal): Promise<void> => {
+      if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, signal)
+    }
+    agent.answers.set(questions.keepImage, (request) => keptImages.keep(request, fetchImage))
+    const imageSearch = {
+      manager: () => localManager(swarm),
+      findHere: (name: string) => findNamedImage(parts.images.store, name),
+      clock,
+    }
+    const managerImages = new ManagerImages({
+      ...imageSearch,
+      isManager: () => swarm.membership?.manager !== undefined,
+      store: parts.images.store,
+      fetch: fetchImage,
+    })
     const audit = scope.use(
       await AuditLog.open({ folder: join(dataRoot, 'audit'), clock, log: log.child({ part: 'audit' }) }),
     )
@@ -330,7 +341,7 @@ export async function startDaemon(
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))
     await authorization.use(config['authorization-plugin'])
-    const builds = buildKitBackend(parts.builder, parts.images, parts.registries)
+    const builds = buildKitBackend(parts.builder, parts.images, parts.registries, managerImages)
     const access = accessBackend(swarm, clock)
     const buildkit = new BuildKitServer({
       admit: (connection, path) => admitBuildKitCall(access, connection, path),
@@ -350,7 +361,8 @@ export async function startDaemon(
       containers: parts.engine,
       exec: parts.engine.execs,
       images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
-      build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids),
+      build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids, managerImages),
+      managerImages,
       networks: networksBackend(parts.networks, parts.engine, view),
       http: httpBackend(swarm, agent.proxy, clock),
       volumes: parts.volumes,
@@ -363,11 +375,7 @@ export async function startDaemon(
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock),
       swarmBackups,
       users,
-      serviceImages: new ImagePinner({
-        manager: () => localManager(swarm),
-        findHere: (name) => findNamedImage(parts.images.store, name),
-        clock,
-      }),
+      serviceImages: new ImagePinner(imageSearch),
       system: systemBackend({
         parts,
         tools,

@@ -1,55 +1,37 @@
-import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
-import type { Clock } from '#base/clock.js'
+import type { CompletedSpec, ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
 import { isDigest } from '#engine/image/descriptor.js'
 import { withNetworkIds } from '#manager/specs/networks.js'
 import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
 import { splitReference } from '#model/images/image-reference.js'
-import { nodeName, NodeRole, type Node } from '#model/node.js'
-import {
-  buildFor,
-  isSameImageName,
-  withPinnedImage,
-  type PinnedImage,
-  type NamedImage,
-} from '#model/images/pinned-image.js'
-import { ask, canAnswer, type AskNode } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
+import { nodeName } from '#model/node.js'
+import { buildFor, isSameImageName, withPinnedImage, type PinnedImage } from '#model/images/pinned-image.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { ImageFinder, type FoundImage, type ImageFinderDeps, type ImageSearch } from './image-finder.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
-
-export interface ImagePinnerDeps {
-  /** This manager: its id, its copy of the store, and its way to other nodes. Throws if the host is no manager. */
-  manager(): { nodeId: string; view: ReadTx; askNode: AskNode }
-  /** The image that a name or id means on this host. */
-  findHere(name: string): NamedImage | undefined
-  clock: Clock
-}
-
-/** The most workers that are asked for an image. */
-const workersMax = 100
-
-/** An image on the node that has it. */
-interface Found extends NamedImage {
-  node: Node
-}
 
 /** One write of a service. `current` is its pinned image, unless the name of the image changes. */
 interface Write {
   spec: ServiceSpec
   image: string
+  /** The name under which managers have the image: `image`, or that of its planned build. */
+  source: string
   stored: Service | undefined
   current: PinnedImage | undefined
   wasLookedUp: boolean
   /** Whether the client wants what the name means now, and has no digest from a registry. */
   wantsLatest: boolean
+  /** As `wantsLatest`, but `--force` alone does not count. */
+  asksForLatest: boolean
+  skipsLookUp: boolean
 }
 
 interface Choice {
   pinned?: PinnedImage | undefined
   warnings: string[]
+  notices?: string[]
 }
 
 /**
@@ -58,70 +40,87 @@ interface Choice {
  * workers do not count, or any worker could have its own program run with the secrets of a service.
  */
 export class ImagePinner implements ServiceImagesBackend {
-  constructor(private readonly deps: ImagePinnerDeps) {}
+  private readonly finder: ImageFinder
 
-  hasOwn(name: string): boolean {
-    return this.deps.findHere(name)?.isInRegistry === false
+  constructor(private readonly deps: ImageFinderDeps) {
+    this.finder = new ImageFinder(deps)
   }
 
-  async pin(
-    sent: ServiceSpec,
-    stored: Service | undefined,
-    { wasLookedUp, skipsLookUp = false, isRollback }: ImageIntent,
-  ): Promise<{ spec: ServiceSpec; warnings: string[] }> {
+  async hasOwn(name: string): Promise<boolean> {
+    return (await this.finder.askManagers(name)).found[0]?.isInRegistry === false
+  }
+
+  async pin(sent: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec> {
+    const { wasLookedUp, skipsLookUp = false, isRollback, keepsImage = false } = intent
     const spec = (isRollback && stored?.previousSpec) || sent
     const { container } = spec.task
-    if (!container) return { spec, warnings: [] }
+    if (!container) return { spec, warnings: [], notices: [] }
     const { image, fixedImage: given } = container
     const current = pinnedImageOf(stored?.spec, image)
     const previous = pinnedImageOf(stored?.previousSpec, image)
     const isForced = current !== undefined && spec.task.forceUpdate !== stored?.spec.task.forceUpdate
     // An update that changes nothing can only be meant for the image.
     const isForImage = skipsLookUp && stored !== undefined && isSameButForBuild(stored.spec, spec)
-    const wantsLatest = wasLookedUp || given?.builds.length === 0 || isForced || isForImage
-    const write = { spec, image, stored, current, wasLookedUp, wantsLatest }
+    const asksForLatest = wasLookedUp || given?.builds.length === 0 || isForImage
+    const wantsLatest = !keepsImage && (asksForLatest || isForced)
+    const source = intent.plannedName ?? image
+    const write = { spec, image, source, stored, current, wasLookedUp, wantsLatest, asksForLatest, skipsLookUp }
     // Some clients roll back by sending the previous spec.
     const isRestored = isRollback || (previous && deepEqual(given, previous) && !deepEqual(given, current))
-    const { pinned, warnings } = isRestored ? await this.keepPin(write, previous) : await this.choosePin(write)
-    if (pinned) warnings.push(...warnOfUnservedNodes(this.deps.manager().view.list('node'), spec, pinned))
-    return { spec: { ...spec, task: withPinnedImage(spec.task, pinned) }, warnings }
+    const choice = isRestored ? await this.keepPin(write, previous) : await this.choosePin(write)
+    const { pinned, warnings, notices = [] } = choice
+    if (pinned) {
+      const nodes = this.deps.manager().view.list('node')
+      const known = stored && current ? warnOfUnservedNodes(nodes, stored.spec, current) : []
+      warnings.push(...warnOfUnservedNodes(nodes, spec, pinned).filter((warning) => !known.includes(warning)))
+    }
+    return { spec: { ...spec, task: withPinnedImage(spec.task, pinned) }, warnings, notices }
   }
 
   private async choosePin(write: Write): Promise<Choice> {
-    const { spec, image, stored, current, wantsLatest } = write
+    const { spec, image, source, stored, current, wantsLatest } = write
     if (image.includes('@')) return { warnings: this.warnOfHiddenBuild(write) }
     if (spec.task.container?.pullPolicy === 'always') {
       const warning = `${spec.name} no longer runs the pinned build of image ${image}: its pull policy is "always"`
       return { warnings: current ? [warning] : [] }
     }
-    const here = this.deps.findHere(image)
+    const here = this.deps.findHere(source)
     if (hasImageName(stored?.spec, image) && !wantsLatest) {
       const choice = await this.keepPin(write, current)
-      if (current && here && here.taggedAtMs > current.taggedAtMs && !isSameBuild(here, current))
+      if (current && here && isNewsTo(write, here, current))
         choice.warnings.push(
           `${spec.name} keeps build ${shortIdOf(current)} of image ${image}, and this host has a newer one: roll it out with "skep service update --image ${image} ${spec.name}"`,
         )
       return choice
     }
     if (here?.isInRegistry && !current && !wantsLatest) return { warnings: [] }
-    const newest = await this.findNewest(image)
-    return current ? this.renewPin(write, current, newest) : this.chooseFirstPin(write, newest)
-  }
-
-  /** For a service whose image is pinned already, under the same name. */
-  private async renewPin(write: Write, current: PinnedImage, newest: Found | undefined): Promise<Choice> {
-    if (!newest || isSameBuild(newest, current)) return this.keepPin(write, current, newest)
-    if (newest.taggedAtMs > current.taggedAtMs) return this.pinTo(write, newest)
-    const { spec, image } = write
-    const choice = await this.keepPin(write, current)
-    const name = nodeName(newest.node)
-    choice.warnings.push(
-      `${spec.name} keeps build ${shortIdOf(current)} of image ${image}, because ${shortIdOf(newest)} on ${name} is older: to run that one, use "skep tag ${image} ${image}" on ${name} and try again`,
-    )
+    const { found, silent } = await this.search(source)
+    const [newest] = found
+    const choice = await (current ? this.renewPin(write, current, newest) : this.chooseFirstPin(write, newest))
+    if (current && silent.length > 0)
+      choice.warnings.push(
+        `${listNodes(silent)} did not answer, and may have a newer build of image ${image}. If so, update ${spec.name} again`,
+      )
     return choice
   }
 
-  private async chooseFirstPin(write: Write, newest: Found | undefined): Promise<Choice> {
+  /** For a service whose image is pinned already, under the same name. */
+  private async renewPin(write: Write, current: PinnedImage, newest: FoundImage | undefined): Promise<Choice> {
+    if (!newest || isSameBuild(newest, current)) return this.keepPin(write, current, newest)
+    const { spec, image, stored, asksForLatest } = write
+    const isWithdrawn = !asksForLatest && stored !== undefined && wasWithdrawn(this.deps.manager().view, stored, newest)
+    const isNewer = newest.taggedAtMs > current.taggedAtMs
+    if (isNewer && !isWithdrawn) return this.pinTo(write, newest)
+    const choice = await this.keepPin(write, current)
+    const name = nodeName(newest.node)
+    const reason = isNewer
+      ? `${shortIdOf(newest)} was rolled back. To run it again, use "skep service update --image ${image} ${spec.name}"`
+      : `${shortIdOf(newest)} on ${name} is older: to run that one, use "skep tag ${image} ${image}" on ${name} and try again`
+    choice.warnings.push(`${spec.name} keeps build ${shortIdOf(current)} of image ${image}, because ${reason}`)
+    return choice
+  }
+
+  private async chooseFirstPin(write: Write, newest: FoundImage | undefined): Promise<Choice> {
     const { spec, stored, wantsLatest } = write
     const { view } = this.deps.manager()
     if (newest?.isInRegistry) return { warnings: [] }
@@ -131,10 +130,10 @@ export class ImagePinner implements ServiceImagesBackend {
   }
 
   /** A service whose workers run their own images must not go back to an older one that a manager still has. */
-  private async pinUnlessWorkerHasNewer(write: Write, build: Found): Promise<Choice> {
+  private async pinUnlessWorkerHasNewer(write: Write, build: FoundImage): Promise<Choice> {
     const { spec, image, stored } = write
-    const found = await this.askAll(eligibleNodes(this.listReachable().workers, spec), image)
-    const [newer] = found.filter((own) => isNewerBuild(own, build)).sort((a, b) => b.taggedAtMs - a.taggedAtMs)
+    const { found } = await this.finder.askAll(eligibleNodes(this.finder.listReachable().workers, spec), image)
+    const newer = found.find((own) => isNewerBuild(own, build))
     if (!newer) return this.pinTo(write, build)
     const worker = nodeName(newer.node)
     const staysUnpinned = hasImageName(stored?.spec, image)
@@ -143,22 +142,21 @@ export class ImagePinner implements ServiceImagesBackend {
     return { pinned: staysUnpinned ? undefined : this.pinTo(write, build).pinned, warnings: [warning] }
   }
 
-  private pinTo({ image, wasLookedUp }: Write, { builds, taggedAtMs, node }: Found): Choice {
+  private pinTo({ image, source, wasLookedUp }: Write, { builds, taggedAtMs, node }: FoundImage): Choice {
     const pinned = { builds, taggedAtMs }
-    const here = this.deps.findHere(image)
-    // Docker's client has just said that each node will run its own image.
+    const here = this.deps.findHere(source)
     const isWorthSaying = wasLookedUp || !here || !isSameBuild(here, pinned)
     const notice = `image ${image} is pinned to build ${shortIdOf(pinned)} of ${nodeName(node)}: nodes get it from each other, and all run the same`
-    return { pinned, warnings: isWorthSaying ? [notice] : [] }
+    return { pinned, warnings: [], notices: isWorthSaying ? [notice] : [] }
   }
 
   /** Warns if the image is lost. `known` is a copy that was found already. */
-  private async keepPin({ spec, image }: Write, pinned: PinnedImage | undefined, known?: Found): Promise<Choice> {
+  private async keepPin({ spec, image }: Write, pinned: PinnedImage | undefined, known?: FoundImage): Promise<Choice> {
     const id = pinned?.builds[0]?.id
     if (!pinned || id === undefined || known || this.deps.findHere(id)) return { pinned, warnings: [] }
-    const { managers, workers, isEveryNode } = this.listReachable()
+    const { managers, workers, isEveryNode } = this.finder.listReachable()
     const answers = [...managers, ...workers].map(async (node) => {
-      if (!(await this.ask(node, id))) throw new Error('the node lacks the image')
+      if ((await this.finder.askAll([node], id)).found.length === 0) throw new Error('the node lacks the image')
     })
     const isHeld = await Promise.any(answers).then(
       () => true,
@@ -172,15 +170,16 @@ export class ImagePinner implements ServiceImagesBackend {
   private warnOfHiddenBuild({ spec, image, stored, wasLookedUp }: Write): string[] {
     if (stored?.spec.task.container?.image === image && !wasLookedUp) return []
     const { name, tag } = splitReference(image)
-    if (tag === '' || !this.hasOwn(`${name}:${tag}`) || this.deps.findHere(image)) return []
+    if (tag === '' || this.deps.findHere(`${name}:${tag}`)?.isInRegistry !== false || this.deps.findHere(image))
+      return []
     return [
       `${spec.name} runs the registry's image ${name}:${tag}, not the one that was built or loaded on this host: push that one, or use --no-resolve-image (in a stack, --build)`,
     ]
   }
 
   private async warnOfMissingImage({ spec, image }: Write): Promise<string[]> {
-    const { workers, isEveryNode } = this.listReachable()
-    const found = await this.askAll(workers, image)
+    const { workers, isEveryNode } = this.finder.listReachable()
+    const { found } = await this.finder.askAll(workers, image)
     const [first] = found
     if (!first) {
       return [
@@ -199,43 +198,11 @@ export class ImagePinner implements ServiceImagesBackend {
   }
 
   /** An id names the bytes themselves, so a worker's image counts too. */
-  private async findNewest(image: string): Promise<Found | undefined> {
-    const { managers, workers } = this.listReachable()
-    const found = await this.askAll(managers, image)
-    if (found.length > 0 || !isDigest(image)) return found.sort((a, b) => b.taggedAtMs - a.taggedAtMs)[0]
-    return (await this.askAll(workers, image)).find(({ builds }) => builds.length === 1 && builds[0]?.id === image)
-  }
-
-  /** The nodes to ask. `isEveryNode` is false if there are more workers than are asked. */
-  private listReachable(): { managers: Node[]; workers: Node[]; isEveryNode: boolean } {
-    const { view, nodeId } = this.deps.manager()
-    const nodes = view.list('node').filter((node) => node.id === nodeId || canAnswer(node, questions.namedImage))
-    const isManager = ({ id, spec }: Node): boolean => id === nodeId || spec.role === NodeRole.manager
-    const workers = nodes.filter((node) => !isManager(node))
-    return {
-      managers: nodes.filter(isManager),
-      workers: workers.slice(0, workersMax),
-      isEveryNode: workers.length <= workersMax,
-    }
-  }
-
-  private async askAll(nodes: readonly Node[], name: string): Promise<Found[]> {
-    return (await Promise.all(nodes.map((node) => this.ask(node, name)))).filter((found) => found !== undefined)
-  }
-
-  /** Undefined if the node lacks the image, or does not answer. */
-  private async ask(node: Node, name: string): Promise<Found | undefined> {
-    const { nodeId, askNode } = this.deps.manager()
-    if (node.id === nodeId) {
-      const here = this.deps.findHere(name)
-      return here && { ...here, node }
-    }
-    try {
-      const found = await ask({ askNode, clock: this.deps.clock }, node.id, questions.namedImage, name)
-      return found && { ...found, node }
-    } catch {
-      return undefined
-    }
+  private async search(name: string): Promise<ImageSearch> {
+    const ofManagers = await this.finder.askManagers(name)
+    if (ofManagers.found.length > 0 || !isDigest(name)) return ofManagers
+    const { found } = await this.finder.askAll(this.finder.listReachable().workers, name)
+    return { found: found.filter(({ builds }) => builds.length === 1 && builds[0]?.id === name), silent: [] }
   }
 }
 
@@ -251,8 +218,28 @@ function isSameBuild(a: PinnedImage, b: PinnedImage): boolean {
   return deepEqual(a.builds, b.builds)
 }
 
+/**
+ * Whether to say that the service keeps its build although `build` is newer. The first update after that build says it.
+ * So does each one of Docker's client 29 that replaces tasks, which looks the same with and without `--image`.
+ */
+function isNewsTo({ spec, stored, skipsLookUp }: Write, build: PinnedImage, current: PinnedImage): boolean {
+  if (!stored || build.taggedAtMs <= current.taggedAtMs || isSameBuild(build, current)) return false
+  if (build.taggedAtMs > (stored.specChangedAtMs ?? 0)) return true
+  return skipsLookUp && !taskSpecsEqual(stored.spec.task, withPinnedImage(spec.task, current))
+}
+
+/** Whether the service has had this build and has left it, and nobody has built or tagged it since. */
+function wasWithdrawn(tx: ReadTx, { id, previousSpec, specChangedAtMs = 0 }: Service, build: PinnedImage): boolean {
+  return (
+    build.taggedAtMs <= specChangedAtMs &&
+    [previousSpec?.task, ...tx.tasksByService(id).map(({ spec }) => spec)].some((task) =>
+      deepEqual(task?.container?.fixedImage?.builds, build.builds),
+    )
+  )
+}
+
 /** Whether a node's own image is another one than the build that it would get, and has got its name later. */
-function isNewerBuild(own: Found, other: PinnedImage): boolean {
+function isNewerBuild(own: FoundImage, other: PinnedImage): boolean {
   const platform = own.node.description?.platform
   const replacement = buildFor(other, platform)
   return (

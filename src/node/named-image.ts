@@ -1,8 +1,9 @@
 import { formatPlatform } from '#engine/image/descriptor.js'
 import type { ImageRecord } from '#engine/image/image-record.js'
-import type { ImageStore } from '#engine/image/image-store.js'
+import { tagTimeOf, type ImageStore } from '#engine/image/image-store.js'
 import { isLocalImage } from '#engine/image/local-image.js'
 import type { NamedImage } from '#model/images/pinned-image.js'
+import { parseReference } from '#model/images/image-reference.js'
 
 /** Undefined if this host has no such image, or the name is malformed. */
 export function findNamedImage(store: ImageStore, name: string): NamedImage | undefined {
@@ -21,7 +22,7 @@ export function findNamedImage(store: ImageStore, name: string): NamedImage | un
     .sort((a, b) => (a.platform < b.platform ? -1 : 1))
   return {
     builds,
-    taggedAtMs: Math.floor(record.taggedAtMs ?? record.addedAtMs),
+    taggedAtMs: Math.floor(isId ? (record.taggedAtMs ?? record.addedAtMs) : tagTimeOf(record, parseReference(name))),
     isInRegistry: !isLocalImage(store, name),
   }
 }

@@ -36,7 +36,7 @@ const layers: Record<string, readonly string[]> = {
   // The user's contexts and credentials, in the files of Docker's client.
   'src/client/config': ['src/client', 'src/sys', 'src/model', 'src/base'],
   // The one file that needs both the API and the user's credentials, for the command line and the dashboard.
-  'src/client/service-images': ['src/client', 'src/client/config', 'src/model'],
+  'src/client/service-images': ['src/client', 'src/client/config', 'src/model', 'src/base'],
   'src/compose': ['src/sys', 'src/model', 'src/base'],
   // The dashboard's page runs in a browser, and imports only types from its server.
   'src/dashboard': [],

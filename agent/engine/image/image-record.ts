@@ -18,7 +18,10 @@ export interface ImageRecord {
   /** The step of a build with the same files, some of whose layers have no archive. */
   packedFrom?: Digest
   addedAtMs: number
+  /** When it last got any tag. */
   taggedAtMs?: number
+  /** When it got each of its tags, by full name. An image that an older release has tagged has only `taggedAtMs`. */
+  tagTimesMs?: Record<string, number>
   /** The latest builds that had it as their result, by the clients' references. */
   builds?: { ref: string; startedMs: number }[]
   /** Set if the image came for services, and no user has asked for it. See `service-images.ts`. */

@@ -318,7 +318,7 @@ export class ImageStore {
   }
 
   /** Makes a name lead to an image, given by its id, or to an index, given by its digest. */
-  async setName(reference: Reference, target: Digest): Promise<void> {
+  async setName(reference: Reference, target: Digest, atMs = this.clock.nowMs()): Promise<void> {
     const name = canonicalName(withDefaultTag(reference))
     const record = this.imageAt(target)
     if (!record) throw notFound(`No such image: ${target}`)
@@ -328,7 +328,10 @@ export class ImageStore {
     if (before !== target) writes.push(this.nameBucket.put(name, target))
     this.names.set(name, target)
     if (reference.digest === undefined) {
-      const tagged: ImageRecord = { ...record, taggedAtMs: this.clock.nowMs() }
+      const tags = this.namesOf(record.id).filter(({ digest }) => digest === undefined)
+      const times = tags.map((tag) => [canonicalName(tag), tagTimeOf(record, tag)] as const)
+      const tagTimesMs = { ...Object.fromEntries(times), [name]: atMs }
+      const tagged: ImageRecord = { ...record, taggedAtMs: this.clock.nowMs(), tagTimesMs }
       this.records.set(record.id, tagged)
       this.indexes.refresh()
       writes.push(this.imageBucket.put(record.id, tagged))
@@ -494,6 +497,11 @@ export class ImageStore {
     )
     return fitting.size === 1 ? [...fitting][0] : undefined
   }
+}
+
+/** When an image got a tag. Another tag for it must not make it pass for the newest build of this one. */
+export function tagTimeOf({ tagTimesMs, taggedAtMs, addedAtMs }: ImageRecord, tag: Reference): number {
+  return tagTimesMs?.[canonicalName(withDefaultTag(tag))] ?? taggedAtMs ?? addedAtMs
 }
 
 /** The chain id of an image's topmost layer. */

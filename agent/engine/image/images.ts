@@ -19,8 +19,11 @@ import type { ImageStore } from './image-store.js'
 import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type ImageFilters } from './image-view.js'
 import { download } from './import-url.js'
 import type { Progress } from './progress.js'
-import { familiarName, referenceOf } from '#model/images/image-reference.js'
+import { markForServices, newServiceMark } from './service-images.js'
+import { familiarName, parseReference, referenceOf } from '#model/images/image-reference.js'
 import { Proxies } from '#registry/proxies.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
+import { plannedNameOf } from '#model/images/planned-build.js'
 import { withoutPadding } from './archive-padding.js'
 
 /** A container's changes, from which an image is created. */
@@ -99,7 +102,11 @@ export class Images {
   async tag(ref: string, repo: string, tag: string): Promise<void> {
     const { id } = this.store.find(ref)
     const name = referenceOf(repo, tag)
+    const isApproval = isSameImageName(ref, plannedNameOf(familiarName(name)))
+    // A planned build that gets its name is like one that was built under it.
+    if (isApproval) markForServices(this.store, [id], newServiceMark(this.store, [name], true))
     await this.store.setName(name, this.store.target(ref))
+    if (isApproval) await this.store.removeName(parseReference(ref))
     this.store.emit('tag', id, { name: familiarName(name) })
   }
 

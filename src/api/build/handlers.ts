@@ -13,6 +13,7 @@ import { Filters } from '../filters.js'
 import { platformList } from '../images/platform.js'
 import { listOf, mapOf, orNull, shape, text, whole, type Check } from '#model/schema/json-check.js'
 import { compressionKeys, readCompression } from '#model/images/layer-compression.js'
+import { isUserConnection } from '../connection-user.js'
 import type { Query } from '../query.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
@@ -232,6 +233,7 @@ function readOptions(exchange: Exchange): BuildRequest {
     ...(platform !== undefined && { platform }),
     tags: query.all('t'),
     ...(exchange.scope && { limits: exchange.scope.buildLimits }),
+    ...(isUserConnection(exchange.connection) && { isOfUser: true }),
     ...(query.flag('forservices') && { forServices: true }),
     args: query.json('buildargs', mapOf(orNull(text, null))) ?? {},
     labels: query.json('labels', mapOf(text)) ?? {},

@@ -1,3 +1,4 @@
+import { invalid } from '#base/errors.js'
 import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/stacks/change-plan.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Handler, Route } from '../route.js'
@@ -26,6 +27,10 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const control = deps.swarm.control()
     const sent = await exchange.readJson(sentChanges)
     checkServiceCount(sent.services.length)
+    if (sent.plannedImages.length > 0)
+      throw invalid(
+        'PlannedImages is only for plans: tag each planned build with the name of its image, and leave it out',
+      )
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
     if (errors.length > 0) throw refusedChanges(errors)
     const result = await control.apply(request, planId, exchange.actor)

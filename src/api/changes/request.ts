@@ -15,8 +15,10 @@ import {
   type Check,
 } from '#model/schema/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
-import { stackLabel } from '#model/stacks/stack.js'
+import { checkServiceCount, stackLabel } from '#model/stacks/stack.js'
 import { coversStack } from '#model/access/user.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
+import { plannedNameOf } from '#model/images/planned-build.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { NetworkCreateBody } from '../networks/backend.js'
@@ -33,7 +35,11 @@ export type RequestDeps = Pick<ApiDeps, 'swarm' | 'networks'> & CompletionDeps
 /** Completing a spec may ask other nodes, which take only so many questions at once. */
 const completedAtOnce = 16
 
-type SentChanges = Omit<ChangeRequest, 'networks'> & { networks: NetworkCreateBody[] }
+type SentChanges = Omit<ChangeRequest, 'networks'> & {
+  networks: NetworkCreateBody[]
+  restartedServices: string[]
+  plannedImages: string[]
+}
 
 const firstTaskJson = complete<{ Service: string; Slot: number; NodeID: string; IsComplete: boolean }>({
   Service: text,
@@ -56,6 +62,8 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'Services',
     'RemovedServices',
     'RolledBackServices',
+    'RestartedServices',
+    'PlannedImages',
     'RegistryAuth',
     'Stack',
     'Prune',
@@ -83,6 +91,8 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ),
     removedServices: list('RemovedServices', text),
     rolledBackServices: list('RolledBackServices', text),
+    restartedServices: list('RestartedServices', text),
+    plannedImages: list('PlannedImages', text),
     ...(stack !== undefined && { stack }),
     prune: read('Prune', flag, false),
     external: list('External', text),
@@ -104,10 +114,11 @@ interface CompletedRequest {
 /** Does for each object what this daemon does before it sends a single one to the managers. */
 export async function completeRequest(
   deps: RequestDeps,
-  sent: SentChanges,
+  { restartedServices, plannedImages, ...sent }: SentChanges,
   { signal, rights }: Pick<Exchange, 'signal' | 'rights'>,
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
+  checkServiceCount(plannedImages.length)
   const lostImages =
     stack !== undefined && rollbackTo !== undefined && coversStack(rights, stack)
       ? await findLostImages(deps, stack, rollbackTo)
@@ -124,7 +135,13 @@ export async function completeRequest(
   const turns = new Semaphore(completedAtOnce)
   const completed = await Promise.all(
     sent.services.map((spec) => {
-      const intent = { wasLookedUp: false, isRollback: sent.rolledBackServices?.includes(spec.name) ?? false }
+      const planned = plannedImages.find((name) => isSameImageName(name, spec.task.container?.image ?? ''))
+      const intent = {
+        wasLookedUp: false,
+        isRollback: sent.rolledBackServices?.includes(spec.name) ?? false,
+        keepsImage: restartedServices.includes(spec.name),
+        plannedName: planned && plannedNameOf(planned),
+      }
       return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)
     }),
   )

@@ -27,9 +27,7 @@ export async function findLostImages(
       if (kindOf(thrown) !== 'notFound') throw thrown
     })
   if (!details || details.servicesToPull.length === 0) return []
-  const containers = new Map(
-    (await control.listServices()).map(({ spec }) => [spec.name, spec.task.container]),
-  )
+  const containers = new Map((await control.listServices()).map(({ spec }) => [spec.name, spec.task.container]))
   const users = new Map(details.servicesToPull.map((service) => [details.images[service] ?? '', service]))
   using limit = new TimeLimit(clock, lookUpsMaxMs, () => unavailable('the registry does not answer'))
   setMaxListeners(0, limit.signal)

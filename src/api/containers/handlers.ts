@@ -8,9 +8,13 @@ import { archiveHandlers } from './archive-handlers.js'
 import { lifecycleHandlers } from './lifecycle-handlers.js'
 import { streamHandlers } from './stream-handlers.js'
 
-export function containerRoutes({ containers, clock }: Pick<ApiDeps, 'containers' | 'clock'>): Route[] {
+export function containerRoutes({
+  containers,
+  managerImages,
+  clock,
+}: Pick<ApiDeps, 'containers' | 'managerImages' | 'clock'>): Route[] {
   const read = readHandlers(containers)
-  const life = lifecycleHandlers(containers)
+  const life = lifecycleHandlers(containers, managerImages)
   const streams = streamHandlers(containers, clock)
   const archives = archiveHandlers(containers)
   return [

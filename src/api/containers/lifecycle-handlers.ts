@@ -1,6 +1,8 @@
 import { invalid, StatusError } from '#base/errors.js'
 import type { HostConfig, Resources, RestartPolicy } from '#model/engine-api/container.js'
 import { labelWarnings } from '#model/settings/warnings.js'
+import { isUserConnection } from '../connection-user.js'
+import type { ManagerImagesBackend } from '../images/manager-images.js'
 import { platformParameter } from '../images/platform.js'
 import type { Query } from '../query.js'
 import type { Handler } from '../route.js'
@@ -19,7 +21,7 @@ function refuseCheckpoint(id: string): never {
 }
 
 /** Endpoints that change a container. */
-export function lifecycleHandlers(containers: ContainersBackend) {
+export function lifecycleHandlers(containers: ContainersBackend, managerImages: ManagerImagesBackend) {
   const create: Handler = async (exchange) => {
     const name = exchange.query.text('name')
     if (name !== undefined) checkName(name)
@@ -34,6 +36,8 @@ export function lifecycleHandlers(containers: ContainersBackend) {
     const hostConfig = withDefaultsOf(exchange.version, asked, containers.cgroupVersion)
     body.HostConfig = { ...hostConfig, ...(runtime && { Runtime: hostConfig.Runtime || runtime }) }
     if (body.Image === undefined || body.Image === '') throw invalid('no image specified')
+    if (isUserConnection(exchange.connection))
+      await managerImages.fetchNewest(body.Image, { withRegistryImages: false }, exchange.signal)
     const created = await containers.create(name?.replace(/^\//, ''), body, platformParameter(exchange.query))
     const warnings = atLeast(exchange.version, '1.52') ? portWarnings(hostConfig) : []
     warnings.push(...labelWarnings('container', body.Labels))

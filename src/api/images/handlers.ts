@@ -8,17 +8,20 @@ import { registryAccess } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import { atLeast } from '../versions.js'
 import type { ApiDeps } from '../backends.js'
-import type { ImagesBackend } from './backend.js'
 import { encodeInspect, encodeSummary } from './encode.js'
 import { withIdentity, withManifestIdentities } from './identity.js'
 import { lookUpHandler } from './look-up-handler.js'
 import { recordLookUp } from './look-ups.js'
+import { withOtherManagersImages } from './manager-images.js'
 import { platformParameter, platformParameters } from './platform.js'
 import { signatureRoutes } from './signature-handlers.js'
 import { imageStreamHandlers } from './stream-handlers.js'
 
-export function imageRoutes({ images, swarm, clock }: Pick<ApiDeps, 'images' | 'swarm' | 'clock'>): Route[] {
-  const handlers = imageHandlers(images, swarm, clock)
+type Deps = Pick<ApiDeps, 'images' | 'managerImages' | 'remote' | 'swarm' | 'clock'>
+
+export function imageRoutes(deps: Deps): Route[] {
+  const { images } = deps
+  const handlers = imageHandlers(deps)
   const streams = imageStreamHandlers(images)
   return [
     { method: 'GET', path: '/images/json', handle: handlers.list },
@@ -49,7 +52,8 @@ const searchFilters = ['is-automated', 'is-official', 'stars'] as const
 const searchLimitMax = 100
 const searchLimitDefault = 25
 
-function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: ApiDeps['clock']) {
+function imageHandlers(deps: Deps) {
+  const { images, swarm, clock } = deps
   const list: Handler = async (exchange) => {
     const { query, version } = exchange
     const manifests = atLeast(version, '1.47') && query.flag('manifests')
@@ -62,12 +66,10 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: Ap
       digests: query.flag('digests'),
       manifests,
     })
-    exchange.json(
-      200,
-      exchange
-        .filter(found, filterImages)
-        .map((image) => encodeSummary(identity ? withManifestIdentities(image) : image, version)),
-    )
+    const here = exchange
+      .filter(found, filterImages)
+      .map((image) => encodeSummary(identity ? withManifestIdentities(image) : image, version))
+    exchange.json(200, await withOtherManagersImages(deps, exchange, here))
   }
 
   const inspect: Handler = async (exchange) => {

@@ -59,6 +59,30 @@ export async function forward(exchange: Exchange, connection: Duplex, forwarding
   }
 }
 
+/** Sends a request without a body to a node's Engine API, and returns the answer. Closes the connection. */
+export async function requestWhole(
+  connection: Duplex,
+  method: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<WholeAnswer> {
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      httpRequest({ method, path, signal, createConnection: () => connection }, resolve)
+        .on('error', reject)
+        .end()
+    })
+    const text = (await readAtMost(response as AsyncIterable<Buffer>, answerBytesMax, tooLarge)).toString()
+    connection.end().resume()
+    return { status: response.statusCode ?? 500, text }
+  } catch (thrown) {
+    connection.destroy()
+    throw thrown
+  }
+}
+
+const tooLarge = (): Error => new StatusError('exhausted', `the answer of the node is over ${answerBytesMax} bytes`)
+
 async function sendRequest(exchange: Exchange, connection: Duplex, forwarding: Forwarding): Promise<ClientRequest> {
   const { path, upgrade } = forwarding
   const headers = Object.fromEntries(Object.entries(exchange.headers).filter(([name]) => !ownHeaders.includes(name)))
@@ -94,7 +118,6 @@ async function sendAnswer(exchange: Exchange, response: IncomingMessage, { amend
     }
     return exchange.end()
   }
-  const tooLarge = (): Error => new StatusError('exhausted', `the answer of the node is over ${answerBytesMax} bytes`)
   const received = (await readAtMost(chunks, answerBytesMax, tooLarge)).toString()
   const text = amend?.({ status, text: received }) ?? received
   if (text === '') exchange.empty(status, headers)

@@ -1,8 +1,9 @@
 import type { Service, ServiceSpec } from '#model/service.js'
+import { isPinnedForm } from '#model/images/pinned-digest.js'
 import { imageVolumeWarnings } from './image-volumes.js'
 import type { ApiDeps } from '../backends.js'
 import { hostPortWarnings } from './host-port-warnings.js'
-import type { ImageIntent } from './image-backend.js'
+import type { CompletedSpec, ImageIntent } from './image-backend.js'
 import { withIsolationOf } from './isolation.js'
 import { withKeptDigest } from './kept-digest.js'
 import { volumeOptionWarnings } from './volume-options.js'
@@ -18,25 +19,31 @@ export async function completeSpec(
   sent: ServiceSpec,
   stored: Service | undefined,
   intent: ImageIntent,
-): Promise<{ spec: ServiceSpec; warnings: string[]; notices: string[] }> {
+  getsNotices = true,
+): Promise<CompletedSpec> {
   const given = withIsolationOf(stored?.spec, sent)
   const { image = '', fixedImage } = given.task.container ?? {}
-  // A client that asks for this host's own image does not want the registry's digest back.
-  const wantsOwn = fixedImage?.builds.length === 0 && deps.serviceImages.hasOwn(image)
+  // A client that asks for a local build does not want the registry's digest back.
+  const wantsOwn =
+    fixedImage?.builds.length === 0 &&
+    isPinnedForm(stored?.spec.task.container?.image ?? '', image) &&
+    (await deps.serviceImages.hasOwn(intent.plannedName ?? image))
   const kept = wantsOwn ? { spec: given, warnings: [] } : await withKeptDigest(deps, given, stored?.spec)
-  const { spec, warnings } = await deps.serviceImages.pin(kept.spec, stored, intent)
-  const uncovered = await imageVolumeWarnings(deps, spec, stored)
+  const { spec, warnings, notices } = await deps.serviceImages.pin(kept.spec, stored, intent)
+  // A client without notices has heard nothing when it created the service. At its first update, there may be data.
+  const wasUntold = !getsNotices && !stored?.previousSpec && stored?.spec.task.container?.mounts.length === 0
+  const uncovered = await imageVolumeWarnings(deps, spec, stored, wasUntold)
   // A new service without mounts has no data yet, and no mount that misses the image's volume.
   const isOrdinary = !stored && spec.task.container?.mounts.length === 0
   return {
     spec,
-    notices: isOrdinary ? uncovered : [],
+    notices: [...notices, ...(isOrdinary ? uncovered : [])],
     warnings: [
       ...kept.warnings,
       ...warnings,
       ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec)),
       ...(isOrdinary ? [] : uncovered),
-      ...(await hostPortWarnings(deps, spec)),
+      ...(await hostPortWarnings(deps, spec, stored?.spec)),
     ],
   }
 }

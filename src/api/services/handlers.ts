@@ -18,7 +18,7 @@ import { encodeOwnRollout, encodeRun, encodeService, withDefaults } from './enco
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
-import { noticesFor } from './notices.js'
+import { describeNewImage, getsNotices, noticesFor } from './notices.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 import { noteStackServices } from '../stacks/docker-commands.js'
@@ -103,7 +103,7 @@ function serviceHandlers(deps: Deps) {
     })
   }
 
-  /** `version` prevents lost updates. `rollback=previous` restores the previous spec. */
+  /** `version` prevents lost updates. `rollback=previous` restores the previous spec. `keepImage` is not in Docker's API. */
   const update: Handler = async (exchange) => {
     const { query } = exchange
     const version = query.wholeNeeded('version', 'service version')
@@ -121,13 +121,18 @@ function serviceHandlers(deps: Deps) {
       wasLookedUp: isLookedUp(exchange, spec),
       skipsLookUp: query.text('rollback') === 'none',
       isRollback: rollback === 'previous',
+      keepsImage: query.flag('keepImage'),
     }
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
     // Without new credentials, the service keeps its own, unless its image moves to another registry.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? loginFor(known?.task.container, spec.task.container?.image ?? '')
-    const { spec: wanted, warnings, notices } = await completeSpec(deps, withAuth(spec, auth), service, intent)
+    const {
+      spec: wanted,
+      warnings,
+      notices,
+    } = await completeSpec(deps, withAuth(spec, auth), service, intent, getsNotices(exchange))
     const deployed = noteDeployedService(exchange, wanted)
     const updated = await control.updateService(
       service.id,
@@ -138,6 +143,7 @@ function serviceHandlers(deps: Deps) {
       deployed,
     )
     warnings.push(...(updated.warnings ?? []), ...noticesFor(exchange, notices, updated.notices))
+    warnings.push(...describeNewImage(exchange, service.spec, updated.spec, intent.isRollback))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings, ...encodeOwnRollout(updated) })

@@ -8,16 +8,23 @@ export interface ImageIntent {
   skipsLookUp?: boolean
   /** The previous spec is restored, with its image. */
   isRollback: boolean
+  /** The tasks are only restarted, so the service keeps its build. */
+  keepsImage?: boolean
+  /** In a plan: the name of a build that is not approved yet, which stands for the image. */
+  plannedName?: string | undefined
+}
+
+/** A spec as the managers get it. All clients get the warnings, and only skep's own the notices. */
+export interface CompletedSpec {
+  spec: ServiceSpec
+  warnings: string[]
+  notices: string[]
 }
 
 /** Needs of the service endpoints for images that no registry has. */
 export interface ServiceImagesBackend {
-  /** Whether this host has an image of that name that it has neither pulled nor pushed. */
-  hasOwn(name: string): boolean
+  /** Whether the managers' newest image of that name was neither pulled nor pushed. */
+  hasOwn(name: string): Promise<boolean>
   /** The spec with the pinned image that it is to have, if any, and warnings. `stored` is absent for a new service. */
-  pin(
-    spec: ServiceSpec,
-    stored: Service | undefined,
-    intent: ImageIntent,
-  ): Promise<{ spec: ServiceSpec; warnings: string[] }>
+  pin(spec: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec>
 }

@@ -21,23 +21,53 @@ type Deps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
 /** A warning is not worth a long wait. Doctor names the volume once a task has started. */
 const lookUpTimeoutMs = 3_000
 
-/** Names each `VOLUME` of the image that no mount covers. `stored` is absent for a new service. */
-export async function imageVolumeWarnings(deps: Deps, spec: ServiceSpec, stored?: Service): Promise<string[]> {
+/**
+ * Names each `VOLUME` of the image that no mount covers, unless the `stored` service has that gap too. With `repeats`,
+ * it names those as well.
+ */
+export async function imageVolumeWarnings(
+  deps: Deps,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+  repeats: boolean,
+): Promise<string[]> {
   const { container } = spec.task
   if (!container || !keepsData(spec)) return []
   const declared = await findDeclaredPaths(deps, container, stored).catch(() => [])
-  return findUncoveredPaths(declared, targetsOf(container))
+  const uncovered = findUncoveredPaths(declared, targetsOf(container))
+  const known = stored && !repeats && uncovered.length > 0 ? await findKnownGaps(deps, stored, container, declared) : []
+  return uncovered
+    .filter((path) => !known.includes(path))
     .slice(0, imageVolumesMax)
     .map((path) => `${describeUncoveredVolume(spec.name, path.slice(0, imageVolumePathMax))}: ${uncoveredVolumeRemedy}`)
 }
+
+/** The paths that the stored service leaves uncovered. `declared` are those of the image that `next` has. */
+async function findKnownGaps(
+  { images, swarm }: Deps,
+  { id, spec }: Service,
+  next: ContainerSpec,
+  declared: readonly string[],
+): Promise<string[]> {
+  const { container } = spec.task
+  if (!container || !keepsData(spec)) return []
+  if (referenceOf(container) === referenceOf(next)) return findUncoveredPaths(declared, targetsOf(container))
+  const here = await images.inspect(referenceOf(container), {}).catch(() => undefined)
+  const paths = here
+    ? Object.keys(here.Config?.Volumes ?? {})
+    : imageVolumePathsOf(await swarm.control().listTasks({ serviceId: id }))
+  return findUncoveredPaths(paths, targetsOf(container))
+}
+
+const referenceOf = ({ image, fixedImage }: ContainerSpec): string => fixedImage?.builds[0]?.id ?? image
 
 async function findDeclaredPaths(
   { images, swarm, clock }: Deps,
   container: ContainerSpec,
   stored: Service | undefined,
 ): Promise<string[]> {
-  const { image, fixedImage } = container
-  const here = await images.inspect(fixedImage?.builds[0]?.id ?? image, {}).catch(() => undefined)
+  const { image } = container
+  const here = await images.inspect(referenceOf(container), {}).catch(() => undefined)
   if (here) return Object.keys(here.Config?.Volumes ?? {})
   const before = stored?.spec.task.container
   // Registries limit their requests, so one is made only if the answer can have changed.

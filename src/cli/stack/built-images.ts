@@ -1,12 +1,14 @@
 import { invalid } from '#base/errors.js'
-import { askForOwnImage, keepImage } from '#client/service-images.js'
+import { askForOwnImage, keepImage, keepsUnapprovedBuilds } from '#client/service-images.js'
 import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ImageSummary } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { splitReference, withLatestTag } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
+import { plannedNameOf } from '#model/images/planned-build.js'
 import type { StackFile } from './load.js'
+import { buildForPlan, type PlannedBuild } from './planned-builds.js'
 import { buildOrder, type BuildProject } from '../compose/build-order.js'
 import { buildService } from '../compose/build-service.js'
 import { imageName } from '../compose/names.js'
@@ -21,12 +23,27 @@ export function withImageNames(file: StackFile, stack: string): StackFile {
   return { ...file, services: Object.fromEntries(Object.entries(file.services).map(named)) }
 }
 
-/** Builds the images of the services that have `build`, one after the other. */
-export async function buildImages(context: Context, file: StackFile, stack: string, quiet: boolean): Promise<void> {
+/**
+ * Builds the images of the services that have `build`, one after the other. With `needsApproval`, returns the builds that
+ * have yet to get their names.
+ */
+export async function buildImages(
+  context: Context,
+  file: StackFile,
+  stack: string,
+  { quiet, needsApproval }: { quiet: boolean; needsApproval: boolean },
+): Promise<PlannedBuild[]> {
   const { services, disabled, environment, secrets = {} } = file
   const project: BuildProject = { name: stack.toLowerCase(), services, disabled, environment, secrets }
+  if (needsApproval && Object.values(services).some(({ build }) => build)) {
+    if (await keepsUnapprovedBuilds(context.api)) return buildForPlan(context, project, quiet)
+    context.stderr.write(
+      'WARNING: this daemon tags the builds before the plan is approved, so "service update --force" would roll them out. Upgrade the managers\n',
+    )
+  }
   for (const key of buildOrder(project, Object.keys(services)))
     await buildService(context, project, key, { quiet, more: ['--for-services'] })
+  return []
 }
 
 /** Makes the spec name the image that was just built, whatever a registry has under its tag. */
@@ -34,6 +51,7 @@ export function useBuiltImage(
   spec: ServiceSpec,
   present: SwarmService | undefined,
   images: readonly ImageSummary[],
+  planned: readonly PlannedBuild[],
 ): void {
   const container = spec.TaskTemplate?.ContainerSpec
   if (!container?.Image) return
@@ -41,7 +59,7 @@ export function useBuiltImage(
   if (container.Skep?.PullPolicy === 'always') delete container.Skep.PullPolicy
   const before = present?.Spec?.TaskTemplate?.ContainerSpec
   const { name } = splitReference(container.Image)
-  const { Image: tag } = container
+  const tag = builtNameOf(container.Image, planned)
   const pushed = images.find(({ RepoTags: tags }) => tags?.some((one) => isSameImageName(one, tag)))?.RepoDigests
   const digests = (pushed ?? []).map(splitReference).filter((one) => isSameImageName(one.name, name))
   const [first] = digests
@@ -66,12 +84,20 @@ export function useEarlierBuild(spec: ServiceSpec, present: SwarmService | undef
 }
 
 /** Throws `invalid` unless the daemon has the images of all these services. */
-export async function checkBuilt({ api }: Context, specs: readonly ServiceSpec[]): Promise<void> {
+export async function checkBuilt(
+  { api }: Context,
+  specs: readonly ServiceSpec[],
+  planned: readonly PlannedBuild[],
+): Promise<void> {
   if (specs.length === 0) return
   const tags = (await api.images.list()).flatMap(({ RepoTags: names }) => names ?? [])
   for (const { Name: name = '', TaskTemplate: task } of specs) {
-    const image = task?.ContainerSpec?.Image ?? ''
+    const image = builtNameOf(task?.ContainerSpec?.Image ?? '', planned)
     if (!tags.includes(image) && !tags.some((tag) => isSameImageName(tag, image)))
       throw invalid(`service ${name} has no image yet: build it with --build`)
   }
+}
+
+function builtNameOf(image: string, planned: readonly PlannedBuild[]): string {
+  return planned.some((build) => isSameImageName(build.image, image)) ? plannedNameOf(image) : image
 }

@@ -7,10 +7,11 @@ import { readGitCommit } from './git-commit.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
 import { deployOneByOne } from './one-by-one/deploy.js'
+import { approveBuilds, type PlannedBuild } from './planned-builds.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 
-export interface DeployOptions extends ImageOptions, ReviewOptions {
+export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan'>, ReviewOptions {
   prune: boolean
 }
 
@@ -30,13 +31,17 @@ export async function deployStack(
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
   // Git works while the images are looked up. A file from standard input may come from anywhere.
   const gitCommit = options.plan || file.files[0] === '-' ? undefined : readGitCommit(file.folder, context.environment)
-  const prepared = await prepareStack(context, stack, file, options)
+  const needsApproval = showsPlan(context, options) || options.ifPlan !== undefined
+  const prepared = await prepareStack(context, stack, file, { ...options, needsApproval })
   const changes = changesOf(prepared, options)
   // Older managers plan the removal of a service only if it is named.
   const planned = { ...changes, RemovedServices: options.prune ? prepared.leftOut : [] }
-  const review = () => reviewChanges(context, planned, options, scopedName(stack, ''))
-  const shown = showsPlan(context, options) ? await review() : undefined
+  const review = (builds: readonly PlannedBuild[] = []) =>
+    reviewChanges(context, withBuilds(planned, builds), options, scopedName(stack, ''))
+  const builds = options.build ? prepared.plannedBuilds : await keepApproved(context, planned, prepared, options)
+  const shown = showsPlan(context, options) || builds.length > 0 ? await review(builds) : undefined
   if (typeof shown === 'number') return shown
+  await approveBuilds(context, builds)
   const commit = await gitCommit
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }) }
   const applied = await applyChanges(context, request, shown, options).catch(unlessUnavailable)
@@ -47,6 +52,20 @@ export async function deployStack(
     await deployOneByOne(context, prepared, options.prune, plan)
   }
   return { stack, specs: prepared.targets.map(({ spec }) => spec), applied }
+}
+
+function withBuilds(changes: Changes, builds: readonly PlannedBuild[]): Changes {
+  return builds.length === 0 ? changes : { ...changes, PlannedImages: builds.map(({ image }) => image) }
+}
+
+/** The builds of an earlier command count only if `--if-plan` names the plan that was made with them. */
+async function keepApproved(
+  { api }: Context,
+  changes: Changes,
+  { plannedBuilds: builds }: PreparedStack,
+  { ifPlan }: ReviewOptions,
+): Promise<PlannedBuild[]> {
+  return builds.length > 0 && (await api.plans.make(withBuilds(changes, builds))).Id === ifPlan ? builds : []
 }
 
 function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack, options: DeployOptions): Changes {

@@ -1,3 +1,4 @@
+import { listSome } from '#base/list-some.js'
 import type { PreStart, Service } from '#compose/specification.js'
 import { isShared } from './extension.js'
 import { bridgeOptions } from './networks-and-data.js'
@@ -10,7 +11,6 @@ type Key = keyof Service
 /** The keys of a service that mean nothing on a cluster, with the reason and the remedy if something is missing then. */
 const meaningless: Partial<Record<Key, string>> = {
   attach: '',
-  build: 'use --build to build the images first',
   container_name: '',
   cpu_count: 'it is for Windows: use cpus',
   cpu_percent: 'it is for Windows: use cpus',
@@ -70,7 +70,8 @@ export function ignoredOptions(
         ]
       : []),
   ])
-  if (isBuilt) for (const key of ['build', 'pull_policy: build']) reasons.delete(key)
+  if (isBuilt) reasons.delete('pull_policy: build')
+  const unbuilt = isBuilt ? [] : Object.keys(file.services).filter((key) => file.services[key]?.build)
   const given = [...reasons.keys()].sort()
   const formatIgnored = (what: string, keys: readonly string[]): string =>
     keys.length > 0 ? `Ignoring ${what} options: ${keys.join(', ')}\n\n` : ''
@@ -86,6 +87,7 @@ export function ignoredOptions(
     ),
     ...explained,
     explained.length > 0 ? '\n' : '',
+    unbuilt.length > 0 ? `Not building ${listSome(unbuilt)}: add --build for that\n` : '',
   ].join('')
 }
 

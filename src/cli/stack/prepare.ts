@@ -14,6 +14,7 @@ import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
 import { imageLabel, ofStack, scopedName } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
+import { findPlannedBuilds, type PlannedBuild } from './planned-builds.js'
 import { checkPresentObjects } from './present-objects.js'
 import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
@@ -25,6 +26,10 @@ export interface ImageOptions {
   withRegistryAuth: boolean
   /** Set to build the images first. */
   build?: { quiet: boolean }
+  /** The command may end at its plan. */
+  needsApproval?: boolean
+  /** The id of the plan that the user has seen, perhaps with builds. */
+  ifPlan?: string | undefined
 }
 
 /** A Compose file as the objects of a stack. */
@@ -37,6 +42,8 @@ export interface PreparedStack {
   targets: Target[]
   /** The names of the stack's services that the file no longer has. */
   leftOut: string[]
+  /** The builds that get their names when the plan is approved. */
+  plannedBuilds: PlannedBuild[]
 }
 
 /** A service to create or update, with warnings about its image for when that is done. */
@@ -67,6 +74,7 @@ export async function prepareStack(
   for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
     context.stderr.write(warning)
   const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
+  let plannedBuilds: PlannedBuild[] = []
   if (options.build) {
     // A host that is no manager refuses now, and not after the builds.
     const deployed = await listPresent()
@@ -77,8 +85,9 @@ export async function prepareStack(
       )
       return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
     })
-    await buildImages(context, file, stack, options.build.quiet)
-  }
+    const { needsApproval = false } = options
+    plannedBuilds = await buildImages(context, file, stack, { ...options.build, needsApproval })
+  } else if (options.ifPlan !== undefined) plannedBuilds = await findPlannedBuilds(context, file)
   const present = await listPresent()
   const kept = dropIgnoredByDocker(file, stack, present)
   for (const warning of kept.warnings) context.stderr.write(warning)
@@ -93,9 +102,9 @@ export async function prepareStack(
   )
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
   const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
-  await settleImages(context, targets, sources, options)
+  await settleImages(context, targets, sources, plannedBuilds, options)
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, ...objects, targets, leftOut }
+  return { stack, ...objects, targets, leftOut, plannedBuilds }
 }
 
 function convertFile(
@@ -161,6 +170,7 @@ async function settleImages(
   context: Context,
   targets: readonly Target[],
   sources: ReadonlyMap<string, Service>,
+  planned: readonly PlannedBuild[],
   { build, resolveImage, withRegistryAuth }: ImageOptions,
 ): Promise<void> {
   const toPin: Target[] = []
@@ -171,13 +181,13 @@ async function settleImages(
     const source = sources.get(spec.Name ?? '') ?? {}
     const isChanged = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
     if (present) keepUnwritten(spec, present)
-    if (source.build && build) useBuiltImage(spec, present, images)
+    if (source.build && build) useBuiltImage(spec, present, images, planned)
     else if (source.image === undefined) {
       if (!useEarlierBuild(spec, present, resolveImage === 'always')) newBuilds.push(spec)
     } else if (resolveImage === 'always' || (resolveImage === 'changed' && isChanged)) toPin.push(target)
     else if (!isChanged) keepImage(spec, present.Spec)
   }
-  await checkBuilt(context, newBuilds)
+  await checkBuilt(context, newBuilds, planned)
   const lookUp = await lookUpImages(
     context,
     toPin.map(({ spec }) => spec.TaskTemplate?.ContainerSpec?.Image ?? ''),

@@ -1,10 +1,11 @@
+import type { ManagerImagesBackend } from '#api/images/manager-images.js'
 import { StatusError } from '#base/errors.js'
 import type { Pull } from '#engine/build/build-options.js'
 import type { BaseImages } from '#engine/build/dockerfile-build.js'
 import type { ImageStore } from '#engine/image/image-store.js'
 import { isLocalImage } from '#engine/image/local-image.js'
 import type { PullOptions, Registries } from '#engine/image/registry/registries.js'
-import type { BuildOptions } from '#model/engine-api/build.js'
+import type { BuildLimits, BuildOptions } from '#model/engine-api/build.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { parseReference, withDefaultTag, type Reference } from '#model/images/image-reference.js'
 import { credentialsOf } from '#registry/credentials.js'
@@ -19,8 +20,12 @@ export interface BaseImageSource {
 
 /** `authOf` gives the client's login for a registry, and `signal` is the build's. */
 export function baseImagesFor(
-  { store, registries }: { store: ImageStore; registries: Registries },
-  { limits, forServices = false }: Pick<BuildOptions, 'limits' | 'forServices'>,
+  {
+    store,
+    registries,
+    managerImages,
+  }: { store: ImageStore; registries: Registries; managerImages?: ManagerImagesBackend | undefined },
+  { limits, forServices = false, isOfUser }: Pick<BuildOptions, 'limits' | 'forServices' | 'isOfUser'>,
   authOf: (domain: string) => Promise<AuthConfig>,
   signal: AbortSignal,
 ): BaseImageSource {
@@ -31,7 +36,9 @@ export function baseImagesFor(
   })
   return {
     admit: async (name) => {
-      if (!limits || limits.isImageGranted(name)) return
+      if (limits ? limits.isImageGranted(name) : isOfUser)
+        return managerImages?.fetchNewest(name, { withRegistryImages: mayBuild(limits, name) }, signal)
+      if (!limits) return
       limits.checkImage(name, isLocalImage(store, name))
       const reference = parseReference(name)
       await registries.checkMayPull(limits.cacheScope, reference, credentialsOf(await authOf(reference.domain)), signal)
@@ -49,5 +56,15 @@ export function baseImagesFor(
       const reference = withDefaultTag(parseReference(name))
       return registries.imageConfig(reference, await optionsFor(reference, platform), until)
     },
+  }
+}
+
+/** Whether the name is one of a deployer's own, whose newest build counts even if it was pushed. */
+function mayBuild(limits: BuildLimits | undefined, name: string): boolean {
+  try {
+    limits?.checkTags([name])
+    return limits !== undefined
+  } catch {
+    return false
   }
 }

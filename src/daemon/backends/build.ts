@@ -1,3 +1,4 @@
+import type { ManagerImagesBackend } from '#api/images/manager-images.js'
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { invalid } from '#base/errors.js'
@@ -35,8 +36,9 @@ export function buildBackend(
   exporters: BuildKitBackend,
   clock: Clock,
   ids: IdSource,
+  managerImages?: ManagerImagesBackend,
 ): BuildBackend {
-  const parts = { store: images.store, registries }
+  const parts = { store: images.store, registries, managerImages }
   return {
     build: async (sent, { auths, outputs, cacheImports, cacheExports, contextFromSession, ...given }, emit, signal) => {
       const { session = '', platform } = given
@@ -109,8 +111,13 @@ export function buildBackend(
 }
 
 /** The build backend for clients that use BuildKit's protocol. */
-export function buildKitBackend(builder: Builder, images: Images, registries: Registries): BuildKitBackend {
-  const parts = { store: images.store, registries }
+export function buildKitBackend(
+  builder: Builder,
+  images: Images,
+  registries: Registries,
+  managerImages?: ManagerImagesBackend,
+): BuildKitBackend {
+  const parts = { store: images.store, registries, managerImages }
   return {
     platform: hostPlatform(),
     platforms: () => runnablePlatforms(hostPlatform(), emulatedArchitectures()),

@@ -6,7 +6,7 @@ import type { Logger } from '#base/log.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
-import type { ImagePinnerDeps } from '#node/image-pinner.js'
+import type { ImageFinderDeps } from '#node/image-finder.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import type { ListNeedsRequest } from '#wire/services/dispatcher-service.js'
 
@@ -35,7 +35,7 @@ export async function askServiceNeeds(
 }
 
 /** This host as a manager, which pins the images of services. Throws the reason if it is none. */
-export function localManager(swarm: SwarmNode): ReturnType<ImagePinnerDeps['manager']> {
+export function localManager(swarm: SwarmNode): ReturnType<ImageFinderDeps['manager']> {
   const control = swarm.control()
   const { manager, identity } = swarm.membership ?? {}
   if (!manager || !identity) throw managerNeeded.worker()

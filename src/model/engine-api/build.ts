@@ -88,6 +88,8 @@ export interface BuildOptions {
   tags: readonly string[]
   /** A service will run the result under the first tag. The automatic cleanup may remove what the build brings. */
   forServices?: boolean
+  /** The client is a user of the swarm, whose earlier builds may be on other managers. */
+  isOfUser?: boolean
   /** Null keeps an ARG's default. */
   args: Readonly<Record<string, string | null>>
   labels: Readonly<Record<string, string>>

@@ -348,7 +348,7 @@ export const problemCodes = {
     section: 'host',
     check: 'routes',
     meaning: 'A task runs, but does not listen on the port of its HTTP route.',
-    remedy: 'Restart it with "skep service update --force SERVICE". A health check would do that automatically.',
+    remedy: 'Restart it with "skep service restart SERVICE". A health check would do that automatically.',
   },
   'network-damaged': {
     section: 'host',

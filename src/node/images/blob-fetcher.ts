@@ -225,7 +225,8 @@ export class BlobFetcher {
     const reasons = [...(registryFailure ? [messageOf(registryFailure.thrown)] : []), ...failures].join('; ')
     if (!registryFailure && this.trackerFailure) return explainTrackerFailure(this.trackerFailure.thrown)
     if (!isComplete) return new TemporaryError(`waiting for nodes to report their images${reasons && `: ${reasons}`}`)
-    if (this.trackerFailure && passingKinds.includes(kindOf(this.trackerFailure.thrown))) return new BusyHolderError(reasons)
+    if (this.trackerFailure && passingKinds.includes(kindOf(this.trackerFailure.thrown)))
+      return new BusyHolderError(reasons)
     if (registryFailure && failures.size === 0) return registryFailure.thrown
     const faults = [...this.failures.values()].map(({ fault }) => fault)
     if (faults.includes('unreachable') && !faults.includes('wrong')) return new BusyHolderError(reasons)

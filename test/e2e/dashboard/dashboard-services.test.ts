@@ -152,7 +152,7 @@ describe("the dashboard's services on three hosts", function () {
     await restart.locator('[type=submit]').click()
     await restart.getByText('has changed since the plan was made').waitFor()
     assert.ok(!(await inspect('api')).Spec?.TaskTemplate?.ForceUpdate)
-    await confirm(restart, /restarts 1 task/, 'update --force api')
+    await confirm(restart, /restarts 1 task/, 'restart api')
     const isRestarted = async (): Promise<boolean> => (await inspect('api')).UpdateStatus?.State === 'completed'
     await eventually('api is restarted', isRestarted, { timeoutMs })
     assert.equal((await inspect('api')).Spec?.TaskTemplate?.ForceUpdate, 1)

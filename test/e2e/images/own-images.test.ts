@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
+import { addLabUser } from '../../support/hosts/lab-users.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 
 describe('images that no registry has', function () {
@@ -82,11 +83,67 @@ describe('images that no registry has', function () {
     assert.match(await other.skep('stack', 'deploy', '-c', file, 'Shop'), /Shop_web is unchanged/)
 
     writeFileSync(join(folder, 'version'), 'changed')
-    const plan = await builder.trySkep('stack', 'deploy', '--build', '-q', '--plan', '-c', file, 'Shop')
-    const [, planId = ''] = /--if-plan (\w+)/.exec(plan.stdout) ?? []
-    await builder.skep('stack', 'deploy', '--build', '-q', '--if-plan', planId, '-c', file, 'Shop')
+    const makePlan = async (): Promise<string> =>
+      (await builder.trySkep('stack', 'deploy', '--build', '-q', '--plan', '-c', file, 'Shop')).stdout
+    assert.match(await makePlan(), /web: new build of image shop-web/)
+    // The plan's build is not approved, so no other command finds it.
+    assert.equal(await builder.docker('run', '--rm', 'shop-web', 'cat', '/version'), 'stacked')
+    assert.match(await other.skep('stack', 'deploy', '-c', file, 'Shop'), /Shop_web is unchanged/)
+    const [, planId = ''] = /--if-plan (\w+)/.exec(await makePlan()) ?? []
+    const approved = await builder.trySkep('stack', 'deploy', '--build', '-q', '--if-plan', planId, '-c', file, 'Shop')
+    assert.match(approved.stderr, /Shop_web changes its image shop-web:latest from build \w+ to \w+/)
     await waitForVersion('Shop_web', 'changed')
+    assert.equal(await builder.docker('images', '--format', '{{.Tag}}', 'shop-web'), 'latest')
+
+    const pinned = (): Promise<string> =>
+      builder.skep('service', 'inspect', '-f', '{{json .Spec.TaskTemplate.ContainerSpec.Skep.FixedImage}}', 'Shop_web')
+    const before = await pinned()
+    writeFileSync(join(folder, 'version'), 'by hand')
+    await builder.skep('build', '-q', '-t', 'shop-web', folder)
+    await other.skep('service', 'restart', '-d', 'Shop_web')
+    assert.equal(await pinned(), before)
+    const forced = await other.tryDocker('service', 'update', '-d', '--force', 'Shop_web')
+    assert.match(forced.stderr, /Shop_web changes its image/)
+    await waitForVersion('Shop_web', 'by hand')
     await builder.skep('service', 'rm', 'Shop_web')
+  })
+
+  it("are found by a user's next command, whichever manager answers", async () => {
+    const ci = await addLabUser(builder, 'ci', 'deployer', ['team'])
+    await builder.skep('stack', 'grant', 'team', '--build', 'team-*')
+    const through = (host: LabHost, ...args: string[]): Promise<string> =>
+      host.runOk('docker', args, { env: { ...ci.env(host), DOCKER_BUILDKIT: '0' } })
+    const buildOn = (host: LabHost, tag: string, lines: string): Promise<string> => {
+      writeFileSync(join(folder, 'Team'), lines)
+      return through(host, 'build', '-q', '-t', tag, '-f', join(folder, 'Team'), folder)
+    }
+    await buildOn(other, 'team-base', 'FROM scratch\nLABEL base=old')
+    const id = await buildOn(builder, 'team-base', 'FROM scratch\nLABEL base=new')
+    assert.equal(await through(other, 'image', 'inspect', '-f', '{{.Id}}', 'team-base'), id)
+    assert.equal(await through(other, 'images', '-q', '--no-trunc'), id)
+    await buildOn(other, 'team-web', 'FROM team-base\nLABEL web=1')
+    assert.equal(await through(builder, 'image', 'inspect', '-f', '{{.Config.Labels.base}}', 'team-web'), 'new')
+    await through(builder, 'tag', 'team-web', 'team-web:2')
+    await through(other, 'rmi', 'team-web', 'team-web:2', 'team-base')
+    assert.equal(await through(builder, 'images', '-q'), '')
+  })
+
+  it('are planned with the planned build of the image that they are based on, and deployed without another build', async () => {
+    const file = join(folder, 'based.yml')
+    const deploy = (...flags: string[]) => builder.trySkep('stack', 'deploy', '-q', ...flags, '-c', file, 'based')
+    const web = 'build: {context: ., dockerfile_inline: "FROM based-base\\nENV A=1"}, depends_on: [base]'
+    writeFileSync(file, `services: {base: {build: ., deploy: {replicas: 0}}, web: {${web}, deploy: {replicas: 0}}}`)
+    writeFileSync(join(folder, 'version'), 'first')
+    assert.equal((await deploy('--build')).code, 0)
+    assert.equal((await deploy('--build', '--plan')).code, 0)
+    writeFileSync(join(folder, 'version'), 'second')
+    const [, planId = ''] = /--if-plan (\w+)/.exec((await deploy('--build', '--plan')).stdout) ?? []
+    const versionOfWeb = (): Promise<string> => builder.docker('run', '--rm', 'based-web', 'cat', '/version')
+    assert.equal((await deploy('--build', '--if-plan', 'another')).code, 1)
+    assert.equal(await versionOfWeb(), 'first')
+    assert.equal((await deploy('--if-plan', planId)).code, 0)
+    assert.equal(await versionOfWeb(), 'second')
+    await builder.skep('stack', 'rm', 'based')
   })
 
   it('come back with their configs and secrets when a stack is rolled back, which runs no job and keeps the data', async () => {

@@ -302,7 +302,7 @@ export class Users {
   /** Returns the spec from before. */
   private async update(control: Control, name: string, change: Change): Promise<ServiceSpec> {
     const { id, meta, spec } = await control.getService(name)
-    this.acknowledge(await control.updateService(id, meta.version, await change(spec), false), meta.version)
+    this.acknowledge(await control.updateService(id, meta.version, await change(spec), false), meta.version, spec)
     return spec
   }
 
@@ -314,7 +314,7 @@ export class Users {
 
   private async rollBack(control: Control, name: string): Promise<void> {
     const { id, meta, spec } = await control.getService(name)
-    this.acknowledge(await control.updateService(id, meta.version, spec, true), meta.version)
+    this.acknowledge(await control.updateService(id, meta.version, spec, true), meta.version, spec)
   }
 
   private async remove(control: Control, name: string): Promise<void> {
@@ -335,18 +335,22 @@ export class Users {
       this.cluster.violate(`a read shows version ${meta.version} of ${name}, but ${expected} was acknowledged before`)
   }
 
-  /** `base` is the version that the user changed. */
-  private acknowledge({ id, meta, spec, warnings = [] }: WrittenService, base = 0): void {
-    this.checkWarnings(spec, warnings)
+  /** `base` is the version that the user changed, and `before` its spec. */
+  private acknowledge({ id, meta, spec, warnings = [] }: WrittenService, base = 0, before?: ServiceSpec): void {
+    this.checkWarnings(spec, warnings, before)
     const change = `${id}@${base}`
     if (this.changed.has(change)) this.cluster.violate(`two changes of version ${base} of ${spec.name} were accepted`)
     if (base > 0) this.changed.add(change)
     this.seen.set(id, Math.max(this.seen.get(id) ?? 0, meta.version))
   }
 
-  private checkWarnings({ name, labels }: ServiceSpec, warnings: readonly string[]): void {
+  private checkWarnings({ name, labels }: ServiceSpec, warnings: readonly string[], before?: ServiceSpec): void {
     for (const label of misplacedLabels)
-      if (label in labels && !warnings.some((warning) => warning.includes(label)))
+      if (
+        label in labels &&
+        before?.labels[label] === undefined &&
+        !warnings.some((warning) => warning.includes(label))
+      )
         this.cluster.violate(`the answer does not say that the label ${label} of ${name} has no effect`)
   }
 

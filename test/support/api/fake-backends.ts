@@ -590,9 +590,14 @@ export function fakeDeps(): FakeDeps {
     users: { openSession: noState, listAddresses: () => [] },
     swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
-      hasOwn: () => false,
-      pin: async (spec) => ({ spec: { ...spec, task: withPinnedImage(spec.task, undefined) }, warnings: [] }),
+      hasOwn: async () => false,
+      pin: async (spec) => ({
+        spec: { ...spec, task: withPinnedImage(spec.task, undefined) },
+        warnings: [],
+        notices: [],
+      }),
     },
+    managerImages: { findHolders: async () => [], listOtherManagers: () => [], fetchNewest: async () => undefined },
     system: new FakeSystem(),
     events: new FakeEvents(),
     remote: {

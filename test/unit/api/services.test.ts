@@ -88,6 +88,8 @@ describe('services and tasks in the API', () => {
     const version = daemon.deps.swarm.theControl.services.get(id)?.meta.version
     const updated = await call<Written>('POST', `/services/${id}/update?version=${version}`, spec)
     assert.match(String(updated.Warnings), /\/data\/db/)
+    const next = daemon.deps.swarm.theControl.services.get(id)?.meta.version
+    assert.deepEqual((await call<Written>('POST', `/services/${id}/update?version=${next}`, spec, 'skep')).Warnings, [])
   })
 
   it('list the tasks of a removed service only until they have ended', async () => {

@@ -35,7 +35,7 @@ describe('a container command that is given a service', () => {
     'logs shop_web': 'Use "skep service logs shop_web".',
     'container logs -f shop_web': 'Use "skep service logs shop_web".',
     'exec shop_web sh': 'Use "skep service exec shop_web COMMAND".',
-    'restart shop_web': 'Use "skep service update --force shop_web".',
+    'restart shop_web': 'Use "skep service restart shop_web".',
     'stop shop_web': 'Use "skep service scale shop_web=0".',
     'rm shop_web': 'Use "skep service rm shop_web".',
     'stats --no-stream shop_web': 'Use "skep service stats shop_web".',

@@ -78,11 +78,18 @@ describe('pinning the image of a service', () => {
       task: taskSpec({ ...task, container: containerSpec({ image: 'web:1', ...container }) }),
     })
     const pinning = pinner.pin(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
-    if (silent.size > 0) await manager.pass(2_000, 1_000)
-    const { spec, warnings } = await pinning
+    if (silent.size > 0) await manager.pass(10_000, 1_000)
+    const { spec, warnings, notices } = await pinning
     await (stored ? manager.updateSpec('web', () => spec) : manager.create('web', spec))
+    await manager.store.update((tx) =>
+      tx.update('service', { ...manager.service('web'), specChangedAtMs: manager.clock.nowMs() }),
+    )
     await manager.pass(10_000, 5_000)
-    return { ids: pinnedIdsOf(spec.task), image: spec.task.container?.image, said: warnings.join('\n') }
+    return {
+      ids: pinnedIdsOf(spec.task),
+      image: spec.task.container?.image,
+      said: [...warnings, ...notices].join('\n'),
+    }
   }
   const runningIds = (): string[] => manager.running('web').map(({ id }) => id)
 
@@ -151,6 +158,32 @@ describe('pinning the image of a service', () => {
     await put('n1', b)
     task = { forceUpdate: 1 }
     assert.deepEqual((await write('n1')).ids, [b])
+  })
+
+  it('keeps the build in a restart, and says once that there is a newer one', async () => {
+    await put('n1', a)
+    await write('n1')
+    await put('n1', b)
+    task = { forceUpdate: 1 }
+    const first = await write('n1', {}, { keepsImage: true })
+    assert.deepEqual(first.ids, [a])
+    assert.match(first.said, /has a newer one/)
+    task = { forceUpdate: 2 }
+    assert.deepEqual(await write('n1', {}, { keepsImage: true }), { ids: [a], image: 'web:1', said: '' })
+  })
+
+  it('brings a build that was rolled back neither with --force, nor because it gets another tag', async () => {
+    await put('n1', a)
+    await write('n1')
+    await put('n1', b)
+    await write('n1', anew)
+    await write('n1', {}, { isRollback: true })
+    await put('n1', b, ['web:1.skep-plan'])
+    task = { forceUpdate: 1 }
+    const { ids, said } = await write('n1')
+    assert.deepEqual(ids, [a])
+    assert.match(said, /because bbbbbbbbbbbb was rolled back/)
+    assert.deepEqual((await write('n1', anew)).ids, [b])
   })
 
   it("leaves a worker its newer image if the service has run it, and else says that it runs the manager's", async () => {

@@ -8,6 +8,7 @@ import { inspect } from './inspect.js'
 import { logs } from './logs.js'
 import { ls } from './ls.js'
 import { promote } from './promote.js'
+import { restart } from './restart.js'
 import { run } from './run.js'
 import { runs } from './runs.js'
 import { scale } from './scale.js'
@@ -90,6 +91,7 @@ export const service = noun('service', 'Manage Swarm services', [
   ls,
   promote,
   ps,
+  restart,
   rm,
   rollback,
   run,

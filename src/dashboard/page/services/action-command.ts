@@ -10,5 +10,5 @@ function listArguments(action: ServiceAction, name: string): string[] {
   if (action.kind === 'scale') return ['scale', `${name}=${action.replicas}`]
   if (action.kind === 'image')
     return ['update', '--image', action.image, ...(action.sendsCredentials ? ['--with-registry-auth'] : []), name]
-  return action.kind === 'restart' ? ['update', '--force', name] : [action.kind, name]
+  return [action.kind, name]
 }

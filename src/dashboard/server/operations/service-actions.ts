@@ -1,13 +1,6 @@
 import { conflict, invalid } from '#base/errors.js'
-import { sentAuth, setImage, unlessPinned, type ImageDeps } from '#client/service-images.js'
-import {
-  changesOf,
-  forceUpdate,
-  parseReplicas,
-  prepareScaling,
-  submitUpdate,
-  type ServiceUpdate,
-} from '#client/service-updates.js'
+import { prepareRestart, sentAuth, setImage, unlessPinned, type ImageDeps } from '#client/service-images.js'
+import { changesOf, parseReplicas, prepareScaling, submitUpdate, type ServiceUpdate } from '#client/service-updates.js'
 import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { defineCall, type OperationContext } from '../operation.js'
@@ -89,8 +82,7 @@ async function prepareUpdate(
     case 'rollback':
       return { service, spec: 'previous' }
     case 'restart':
-      forceUpdate(spec)
-      return { service, spec }
+      return prepareRestart(deps.api, service)
     case 'image': {
       const unpinned = await setImage(deps, spec, current, { image: action.image, resolves: true })
       return { service, spec, unpinned, ...(await sentAuth(deps, spec, action.sendsCredentials)) }

@@ -59,7 +59,7 @@ describe('the private image of a service without tasks', () => {
   }
   const isExemptFor = (stack: string, name = image): boolean | undefined => {
     const spec = taskSpec({ container: containerSpec({ image: name }) })
-    const other = task('t', { spec, confinement: confinedTo(stack) })
+    const other = { ...task('t', { spec, confinement: confinedTo(stack) }), meta: manager.service('report').meta }
     return withCheckedImage(manager.store.view(), other).confinement?.exemptImages.includes(name)
   }
 

@@ -161,6 +161,21 @@ describe('the admission of specs', () => {
     assert.equal(second, undefined)
   })
 
+  it('warns when a cause appears, and not with later plans, updates or scaling', async () => {
+    const risks = '--mount src=uploads,dst=/up --update-order start-first --replicas 2 --label skep.canry=1'
+    const said = await create(`--name web ${risks}`)
+    for (const warning of [/start-first, two tasks/, /not shared between nodes/, /skep.canry/])
+      assert.match(said, warning)
+    for (const command of ['scale -d web=3', 'update -d --env-add A=1 web', 'restart -d web']) {
+      await settle()
+      assert.doesNotMatch(await succeed(`service ${command}`), /uploads|canry/)
+    }
+    await settle()
+    const added = await succeed('service update -d --mount-add src=db,dst=/db web')
+    assert.match(added, /will have the volume db open/)
+    assert.doesNotMatch(added, /uploads/)
+  })
+
   it('names a setting that has no effect', async () => {
     assert.match(await create('--name web --container-label skep.stop-on-disconect=5s'), /Did you mean/)
   })

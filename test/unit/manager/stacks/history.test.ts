@@ -213,7 +213,9 @@ describe('stacks whose names make the same volume', () => {
     const changes = request({ stack: 'app_eu', services: [second] })
     assert.match((await control.plan(changes)).changes[0]?.warnings.join() ?? '', told)
     assert.match((await control.createService(second)).warnings?.join() ?? '', told)
+    await control.removeService(second.name)
     assert.match((await control.apply(changes)).changes[0]?.warnings.join() ?? '', told)
+    assert.deepEqual((await control.apply(changes)).changes[0]?.warnings, [])
   })
 
   it('are left alone if they share it on purpose', async () => {
