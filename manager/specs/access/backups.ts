@@ -1,15 +1,12 @@
-import { notFound } from '#base/errors.js'
 import { backupLabelsOf, mountsWithBackups, withoutBackupLabels } from '#model/data/backup-labels.js'
 import { withoutCopyLabels } from '#model/data/copy-labels.js'
-import { stackBackupsSince, type BackupUse } from '#model/data/volume-backup.js'
+import { stackBackupsSince } from '#model/data/volume-backup.js'
 import { patternOfTemplate } from '#model/access/grant.js'
 import { runsAtLeast } from '#model/release.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
-import { backupRepository, backupSecretNeeds, isOwnVolumeName, mountSource } from './references.js'
-import { checkNeeds } from './refusal.js'
+import { mountSource } from './references.js'
 import type { Need, Rule } from './rules.js'
-import type { ReadTx } from '../../store/store.js'
 
 /**
  * A backup reads a task's volumes without starting it, so its node checks that all of them are the stack's. Where that
@@ -35,20 +32,6 @@ export function changesBackups(spec: ServiceSpec, stored: ServiceSpec | undefine
     mountsWithBackups(task).map(({ source, volume }) => [source, backupLabelsOf(volume?.labels)])
   const known = stored ? backupsOf(stored) : []
   return backupsOf(spec).some((backup) => !known.some((one) => deepEqual(one, backup)))
-}
-
-/** Throws a `Refusal` unless the stack's deployers may use the repository by hand. */
-export function checkBackupUse(tx: ReadTx, { stack, volume, repository, secret, as }: BackupUse): void {
-  const context = { tx, stack, name: volume }
-  const ofNewName = `only admins may restore it under that name: give --as a new one that begins with ${stack}_`
-  checkNeeds(context, 'volume', [
-    ...backupRepository(repository, context),
-    ...(secret === undefined ? [] : backupSecretNeeds(secret, context)),
-    ...(as === undefined || isOwnVolumeName(as, context) ? [] : [ofNewName]),
-  ])
-  // Grants are about names, and a pattern may also match the id of another secret.
-  if (secret !== undefined && !tx.byName('secret', secret) && tx.byIdPrefix('secret', secret, 1).length > 0)
-    throw notFound(`secret ${secret} not found: give its name`)
 }
 
 /** The task without its backups and standby copies. They are its service's, and give a shell in the task nothing. */
