@@ -395,7 +395,7 @@ export class Session {
 
   /**
    * Whether a new node has taken the address of a manager, knows none of this manager's peers as managers, and demotes
-   * it. A swarm that was restored from a backup does so, and the demotion would erase a log that is newer than the backup.
+   * it. A swarm that was restored from a backup does so, and the demotion would end a log that is newer than the backup.
    */
   private isRestoredSwarm(address: string, { node, managers }: SessionMessage): boolean {
     const { known } = this.deps.managers

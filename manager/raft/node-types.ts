@@ -43,6 +43,8 @@ export interface RaftNodeOptions {
   readonly start?: RaftStart
   /** Starts as the only member of the existing log: recovery from lost quorum. */
   readonly forceNewCluster?: boolean
+  /** Whether the group has gone on without this node's member, whose word of a removal then does not count. */
+  readonly hasOutrun?: (nodeId: string) => boolean
   readonly tickMs?: number
   /** Called each time that a setting is needed, because the cluster may change them. */
   readonly settings?: () => RaftSettings
@@ -80,6 +82,8 @@ export interface Stopped {
    */
   readonly reason: 'stopped' | 'removed' | 'lost' | 'failed'
   readonly failure?: Error
+  /** The member that has reported a removal which the log does not have. */
+  readonly by?: Member
 }
 
 export interface NodeStatus {

@@ -22,6 +22,7 @@ import { abortable, leadershipLost, Proposals, Reads } from './pending.js'
 import { Reachability } from './reachability.js'
 import { refusalError } from './refusal.js'
 import { renewDataKey } from './renewal.js'
+import { Rivals } from './rivals.js'
 import { raftSettingsDefault, tickMsDefault, type RaftSettings } from './settings.js'
 import { Snapshotter } from './snapshotter.js'
 import { Transport } from './transport/transport.js'
@@ -50,6 +51,16 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private readonly turns = new Turns()
   private readonly memberListeners = new Set<() => void>()
   private ticks = 0
+  /** The members that this one disputes its removal with. */
+  readonly deniers = new Rivals(
+    () => this.ticks,
+    () => this.settings().electionTicks,
+  )
+  /** The removed members that go on all the same. */
+  readonly holdouts = new Rivals(
+    () => this.ticks,
+    () => this.settings().electionTicks,
+  )
   private ticker: Timer | undefined
   private refusing = false
   private ending: Stopped | undefined
@@ -87,7 +98,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
         gone: (id) => this.callCore(() => this.raft.reportGone(id)),
         isLeader: (id) => id === this.raft.leader,
         snapshotDone: (id, delivered) => this.callCore(() => this.raft.reportSnapshot(id, delivered)),
-        removed: () => this.end({ reason: 'removed' }),
+        removed: (by) => this.hearOfRemoval(by),
       },
     })
     const snapshotter = new Snapshotter(
@@ -205,6 +216,10 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 
   wasRemoved(raftId: PeerId): boolean {
     return this.membership.isRemoved(raftId)
+  }
+
+  recordHoldout(sender: Member): void {
+    this.holdouts.recordDispute(sender)
   }
 
   addressOf(raftId: PeerId): string | undefined {
@@ -374,6 +389,12 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       })
       this.turns.onTurnEnded()
     })
+  }
+
+  /** Another member says that this one was removed, which its own log does not show. */
+  private hearOfRemoval(by: Member): void {
+    if (this.options.hasOutrun?.(by.nodeId)) this.deniers.recordDispute(by)
+    else this.end({ reason: 'removed', by })
   }
 
   /** A voter that missed its removal learns of it when it campaigns. A learner never does, and would wait for ever. */

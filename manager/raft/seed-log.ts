@@ -15,7 +15,7 @@ interface SeedOptions {
 
 /**
  * Creates the log of a new group with one member, which begins with a snapshot. The members of the group that the
- * snapshot came from do not count as removed: told so, they would erase their logs.
+ * snapshot came from do not count as removed: told so, they would give up their logs.
  */
 export async function seedLog({ dir, dataKeys, self, snapshot, log }: SeedOptions): Promise<void> {
   const storage = await LogStorage.open({ dir, dataKeys, log, disk: realDisk, entriesBehindSnapshot: () => 0 })

@@ -10,11 +10,13 @@ import { caService } from '#wire/services/ca-service.js'
 import { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { clientOf } from '#wire/transport.js'
 import { DiskLock } from './disk-lock.js'
+import { FormerStates } from './former-states.js'
 
 /** A manager's files: the Raft log and its encryption keys. */
 export class ManagerDisk {
   readonly raftFolder: string
   readonly lock: DiskLock
+  readonly formerStates: FormerStates
 
   /** `folder` is `<data-root>/swarm`. */
   constructor(
@@ -25,6 +27,7 @@ export class ManagerDisk {
   ) {
     this.raftFolder = join(folder, 'raft')
     this.lock = new DiskLock(folder, identityFiles, log)
+    this.formerStates = new FormerStates(folder, clock)
   }
 
   /**
@@ -91,5 +94,5 @@ async function fetchUnlockKey(
       failures.push(`${address}: ${messageOf(thrown)}`)
     }
   }
-  throw new StatusError(kind, `cannot fetch the unlock key for this manager's disk: ${failures.join('; ')}`)
+  throw new StatusError(kind, `no manager lets this node join the managers: ${failures.join('; ')}`)
 }

@@ -14,6 +14,7 @@ import { isSilenced } from '#manager/monitoring/alerts/silences.js'
 import { realDisk } from '#manager/raft/wal/disk.js'
 import { Manager, type ManagerOptions } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
+import type { Member } from '#manager/raft/membership.js'
 import type { DataKeys } from '#manager/trust/keys/data-key-file.js'
 import { NodeRole } from '#model/node.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
@@ -41,6 +42,8 @@ export interface ManagerRoleDeps {
   signal: AbortSignal
   /** Called for each manager that this node becomes, and when it ends. */
   onManager?: (manager: Manager, signal: AbortSignal) => void
+  /** This manager has reported the removal of this node's, so it is the one to ask next. */
+  onRemovedBy?: (manager: Member) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
   alertSender?: AlertSender | undefined
@@ -71,6 +74,8 @@ export class ManagerRole implements AsyncDisposable {
   /** Aborted when the running manager stops. */
   private term = new AbortController()
   private reason = ''
+  /** Whose word says that the log on disk has ended. Only the log's own word allows deleting it. */
+  private endedBy: 'own log' | 'another manager' | undefined
   /** Changes of role, one after another. The latest request ends the attempts for the one before. */
   private readonly work = new Sequencer()
   private wish = new AbortController()
@@ -141,10 +146,15 @@ export class ManagerRole implements AsyncDisposable {
   }
 
   private async becomeWorker(): Promise<void> {
+    const { disk, identity } = this.deps
     const was = this.running !== undefined
+    if (this.running?.store.view().get('node', identity.current().nodeId)?.spec.role === NodeRole.worker)
+      this.endedBy = 'own log'
     await this.stopManager()
     await this.alert?.stop()
-    await this.deps.disk.forgetAll()
+    if (this.endedBy !== 'own log') await disk.formerStates.add({ isDropped: this.endedBy === 'another manager' })
+    if (identity.role === NodeRole.worker) await disk.formerStates.unmarkAll()
+    await disk.forgetAll()
     this.deps.workerPort?.open()
     this.reason = ''
     if (was) this.deps.log.info('this node is a worker now')
@@ -166,14 +176,17 @@ export class ManagerRole implements AsyncDisposable {
       this.quorumLosses.note(leader !== undefined, isSilenced(manager.store.view(), outage, this.deps.clock.nowMs()))
     })
     this.running = manager
+    this.endedBy = undefined
     this.term = new AbortController()
     this.deps.onManager?.(manager, this.term.signal)
-    void manager.raft.stopped.then(({ reason, failure }) => {
+    void manager.raft.stopped.then(({ reason, failure, by }) => {
       if (this.running !== manager || reason === 'stopped') return
       if (reason === 'removed') {
-        log.info('this node was removed from the managers')
+        log.info('this node was removed from the managers', { reportedBy: by?.address })
+        this.endedBy = by ? 'another manager' : 'own log'
+        if (by) this.deps.onRemovedBy?.(by)
         this.change(NodeRole.worker)
-        // The node was promoted again before its certificate changed, so nothing else would restart the manager.
+        // After a forced new cluster, or a promotion before the certificate changed, nothing else would restart it.
         if (this.deps.identity.role === NodeRole.manager) this.change(NodeRole.manager, rejoinAfterMs)
         return
       }
@@ -193,7 +206,9 @@ export class ManagerRole implements AsyncDisposable {
       .run(async () => {
         if (this.running !== failed) return
         await this.stopManager()
-        if (forget) await this.deps.disk.forgetLog()
+        if (!forget) return
+        await this.deps.disk.formerStates.add({ isDropped: false })
+        await this.deps.disk.forgetLog()
       })
       .catch((thrown: unknown) => this.deps.log.error('cannot stop the failed manager', { err: thrown }))
     this.change(NodeRole.manager, roleRetryFirstMs)

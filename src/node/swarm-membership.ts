@@ -24,6 +24,7 @@ import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { PeerNode } from '#wire/peer/peer-node.js'
 import type { PeerAddress } from '#wire/peer/peer-protocol.js'
 import { caService } from '#wire/services/ca-service.js'
+import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { imagesService } from '#wire/services/images-service.js'
 import { clientOf } from '#wire/transport.js'
 import { TunnelServer, type TunnelServices } from '#wire/tunnel/tunnel-server.js'
@@ -128,6 +129,15 @@ export class SwarmMembership {
       .set(questions.probeHost, (ports) => answerProbeHost(ports, probeHost, clock))
       .set(questions.tunnel, (managerId) => tunnels.dial(managerId))
       .set(questions.peer, (request) => this.peers.server.callBack(request))
+    const onManagers = (known: readonly WeightedPeer[]): void => {
+      if (this.scope.signal.aborted) return
+      state.managers = [...known]
+      tunnels.closeFormerManagers()
+      this.locateManagers()
+      this.saved = this.saved
+        .then(() => deps.save(state))
+        .catch((thrown: unknown) => log.warn('cannot save the known managers', { err: thrown }))
+    }
     this.session = new Session({
       identity,
       managers: this.managers,
@@ -150,15 +160,7 @@ export class SwarmMembership {
       onBegun: () => agent.onSession?.(),
       onQuestion: (kind, body) => answers.answer(kind, body),
       onCopy: deps.onCopy,
-      onManagers: (known) => {
-        if (this.scope.signal.aborted) return
-        state.managers = [...known]
-        tunnels.closeFormerManagers()
-        this.locateManagers()
-        this.saved = this.saved
-          .then(() => deps.save(state))
-          .catch((thrown: unknown) => log.warn('cannot save the known managers', { err: thrown }))
-      },
+      onManagers,
     })
     const otherManagers = () => this.managers.bestFirst.filter((address) => address !== state.advertiseAddress)
     this.role = new ManagerRole({
@@ -167,6 +169,13 @@ export class SwarmMembership {
       identity,
       otherManagers,
       hasSession: () => this.session.state.connected,
+      // The known managers may all have been dropped too.
+      onRemovedBy: ({ nodeId, address }) => {
+        const others = this.managers.known.filter((peer) => peer.nodeId !== nodeId && peer.address !== address)
+        this.managers.update([{ nodeId, address, weight: 1 }, ...others])
+        this.managers.recordSuccess(address)
+        onManagers(this.managers.known)
+      },
       probeNode: (peer, signal) => probeOnce(peer, rng, signal),
       probeHost,
       onPeer: (nodeId, socket) => this.peers.server.accept(nodeId, socket),

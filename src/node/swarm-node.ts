@@ -10,6 +10,7 @@ import type { SwarmRestoreResult } from '#model/data/swarm-backup.js'
 import { AddressChoice } from './address-choice.js'
 import { AddressWatch } from './address-watch.js'
 import { splitAddress } from './addresses.js'
+import type { FormerStates } from './former-states.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
 import type { SwarmNodeDeps } from './lifecycle/deps.js'
 import { controlOf } from './lifecycle/node-control.js'
@@ -73,6 +74,10 @@ export class SwarmNode implements AsyncDisposable {
         dataPath || (manager?.store.view().list('cluster')[0]?.dataPathPort ?? this.node.firstDataPathPort ?? 0),
       Probe: probe ?? state.probePort,
     }
+  }
+
+  get formerStates(): Pick<FormerStates, 'sweep'> {
+    return this.node.disk.formerStates
   }
 
   /** Why this node cannot take part in its swarm. Empty if it can. */

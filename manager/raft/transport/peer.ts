@@ -35,7 +35,7 @@ export interface PeerEvents {
   isLeader(id: PeerId): boolean
   snapshotDone(id: PeerId, delivered: boolean): void
   /** The other side reports that this member was removed. */
-  removed(by: PeerId): void
+  removed(by: Member): void
 }
 
 export interface SnapshotSource {
@@ -71,7 +71,7 @@ export class Peer {
     const open = (own: Omit<MessageStreamEvents, 'removed'>): MessageStream =>
       new MessageStream(
         (batches, signal) => channel.send(batches, signal),
-        { ...own, removed: () => events.removed(member.raftId) },
+        { ...own, removed: () => events.removed(member) },
         clock,
         rng,
         this.stopping.signal,

@@ -25,6 +25,8 @@ export interface RaftReceiver {
   leave(nodeId: string): Promise<void>
   nodeIdOf(raftId: PeerId): string | undefined
   wasRemoved(raftId: PeerId): boolean
+  /** A removed member has sent messages. */
+  recordHoldout(sender: Member): void
   addressOf(raftId: PeerId): string | undefined
 }
 
@@ -65,7 +67,10 @@ export function raftHandlers(
         const messages = batch.messages.map(fromWire).filter((m) => m !== undefined)
         // The leader sends to a new member as soon as it is in the group, which is before its log is open.
         if (!receiver()) await started()
-        if (sender && requireReceiver().wasRemoved(sender.raftId)) return { removed: true }
+        if (sender && requireReceiver().wasRemoved(sender.raftId)) {
+          if (sender.nodeId === call.caller?.nodeId) requireReceiver().recordHoldout(sender)
+          return { removed: true }
+        }
         checkSender(sender, messages, call)
         if (!requireReceiver().receive(messages, sender)) return { removed: true }
       }

@@ -10,6 +10,7 @@ import type { Manager } from '#manager/manager.js'
 import { managerUnlockKey, parseUnlockKey, printUnlockKey } from '#manager/trust/keys/unlock-key.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
+import { nodeName } from '#model/node.js'
 import { splitAddress } from '#node/addresses.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { watchSwarm } from './swarm-watch.js'
@@ -109,5 +110,10 @@ async function swarmInfo(node: SwarmNode): Promise<SwarmInfo> {
   info.Nodes = nodes.length
   info.Managers = nodes.filter((one) => one.spec.role === 'manager').length
   if (cluster) info.Cluster = encodeClusterInfo(cluster)
+  const others = manager.raft.members().flatMap(({ nodeId, address }) => {
+    const other = view.get('node', nodeId)
+    return nodeId === info.NodeID ? [] : { NodeID: nodeId, Hostname: other ? nodeName(other) : nodeId, Addr: address }
+  })
+  if (others.length > 0) info.Skep = { ...info.Skep, OtherManagers: others }
   return info
 }

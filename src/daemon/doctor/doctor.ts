@@ -41,6 +41,7 @@ import { nameFindings } from './name-findings.js'
 import { networkFindings } from './network-findings.js'
 import { pressureFindings, unstartedCheckFindings } from './pressure-findings.js'
 import { noLeaderFinding, quorumFindings } from './quorum-findings.js'
+import { rivalFindings } from './rival-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
 import { swarmReport } from './swarm-report.js'
 
@@ -48,7 +49,7 @@ interface DoctorDeps {
   config: DaemonConfig
   parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes'>
   tools: HostTools
-  swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker'>
+  swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker' | 'formerStates'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
@@ -209,6 +210,7 @@ export class Doctor {
         ),
       )
     const { membership } = swarm
+    findings.push(...rivalFindings(membership?.manager, await swarm.formerStates.sweep().catch(() => [])))
     if (swarm.locked)
       findings.push(membershipProblem('This manager is locked after its restart.', 'Run "skep swarm unlock".'))
     else if (swarm.error !== '')

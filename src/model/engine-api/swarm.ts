@@ -255,8 +255,12 @@ export interface SwarmInfo {
   Nodes?: number | null
   Managers?: number | null
   Cluster?: ClusterInfo
-  /** Only a node that keeps off the ports of Docker's swarm has it. */
-  Skep?: { Ports?: NodePorts }
+  Skep?: {
+    /** Only a node that keeps off the ports of Docker's swarm has it. */
+    Ports?: NodePorts
+    /** On a manager, the others in its Raft group, if any. Unlike `RemoteManagers`, it has unreachable ones too. */
+    OtherManagers?: { NodeID: string; Hostname: string; Addr: string }[]
+  }
 }
 
 /** The ports on which other nodes have to reach a node. */

@@ -404,6 +404,12 @@ export const problemCodes = {
     meaning: 'A volume has lost most of its content.',
     remedy: 'Restore an earlier copy, or accept the loss with "skep volume confirm VOLUME".',
   },
+  'volume-went-back': {
+    section: 'host',
+    check: 'volume data',
+    meaning: 'A volume is older than its standby copy or its backups, as after a boot from a disk snapshot.',
+    remedy: 'Restore the newer copy, or accept the loss with "skep volume confirm VOLUME".',
+  },
   'migration-unfinished': {
     section: 'host',
     check: 'migration',
@@ -439,6 +445,18 @@ export const problemCodes = {
     check: 'swarm',
     meaning: 'A node is locked, cannot reach a manager, or cannot start its own.',
     remedy: 'See "journalctl -u skepd" there.',
+  },
+  'swarm-split': {
+    section: 'host',
+    check: 'swarm',
+    meaning: 'One manager has forced a new cluster, and the others go on with the former swarm.',
+    remedy: 'Choose one swarm. "skep doctor" on the dropped managers names the commands.',
+  },
+  'swarm-state-set-aside': {
+    section: 'host',
+    check: 'swarm',
+    meaning: 'A manager that a forced new cluster has dropped has joined it, and keeps its former state.',
+    remedy: 'If nothing is missing from the swarm, remove the directory that the problem names.',
   },
   'host-fault': {
     section: 'host',

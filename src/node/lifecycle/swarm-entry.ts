@@ -26,6 +26,11 @@ import type { SwarmResumer } from './swarm-resumer.js'
 /** A restored manager waits for an election, whose timeout is a setting of the swarm, and reads all of the state. */
 const restoreWaitMs = 120_000
 
+function withPort(address: string): string {
+  const { host, port } = splitAddress(address, defaults.remoteApiPort)
+  return joinAddress(host, port)
+}
+
 /** The ways into a swarm: creating one, restoring one from a backup, and joining one. */
 export class SwarmEntry {
   constructor(
@@ -123,6 +128,7 @@ export class SwarmEntry {
 
   join(options: SwarmJoinOptions): Promise<void> {
     return this.node.work.run(async () => {
+      if (await this.yieldToRival(options)) return
       const chooseAgain = (advertiseAddr: string) =>
         this.addressChoice.forKnownNode(
           { ...options, advertiseAddr },
@@ -145,10 +151,7 @@ export class SwarmEntry {
       const usual = this.addressChoice.forNewNode(options)
       const ports = await PortChoice.read(this.deps.hostPorts)
       let state = usual
-      const managers = options.remoteAddrs.map((text) => {
-        const { host, port } = splitAddress(text, defaults.remoteApiPort)
-        return joinAddress(host, port)
-      })
+      const managers = options.remoteAddrs.map(withPort)
       const { clock } = this.deps
       const abort = new AbortController()
       const issued = await joinCluster({
@@ -170,6 +173,25 @@ export class SwarmEntry {
       }, state)
       await this.node.waitUntilConnected()
     })
+  }
+
+  /**
+   * If the command names a manager that has forced a new cluster, sets this manager's state aside and joins that one.
+   * Programs repeat the command with a token, so that form never gives up a state.
+   */
+  private async yieldToRival({ joinToken, remoteAddrs }: SwarmJoinOptions): Promise<boolean> {
+    const { membership, disk } = this.node
+    const deniers = (joinToken === '' && membership?.manager?.raft.deniers.list()) || []
+    const rival = deniers.find(({ address }) => remoteAddrs.map(withPort).includes(address))
+    if (!membership || !rival) return false
+    const managers = [{ nodeId: rival.nodeId, address: rival.address, weight: 1 }]
+    await this.resumer.restartMembership({ ...membership.state, managers }, async () => {
+      await disk.formerStates.add({ isDropped: true })
+      await disk.forgetLog()
+    })
+    if (this.node.failure !== '') throw unavailable(`This node cannot take part in its swarm: ${this.node.failure}`)
+    await this.node.waitUntilConnected()
+    return true
   }
 
   /** Starts, then writes the state file. A failure leaves nothing. */

@@ -71,7 +71,11 @@ export class SwarmResumer {
         )
       if (!renewsItself(identity, state)) identity.assertValid()
       // The node was demoted, and stopped before it had removed a manager's files.
-      if (identity.role === NodeRole.worker) await this.node.disk.forgetAll()
+      if (identity.role === NodeRole.worker) {
+        await this.node.disk.formerStates.add({ isDropped: false })
+        await this.node.disk.formerStates.unmarkAll()
+        await this.node.disk.forgetAll()
+      }
       const ports = await PortChoice.read(this.deps.hostPorts)
       const present = await this.addresses.update(ports.giveWay(state, identity.role), identity)
       // With a full disk, the next start finds the same addresses again.
@@ -89,13 +93,17 @@ export class SwarmResumer {
     }
   }
 
-  /** Ends all connections and begins anew, at the host's present addresses. Containers keep running. */
-  async restartMembership(changed?: SwarmState): Promise<void> {
+  /**
+   * Ends all connections and begins anew, at the host's present addresses. Containers keep running. `whileStopped` may
+   * change the files.
+   */
+  async restartMembership(changed?: SwarmState, whileStopped?: () => Promise<void>): Promise<void> {
     if (!this.node.membership) return
     const { state } = this.node.membership
     using _restart = this.node.markRestart()
     await this.node.stopMembership()
     try {
+      await whileStopped?.()
       if (changed) await this.node.files.save(changed)
     } finally {
       await this.resume(changed ?? state)

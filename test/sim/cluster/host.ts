@@ -330,9 +330,11 @@ export class SimHost {
       await disk.list(raftFolder)
       this.disk.removeFolder(raftFolder)
     }
-    const managerDisk: Pick<ManagerDisk, 'raftFolder' | 'seal' | 'forgetLog' | 'forgetAll'> & { lock: object } = {
+    const managerDisk: Pick<ManagerDisk, 'raftFolder' | 'seal' | 'forgetLog' | 'forgetAll'> &
+      Record<'lock' | 'formerStates', object> = {
       raftFolder,
       lock: {},
+      formerStates: { add: () => Promise.resolve(), unmarkAll: () => Promise.resolve() },
       seal: () => Promise.resolve(),
       forgetLog,
       forgetAll: forgetLog,

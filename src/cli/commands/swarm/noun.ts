@@ -5,6 +5,7 @@ import { noun, verb } from '../../command.js'
 import { packageFlags } from '../../hosts/packages.js'
 import { backup, passphraseFlags, restoreSwarm } from './backup.js'
 import { ca } from './ca.js'
+import { confirmDroppedManagers } from './force-new-cluster.js'
 import { portsNotice, portsWarning } from './ports.js'
 import { rebalance } from './rebalance.js'
 import { resume } from './resume.js'
@@ -94,6 +95,7 @@ const init = verb({
         Spec: spec,
       }
       if (url !== undefined) return initOnHost(context, url, request, flags.package)
+      if (request.ForceNewCluster) await confirmDroppedManagers(context)
       const nodeId = await context.api.swarm.init(request)
       stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`)
     }

@@ -182,7 +182,8 @@ describe('a Raft member', () => {
     const joined = await node.join('m2', `127.0.0.1:${await freePort()}`)
     await node.removeMember(joined.raftId)
     const late = await group.start('m2', { kind: 'join', joined })
-    assert.deepEqual(await late.node.stopped, { reason: 'removed' })
+    const { reason, by } = await late.node.stopped
+    assert.deepEqual([reason, by?.raftId], ['removed', node.raftId])
   })
 
   it('stops when it is removed, and steps down as the leader without a quorum', async () => {
@@ -191,7 +192,9 @@ describe('a Raft member', () => {
     const leader = await leaderOf(group)
     const [gone, rest] = members.filter((m) => m !== leader) as [LoopbackMember, LoopbackMember]
     await leader.node.removeMember(gone.node.raftId)
-    assert.deepEqual(await gone.node.stopped, { reason: 'removed' })
+    // Its own log or the answer of another member may be first to say so.
+    const { by: _by, ...stopped } = await gone.node.stopped
+    assert.deepEqual(stopped, { reason: 'removed' })
     assert.deepEqual(
       leader.node
         .members()

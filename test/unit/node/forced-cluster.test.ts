@@ -1,0 +1,159 @@
+import { strict as assert } from 'node:assert'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { SwarmInitOptions } from '#api/swarm/backend.js'
+import { must } from '#base/assert.js'
+import { Scope } from '#base/scope.js'
+import { rivalFindings } from '#daemon/doctor/rival-findings.js'
+import { NodeRole, Reachability } from '#model/node.js'
+import { FormerStates } from '#node/former-states.js'
+import type { SwarmState } from '#node/state-file.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
+import { loopbackNode, loopbackOptions } from '../../support/cluster/loopback-node.js'
+import { eventually } from '../../support/eventually.js'
+
+const patiently = { timeoutMs: 40_000, everyMs: 100 }
+
+/** Real managers over loopback. */
+describe('managers that others have dropped', function () {
+  this.timeout(180_000)
+  let scope: Scope
+  let root: string
+  let options: SwarmInitOptions[]
+  beforeEach(() => {
+    scope = new Scope()
+    root = mkdtempSync(join(tmpdir(), 'skep-forced-'))
+    scope.defer(() => rmSync(root, { recursive: true, force: true }))
+  })
+  afterEach(() => scope[Symbol.asyncDispose]())
+
+  const optionsOf = (at: number): SwarmInitOptions => must(options[at], 'there are three')
+  const managerOf = (node: SwarmNode) => must(node.membership?.manager, 'it is a manager')
+  const idOf = (node: SwarmNode): string => must(node.membership, 'it is a member').identity.nodeId
+  const listCodes = async (node: SwarmNode): Promise<string> =>
+    rivalFindings(node.membership?.manager, await node.formerStates.sweep())
+      .map(({ Code }) => Code)
+      .join()
+  const labelsOf = (node: SwarmNode) => managerOf(node).store.view().list('cluster')[0]?.spec.labels
+  const waitForVoters = (node: SwarmNode, count: number) =>
+    eventually(
+      `${count} managers are reachable`,
+      async () =>
+        (await node.control().listNodes()).filter((one) => one.managerStatus?.reachability === Reachability.reachable)
+          .length === count,
+      patiently,
+    )
+
+  async function boot(at: number): Promise<SwarmNode> {
+    const node = scope.use(loopbackNode(join(root, `h${at}`)))
+    await node.start()
+    return node
+  }
+
+  async function startThree(): Promise<[SwarmNode, SwarmNode, SwarmNode]> {
+    options = [await loopbackOptions(), await loopbackOptions(), await loopbackOptions()]
+    const nodes = [await boot(0), await boot(1), await boot(2)] as const
+    await nodes[0].init(optionsOf(0))
+    const joinToken = (await nodes[0].control().getCluster()).rootCa.joinTokens.manager
+    for (const at of [1, 2] as const)
+      await nodes[at].join({ ...optionsOf(at), remoteAddrs: [optionsOf(0).advertiseAddr], joinToken })
+    for (const node of nodes) await waitForVoters(node, 3)
+    return [...nodes]
+  }
+
+  /** The refusal keeps the node from taking part, and so from catching up, before it is forced. */
+  async function force(host: string, addresses: SwarmInitOptions): Promise<SwarmNode> {
+    writeFileSync(join(root, host, 'swarm', 'refused'), 'it is cut off')
+    const forced = scope.use(loopbackNode(join(root, host)))
+    await forced.start()
+    await forced.init({ ...addresses, forceNewCluster: true })
+    return forced
+  }
+
+  it('go on as a majority that has newer changes, and keep those if the user chooses the other swarm', async () => {
+    const [first, second, third] = await startThree()
+    await third[Symbol.asyncDispose]()
+    await waitForVoters(first, 2)
+    await managerOf(first).store.update((tx) => {
+      const cluster = must(tx.list('cluster')[0], 'there is a swarm')
+      tx.update('cluster', { ...cluster, spec: { ...cluster.spec, labels: { made: 'meanwhile' } } })
+    })
+    const forced = await force('h2', optionsOf(2))
+    const findReporter = async (): Promise<SwarmNode | undefined> => {
+      for (const node of [first, second]) if ((await listCodes(node)) === 'swarm-split') return node
+      return undefined
+    }
+    const reporter = await eventually('the majority reports it', findReporter, patiently)
+    await eventually('the forced one reports it', async () => (await listCodes(forced)) === 'swarm-split', patiently)
+    assert.deepEqual(
+      [labelsOf(first), labelsOf(second), labelsOf(forced)],
+      [{ made: 'meanwhile' }, { made: 'meanwhile' }, {}],
+    )
+
+    const toForced = { remoteAddrs: [optionsOf(2).advertiseAddr], joinToken: '' }
+    await reporter.join({ ...optionsOf(reporter === first ? 0 : 1), ...toForced })
+    // The last one has no majority any more, and believes the first.
+    await waitForVoters(forced, 3)
+    assert.equal(await listCodes(reporter), 'swarm-state-set-aside')
+
+    const [state] = await reporter.formerStates.sweep()
+    cpSync(must(state, 'it is kept').path, join(root, 'opened', 'swarm'), { recursive: true })
+    const opened = await force('opened', await loopbackOptions())
+    assert.deepEqual((await opened.control().getCluster()).spec.labels, { made: 'meanwhile' })
+  })
+
+  it('find their way back after they were lost, and report no rival after a demotion', async () => {
+    const [first, second, third] = await startThree()
+    await Promise.all([first, second, third].map((node) => node[Symbol.asyncDispose]()))
+    const forced = await force('h2', optionsOf(2))
+    // The forced manager may be missing from what a node remembers.
+    const statePath = join(root, 'h0', 'swarm', 'state.json')
+    const state = JSON.parse(readFileSync(statePath, 'utf8')) as SwarmState
+    const managers = state.managers.filter(({ nodeId }) => nodeId !== idOf(forced))
+    writeFileSync(statePath, JSON.stringify({ ...state, managers }))
+    const returned = [await boot(0), await boot(1)] as const
+    for (const node of returned)
+      await eventually('it is back', async () => (await listCodes(node)) === 'swarm-state-set-aside', patiently)
+    const haveVotes = (): boolean => managerOf(forced).raft.members().filter(({ learner }) => !learner).length === 3
+    await eventually('all three vote', haveVotes, patiently)
+
+    const awayId = idOf(returned[0])
+    await returned[0][Symbol.asyncDispose]()
+    const demote = (id: string) =>
+      eventually('it is demoted', async () => {
+        const { meta, spec } = await forced.control().getNode(id)
+        return forced.control().updateNode(id, meta.version, { ...spec, role: NodeRole.worker })
+      })
+    await demote(awayId)
+    await eventually('it is no member', () => managerOf(forced).raft.members().length === 2, patiently)
+    await demote(idOf(returned[1]))
+    const demoted = [await boot(0), returned[1]]
+    const listMarks = () =>
+      Promise.all(demoted.map(async (node) => (await node.formerStates.sweep()).map(({ isDropped }) => isDropped)))
+    // Only the manager whose own log has its demotion deletes that log.
+    await eventually(
+      'both are workers',
+      async () => {
+        assert.deepEqual(await listMarks(), [[false, false], [false]])
+        return ['h0', 'h1'].every((host) => !existsSync(join(root, host, 'swarm', 'raft')))
+      },
+      patiently,
+    )
+  })
+
+  it('keep three states, the marked ones first, and an unmarked one for a week', async () => {
+    const clock = new ManualClock()
+    const states = new FormerStates(root, clock)
+    const listMarks = async (): Promise<boolean[]> => (await states.sweep()).map(({ isDropped }) => isDropped)
+    for (const isDropped of [true, false, false, false]) {
+      mkdirSync(join(root, 'raft', 'wal'), { recursive: true })
+      await states.add({ isDropped })
+    }
+    await states.add({ isDropped: true })
+    assert.deepEqual(await listMarks(), [false, false, true])
+    await clock.advance(8 * 24 * 3_600_000)
+    assert.deepEqual(await listMarks(), [true])
+  })
+})
