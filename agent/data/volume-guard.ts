@@ -37,7 +37,9 @@ export class VolumeGuard implements Disposable {
   /** Answers `questions.volumeContents`. */
   report(queries: readonly VolumeQuery[]): Promise<VolumeReport[]> {
     const { volumes } = this.deps
-    const reportOne = async ({ name, createdMs }: VolumeQuery): Promise<VolumeReport> => {
+    const reportOne = async ({ name, createdMs, stamps = [] }: VolumeQuery): Promise<VolumeReport> => {
+      // A disk that refuses this must not keep the other volumes from being reported.
+      await volumes.stamps.check(name, stamps).catch(() => undefined)
       if (!(await volumes.contents.hasVanished(name))) await volumes.contents.refresh(name, this.stopping.signal)
       if (!volumes.has(name)) return { kind: 'missing', wasRemoved: volumes.contents.wasRemoved(name, createdMs) }
       const data = volumes.contents.dataOf(name)

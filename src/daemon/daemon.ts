@@ -135,7 +135,9 @@ export async function startDaemon(
     // A failed timer of one container must not stop the daemon for the others.
     const boundary = new ErrorBoundary((err) => log.error('a timer of the container engine failed', { err }))
     const opened: { metrics?: DaemonMetrics; server?: ApiServer } = {}
+    const id = await engineId(config['data-root'], () => ids.hexId())
     const parts = await openHostParts(scope, {
+      engineId: id,
       config,
       ...(rootless && { rootless }),
       tools,
@@ -159,7 +161,6 @@ export async function startDaemon(
     })
     const agent = scope.use(new LocalAgent({ parts, moments, config, clock, rng, log }))
     const clusterEvents = new EventReader(clock)
-    const id = await engineId(config['data-root'], () => ids.hexId())
     const users = new DaemonUsers({
       swarm: () => swarm,
       outside: parts.outside,

@@ -81,6 +81,8 @@ interface HostPartsDeps {
   rootless?: RootlessSession
   tools: HostTools
   unitGroup: UnitGroup
+  /** Needed to stamp volumes for their copies. */
+  engineId?: string
   /** The daemon's metrics, for plugins. By default there are none. */
   metrics?: () => Promise<MetricsText>
   clock: Clock
@@ -94,7 +96,7 @@ const noMetrics = (): Promise<MetricsText> => Promise.reject(unavailable('there 
 /** Opens them in the order they need each other; the scope closes them in reverse. */
 export async function openHostParts(
   scope: Scope,
-  { config, rootless, tools, unitGroup, clock, rng, ids, log, metrics = noMetrics }: HostPartsDeps,
+  { config, rootless, tools, unitGroup, engineId, clock, rng, ids, log, metrics = noMetrics }: HostPartsDeps,
 ): Promise<HostParts> {
   const dataRoot = config['data-root']
   const execRoot = config['exec-root']
@@ -142,6 +144,7 @@ export async function openHostParts(
     { users: () => volumeUsers(opened.engine) },
     new VolumePlugins(plugins, clock),
     files,
+    engineId,
   )
   await volumes.recover()
   volumes.onEvent(({ action, name, attributes }) => events.publish('volume', action, name, attributes))

@@ -67,12 +67,13 @@ describe('a standby copy on its nodes', function () {
   /** Returns the rest of the round. */
   async function capture(): Promise<() => Promise<StandbyReport>> {
     const round = { standbyId, roundId: `round${++rounds}` }
-    await standby.finishStandbyStep({ ...round, step: 'prepare' })
+    const { stamps = [] } = await standby.finishStandbyStep({ ...round, step: 'prepare' })
     const { afterMs = 0, details } = await primary.finishStandbyStep({
       ...round,
       step: 'capture',
       volumes,
       targetId: 'standby',
+      stamps,
     })
     const originals = await inspect()
     return () =>
@@ -106,6 +107,21 @@ describe('a standby copy on its nodes', function () {
       assert.deepEqual(kept, ['data.old-round1', 'logs.old-round1'])
       assert.equal(read('data.old-round1'), rows)
     })
+
+  it('keeps the newer copy aside after the whole primary has returned from a snapshot', async () => {
+    await copy()
+    const snapshot = await new MoveNode('snapshot', join(root, 'snapshot'), swarm, clock).start()
+    await primary.store.copyTo(snapshot.store)
+    execFileSync('cp', ['-aT', primary.root, snapshot.root])
+    writeAll('two')
+    await copy()
+    await snapshot.store.copyTo(primary.store)
+    execFileSync('cp', ['-aT', snapshot.root, primary.root])
+    await primary.start()
+    assert.deepEqual((await copy()).kept, ['data.old-round2', 'logs.old-round2'])
+    assert.equal(read('data.old-round2'), 'two')
+    assert.equal((await copy()).kept?.length, 2)
+  })
 
   for (const fileSystem of ['ext4', 'xfs'] as const)
     it(`sends only changes, also those that times do not show, and keeps all attributes on ${fileSystem}`, async () => {

@@ -14,7 +14,7 @@ import {
   type VolumeBackups,
 } from '#model/data/volume-backup.js'
 import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
-import { withLosses } from '#model/data/volume-loss.js'
+import { withLossesOf } from '#model/data/volume-loss.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'
@@ -91,7 +91,7 @@ export class HostCopies {
     for (const name of names) {
       const from = name === volume ? id : asideName(name, id.slice(asideName(volume, '').length))
       const own = volumes.has(name) ? volumes.labelsOf(name) : {}
-      const inherited = withLosses({ ...own, ...(name === volume && labels) }, [])
+      const inherited = withLossesOf({ ...own, ...(name === volume && labels) }, {})
       if (await this.isKeptCopy(from, name)) kept.push({ name, from, labels: inherited })
     }
     if (isDryRun) return kept.map(({ name }) => ({ Name: name }))

@@ -121,7 +121,7 @@ export class NodeMoves {
     const cancel = new AbortController()
     const report: StepReport = { isDone: false }
     const perform = (): Promise<void> => this.perform(step, report, cancel.signal)
-    // `measure` and `offer` store nothing, so they need not wait for a step that takes long.
+    // `measure` and `offer` store nothing about the move, so they need not wait for a step that takes long.
     const work = step.step === 'measure' || step.step === 'offer' ? perform() : this.turns.run(moveId, perform)
     const job: Job = {
       moveId,
@@ -136,6 +136,8 @@ export class NodeMoves {
     const { moveId, volumes } = step
     switch (step.step) {
       case 'measure': {
+        // The target takes the volumes as they come, so a setback has to be noticed here.
+        await this.deps.volumes.stamps.checkAll(volumes, step.stamps)
         const details = await this.source.measure(volumes, signal)
         Object.assign(report, { details, totalBytes: details.reduce((total, { bytes }) => total + bytes, 0) })
         return

@@ -23,6 +23,7 @@ const copyDetails = listOf(
     inodes: count,
     version: versionText,
     isFullyCompared: flag,
+    stamp: text,
   }),
 )
 
@@ -80,8 +81,10 @@ export class NodeStandbys {
       'moveId' in step ? step.moveId : 'none',
     ])
       if (!/^\w[\w-]{0,63}$/.test(id)) throw invalid(`invalid id in a step of a standby copy: ${JSON.stringify(id)}`)
-    if (step.step === 'inspect')
-      return { ...(await this.source.inspect(step.volumes, AbortSignal.timeout(answerWaitMaxMs))), isDone: true }
+    if (step.step === 'inspect') {
+      const report = await this.source.inspect(step, AbortSignal.timeout(answerWaitMaxMs))
+      return { ...report, ...this.listStamps(step.standbyId), isDone: true }
+    }
     if (step.step === 'describe') return { copy: this.copiesOf(step.standbyId).describe(), isDone: true }
     // It may arrive late, and must not end a step of this node as a standby.
     if (step.step === 'forget') return this.source.forget(step.standbyId).then(() => ({ isDone: true }))
@@ -128,7 +131,14 @@ export class NodeStandbys {
       return { kept }
     } else throw new StatusError('unsupported', 'this node does not know that step of a standby copy: upgrade it')
     const mismatch = copies.describeMismatch()
-    return { kept: copies.listKept(), ...(mismatch !== undefined && { mismatch }) }
+    const stamps = step.step === 'prepare' && this.listStamps(standbyId)
+    return { kept: copies.listKept(), ...stamps, ...(mismatch !== undefined && { mismatch }) }
+  }
+
+  private listStamps(standbyId: string): Pick<Result, 'stamps'> {
+    const volumes = this.deps.records.get(standbyId)?.good?.volumes ?? []
+    const stamps = volumes.flatMap(({ name, stamp }) => (stamp === undefined ? [] : { volume: name, stamp }))
+    return stamps.length > 0 ? { stamps } : {}
   }
 
   private copiesOf(standbyId: string): StandbyCopies {

@@ -13,6 +13,8 @@ export interface CopyDetails extends VolumeMark, TreeSize {
   /** These two are those of the `Moment`. A primary of an older release gives neither. */
   version?: string
   isFullyCompared?: boolean
+  /** See `CopyStamp`. */
+  stamp?: string
 }
 
 /** One of the two directories with a copy of each volume. */

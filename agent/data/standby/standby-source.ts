@@ -35,12 +35,13 @@ export class StandbySource {
   constructor(private readonly deps: StandbyDeps) {}
 
   async inspect(
-    names: readonly string[],
+    { volumes: names, stamps }: StandbyStep & { step: 'inspect' },
     signal: AbortSignal,
   ): Promise<Pick<StandbyReport, 'originals' | 'isLabelled' | 'pauseMaxMs'>> {
     const { volumes } = this.deps
     const originals: VolumeMark[] = []
     let isLabelled = false
+    await volumes.stamps.checkAll(names, stamps)
     for (const name of names) {
       if (!volumes.isPlainFolder(name)) continue
       isLabelled ||= copyEveryMsOf(volumes.labelsOf(name)) !== undefined
@@ -55,12 +56,13 @@ export class StandbySource {
   async capture(
     step: StandbyStep & { step: 'capture' },
     signal: AbortSignal,
-  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method' | 'mismatch'>> {
+  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method' | 'mismatch' | 'stamp'>> {
     const { volumes, moments, environment, clock } = this.deps
     const { standbyId, roundId, targetId, volumes: names } = step
     const [startMs, monotonicStartMs] = [clock.nowMs(), clock.monotonicMs()]
     await this.release(standbyId)
     for (const name of names) this.checkCopiable(name)
+    await volumes.stamps.checkAll(names, step.stamps)
     const before = names.map((name) => ({ name, createdMs: volumes.createdMsOf(name) }))
     await checkRsync(environment)
     const [first = '', ...others] = names
@@ -78,6 +80,8 @@ export class StandbySource {
         await volumes.contents.measure(name, signal, volumes.createdMsOf(name) === createdMs ? sample : undefined)
         details.push({ name, createdMs, isEmpty, labels: volumes.labelsOf(name), ...size })
       }
+      const stamp = await volumes.stamps.issue(names)
+      const stamped = stamp !== undefined && { stamp }
       // A volume was replaced or has lost its content, and nobody knows whether before the moment or after it.
       if (before.some(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)) {
         await moment[Symbol.asyncDispose]()
@@ -89,7 +93,8 @@ export class StandbySource {
       this.releaseWhenIdle(standbyId, offer)
       return {
         afterMs: Math.max(0, afterMs),
-        details: details.map((one) => ({ ...one, version, isFullyCompared })),
+        details: details.map((one) => ({ ...one, version, isFullyCompared, ...stamped })),
+        ...stamped,
         pauseMs,
         method,
         ...(mismatch !== undefined && { mismatch }),

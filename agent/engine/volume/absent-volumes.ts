@@ -1,8 +1,9 @@
-import { rmdir } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { rm, rmdir } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { makeDataFolder } from './capture/subvolumes.js'
 import type { VolumeContents, VolumeContentsDeps } from './volume-contents.js'
 import type { VolumeRecord } from './volume-record.js'
+import { stampsFile } from './volume-stamps.js'
 
 interface AbsentVolumesDeps extends Pick<VolumeContentsDeps, 'change' | 'folderOf' | 'files'> {
   contents: VolumeContents
@@ -43,7 +44,8 @@ export class AbsentVolumes {
   /** Removes the empty directories that are left of a volume that has vanished. */
   async removeRemains(name: string): Promise<void> {
     const folder = this.deps.folderOf(name)
-    if (await this.deps.contents.hasVanished(name))
-      for (const path of [folder, dirname(folder)]) await rmdir(path).catch(() => undefined)
+    if (!(await this.deps.contents.hasVanished(name))) return
+    await rm(join(dirname(folder), stampsFile), { force: true }).catch(() => undefined)
+    for (const path of [folder, dirname(folder)]) await rmdir(path).catch(() => undefined)
   }
 }

@@ -12,10 +12,12 @@ import {
   lossesMax,
   lossesOf,
   withLosses,
+  withLossesOf,
   type ConfirmedLoss,
   type ContentHistory,
   type ContentSample,
 } from '#model/data/volume-loss.js'
+import { describeSetback, setbackOf } from '#model/data/volume-stamp.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { surveyTree } from './tree-size.js'
 import type { FolderState, VolumeFiles } from './volume-files.js'
@@ -136,15 +138,18 @@ export class VolumeContents {
     await this.deps.change(name, async (record) => {
       confirmed.Vanished = await this.hasVanished(name)
       confirmed.Losses = lossesOf(record?.labels).map(describeLoss)
+      const setback = setbackOf(record?.labels)
+      if (setback) confirmed.WentBack = describeSetback(setback)
       if (!record || isDryRun) return undefined
-      const labels = withLosses(record.labels, [])
+      const labels = withLossesOf(record.labels, {})
       if (!confirmed.Vanished) return { ...record, labels }
       // With a new series and identity, the empty volume replaces no backup and no standby copy of the old one.
       const { [backupSeriesLabel]: _, ...others } = labels
       const createdMs = Math.max(clock.nowMs(), record.createdMs + 1)
       await makeDataFolder(this.deps.folderOf(name), process.env)
       this.vanished.delete(name)
-      return { driver: record.driver, options: record.options, labels: others, createdMs }
+      const stamps = { floorMs: Math.max(createdMs, record.stamps?.lastMs ?? record.stamps?.floorMs ?? 0) }
+      return { driver: record.driver, options: record.options, labels: others, createdMs, stamps }
     })
     return confirmed
   }

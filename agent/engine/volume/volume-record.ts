@@ -11,10 +11,15 @@ export interface VolumeRecord {
   driver: string
   options: Record<string, string>
   labels: Record<string, string>
-  /** Also its identity, so it grows by 1 when the volume loses most of its content. */
+  /** Also its identity, so it grows when the volume loses most of its content or goes back in time. */
   createdMs: number
   /** Set once it has been measured: for a service, a backup or a standby copy. */
   content?: ContentHistory & { folderId: string }
+  /**
+   * See `VolumeStamps`. `lastMs` is the volume's latest stamp. Those up to `floorMs` say nothing about it, and neither do
+   * those up to `aheadMs` from a former host whose clock was ahead.
+   */
+  stamps?: { floorMs: number; lastMs?: number; aheadMs?: number }
   /** The id of the directory that containers have got in place of the one that has vanished. */
   standInId?: string
   /** Of a volume that was set aside: its former name, and when it is removed. */

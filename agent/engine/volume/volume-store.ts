@@ -40,6 +40,7 @@ import {
   type VolumeRecord,
 } from './volume-record.js'
 import { VolumeRenames } from './volume-renames.js'
+import { VolumeStamps } from './volume-stamps.js'
 import { MountFlag } from '../kernel/mount.js'
 import { Plugins } from '../plugin-protocol/plugins.js'
 
@@ -84,6 +85,7 @@ interface VolumeInfo {
 export class VolumeStore {
   readonly contents: VolumeContents
   readonly absent: AbsentVolumes
+  readonly stamps: VolumeStamps
   private readonly mounts: VolumeMounts
   private readonly bucket: Bucket<VolumeRecord>
   private readonly records = new Map<string, VolumeRecord>()
@@ -102,6 +104,7 @@ export class VolumeStore {
     private readonly engine: VolumeUsers,
     private readonly plugins = new VolumePlugins(new Plugins(clock)),
     private readonly files: VolumeFiles = volumeFilesHere,
+    hostId = root,
   ) {
     this.bucket = store.bucket('volumes')
     for (const { key, value } of this.bucket.list()) this.records.set(key, value)
@@ -120,6 +123,7 @@ export class VolumeStore {
       clock,
     }
     this.contents = new VolumeContents(access)
+    this.stamps = new VolumeStamps({ ...access, contents: this.contents, hostId, saved: store.bucket('volume-stamps') })
     this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: this.records })
     this.mounts = new VolumeMounts(this.holders, plugins, files, access.folderOf)
     this.renames = new VolumeRenames(root, store, {
@@ -544,7 +548,7 @@ export class VolumeStore {
   }
 
   private async addRecord(name: string, record: VolumeRecord): Promise<void> {
-    await this.saveRecord(name, record)
+    await this.saveRecord(name, { ...record, stamps: this.stamps.begin() })
     this.listener({ action: 'create', name, attributes: { driver: record.driver } })
   }
 

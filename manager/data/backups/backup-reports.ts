@@ -1,4 +1,5 @@
 import type { BackupReports, LastBackup, BackupReport } from '#model/data/backup-record.js'
+import { stampField } from '#model/data/volume-stamp.js'
 
 /** The state of a volume's backups, as its node has reported it. */
 export interface Report {
@@ -28,6 +29,7 @@ export function readReports({ reports, idleMs }: BackupReports): { reports: Map<
       series: limitText(last.series, 64),
       id: limitText(last.id, 64),
       timeMs: limitNumber(last.timeMs),
+      ...stampField(last.stamp),
       ...(last.pauseMs !== undefined && { pauseMs: limitNumber(last.pauseMs) }),
     }
     return [volume, { progress, isRunning, ...(made && { last: made }) }]

@@ -1,3 +1,4 @@
+import { followSeries, seriesIn } from '#model/data/backup-lineage.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import type { HeldCopies, HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
@@ -37,14 +38,20 @@ export class Lineage {
     return standby?.primaryId ?? this.homeIds.find(isOf) ?? ''
   }
 
-  /** Empty if it is unknown. */
-  homeOfBackup({ Volumes, NodeID, Foreign }: ListedBackup): string {
-    const series = Volumes.find(({ Name }) => Name === this.volume)?.Series ?? ''
-    const isOf = (homeId: string): boolean => {
-      const known = this.seriesOf(homeId)
-      return known.length > 0 ? known.includes(series) : homeId === NodeID
-    }
-    return Foreign ? '' : (this.homeIds.find(isOf) ?? '')
+  /** The home of each backup of a repository, which has the oldest first. Empty where it is unknown. */
+  homesOfBackups(backups: readonly ListedBackup[]): string[] {
+    const own = backups.filter(({ Foreign }) => !Foreign)
+    const homes = this.homeIds.map((id) => {
+      const known = this.seriesOf(id)
+      return { id, known, later: known.flatMap((series) => [...followSeries(own, this.volume, series)]) }
+    })
+    return backups.map((backup) => {
+      const series = seriesIn(backup, this.volume) ?? ''
+      const home =
+        homes.find(({ id, known }) => (known.length > 0 ? known.includes(series) : id === backup.NodeID)) ??
+        homes.find(({ later }) => later.includes(series))
+      return backup.Foreign ? '' : (home?.id ?? '')
+    })
   }
 
   homeOfRecord({ id, nodeId }: BackupRecord): string {

@@ -90,10 +90,10 @@ async function readRepository(
   const errors = readers.length > 0 ? [] : ['no node is there to read it']
   for (const node of readers) {
     try {
-      for (const backup of await ask(deps, node.id, questions.volumeBackups, question, signal))
-        found.push(
-          copyOfBackup(backup, { Volume: volume, Repository: repository, HomeID: lineage.homeOfBackup(backup) }),
-        )
+      const backups = await ask(deps, node.id, questions.volumeBackups, question, signal)
+      const homeIds = lineage.homesOfBackups(backups)
+      for (const [at, backup] of backups.entries())
+        found.push(copyOfBackup(backup, { Volume: volume, Repository: repository, HomeID: homeIds[at] ?? '' }))
     } catch (thrown) {
       errors.push(`on ${nodeName(node)}: ${messageOf(thrown)}`)
     }

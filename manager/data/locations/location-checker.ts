@@ -7,6 +7,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { listCopyStamps } from '../rules/copy-stamps.js'
 import { withVolumeData } from '../rules/vanished-volumes.js'
 
 export interface LocationCheckerDeps extends LoopDeps, AskDeps {}
@@ -117,7 +118,10 @@ function askForReports(
   records: readonly VolumeLocation[],
   signal: AbortSignal,
 ): Promise<VolumeReport[]> {
-  const queries = records.map(({ volume, data }) => ({ name: volume, createdMs: data?.createdMs ?? 0 }))
+  const queries = records.map(({ volume, data }) => {
+    const stamps = listCopyStamps(deps.store.view(), [volume]).map(({ stamp }) => stamp)
+    return { name: volume, createdMs: data?.createdMs ?? 0, ...(stamps.length > 0 && { stamps }) }
+  })
   return ask(deps, nodeId, questions.volumeContents, queries, signal)
 }
 

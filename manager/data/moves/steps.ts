@@ -12,6 +12,7 @@ import { groupsOn, groupWith } from './groups.js'
 import { sendImages } from './images.js'
 import type { Store } from '../../store/store.js'
 import { ownLocation } from '../rules/volume-homes.js'
+import { listCopyStamps } from '../rules/copy-stamps.js'
 
 export interface StepDeps extends AskDeps {
   store: Store
@@ -105,7 +106,8 @@ export class MoveSteps {
     if (takeover) {
       await this.adoptStandbyCopy(takeover.standbyId)
     } else if (phase === 'checking') {
-      const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure' })
+      const stamps = listCopyStamps(this.deps.store.view(), this.move.volumes)
+      const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure', stamps })
       const totalBytes = byteCount(measured)
       await this.noteProgress({ totalBytes })
       await this.runStep(targetId, { step: 'prepare', sourceId, totalBytes, details })

@@ -2,6 +2,7 @@ import { delay } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { freezesKept, overrunHoldMs } from '#model/data/freezes.js'
+import { stampField, type CopyStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, goodCopyOf, type StandbyCopy, type VolumeStandby } from '#model/data/volume-standby.js'
 import {
   isPauseLimit,
@@ -16,6 +17,7 @@ import { questions } from '#model/questions/questions.js'
 import { changeStandby, clearOverrun } from './records.js'
 import type { WriteTx } from '../../store/store.js'
 import type { StepDeps } from '../moves/steps.js'
+import { listCopyStamps } from '../rules/copy-stamps.js'
 
 export interface RoundDeps extends StepDeps {
   ids: IdSource
@@ -64,18 +66,19 @@ export class StandbyRound {
     const { clock, ids } = this.deps
     const { id, primaryId, targetId, targetName, volumes } = this.record
     const roundId = ids.objectId()
-    await this.runStep(targetId, { step: 'prepare', roundId })
+    const prepared = await this.runStep(targetId, { step: 'prepare', roundId })
     let captured: StandbyReport
     let received: StandbyReport
     let momentMs = clock.nowMs()
     let originals: VolumeMark[] = []
     try {
       const askedAtMs = clock.monotonicMs()
-      captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
+      const stamps = this.addKnownStamps(prepared.stamps)
+      captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId, stamps })
       const afterMs = Math.max(0, Math.min(captured.afterMs ?? 0, clock.monotonicMs() - askedAtMs))
       // The primary reports a duration instead of a time, so that no two clocks are compared.
       momentMs = Math.floor(momentMs + afterMs)
-      if (this.hasOtherCopies()) originals = (await this.inspectPrimary()).originals ?? []
+      if (this.hasOtherCopies()) originals = (await this.inspectPrimary(prepared.stamps)).originals ?? []
       const { details } = captured
       received = await this.runStep(targetId, { step: 'receive', roundId, primaryId, afterMs, details, originals })
     } catch (thrown) {
@@ -90,6 +93,7 @@ export class StandbyRound {
       nodeName: targetName,
       volumes,
       momentMs,
+      ...stampField(captured.stamp),
       ...this.addFreeze(momentMs, captured.pauseMs),
       ...(mismatch && { mismatch }),
     }
@@ -134,9 +138,15 @@ export class StandbyRound {
     return holderIds.some((id) => id !== targetId) || (last?.volumes ?? []).some((name) => !volumes.includes(name))
   }
 
-  private inspectPrimary(): Promise<StandbyReport> {
+  private inspectPrimary(held?: readonly CopyStamp[]): Promise<StandbyReport> {
     const { primaryId, volumes, last } = this.record
-    return this.runStep(primaryId, { step: 'inspect', volumes: [...new Set([...volumes, ...(last?.volumes ?? [])])] })
+    const names = [...new Set([...volumes, ...(last?.volumes ?? [])])]
+    return this.runStep(primaryId, { step: 'inspect', volumes: names, stamps: this.addKnownStamps(held) })
+  }
+
+  /** The store may have gone back together with the primary, and a node of an older release keeps no stamps. */
+  private addKnownStamps(held: readonly CopyStamp[] = []): CopyStamp[] {
+    return [...held, ...listCopyStamps(this.deps.store.view(), this.record.volumes)]
   }
 
   /** The freezes begin anew with another target, as after a promotion. */
@@ -157,10 +167,13 @@ export class StandbyRound {
     )
   }
 
-  private async discardOn(nodeId: string, originals: VolumeMark[]): Promise<void> {
+  private async discardOn(nodeId: string, known: VolumeMark[]): Promise<void> {
     const { id } = this.record
     const node = this.deps.store.view().get('node', nodeId)
     if (node?.status.state !== NodeState.ready) return
+    // Without originals, the node keeps its copy anyway.
+    const { stamps } = known.length > 0 ? await this.runStep(nodeId, { step: 'inspect', volumes: [] }) : {}
+    const originals = stamps ? ((await this.inspectPrimary(stamps)).originals ?? []) : known
     // First, so that the store never names a copy that is gone.
     await this.change((tx) => {
       const { last, ...record } = tx.get('volumeStandby', id) as VolumeStandby

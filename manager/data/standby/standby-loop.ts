@@ -1,6 +1,7 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import { mountsWithCopies } from '#model/data/copy-labels.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { parseStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
@@ -61,6 +62,8 @@ class StandbyLoop implements LoopHandler {
   /** These three are by the id of the record. */
   private readonly progress = new Map<string, Progress>()
   private readonly avoided = new Map<string, string[]>()
+  /** The records whose next round is due at once. */
+  private readonly urgentIds = new Set<string>()
   private readonly rounds: Jobs<Round>
   /** Beside the rounds, because the data matters more than a registry that is slow. */
   private readonly imageTransfers: Jobs<Round>
@@ -103,8 +106,17 @@ class StandbyLoop implements LoopHandler {
       else this.nodeIds.delete(change.object.id)
     } else if (change.table === 'volumeMove') {
       if (change.object.phase === change.old?.phase) return
-    } else if (change.table !== 'volumeLocation') return
+    } else if (change.table === 'volumeLocation') {
+      if (isThere && change.object.data?.createdMs !== change.old?.data?.createdMs) this.noteIdentity(change.object)
+    } else return
     this.plannedAtMs = -Infinity
+  }
+
+  /** A volume that has gone back gets a new identity. Its standby copy can be restored once a round has set it aside. */
+  private noteIdentity({ volume, nodeId, data }: VolumeLocation): void {
+    for (const { id, primaryId, last } of this.deps.store.view().standbysOfVolume(volume))
+      if (primaryId === nodeId && (data?.createdMs ?? 0) > (parseStamp(last?.stamp)?.ms ?? Infinity))
+        this.urgentIds.add(id)
   }
 
   async run(): Promise<void> {
@@ -155,7 +167,7 @@ class StandbyLoop implements LoopHandler {
       const isCurrent = record !== undefined && workKeyOf(record) === progress.workKey
       if (!isCurrent || !mayWork(view, record)) this.rounds.cancel(id)
       if (!isCurrent && !this.rounds.has(id)) this.progress.delete(id)
-      if (!record) this.avoided.delete(id)
+      if (!record) for (const known of [this.avoided, this.urgentIds]) known.delete(id)
     }
     const due = view
       .list('volumeStandby')
@@ -176,6 +188,7 @@ class StandbyLoop implements LoopHandler {
     const { clock } = this.deps
     const progress = this.progress.get(id)
     if (this.rounds.has(id)) return Infinity
+    if (this.urgentIds.has(id)) return 0
     if (!progress) {
       const waitMs = last?.nodeId === targetId && !last.isBeforeRestore ? last.momentMs + everyMs - clock.nowMs() : 0
       // A moment in the future comes from a leader whose clock was ahead.
@@ -194,6 +207,7 @@ class StandbyLoop implements LoopHandler {
     const progress = this.progress.get(record.id) ?? fresh
     progress.startedMs = this.deps.clock.monotonicMs()
     progress.failures++
+    this.urgentIds.delete(record.id)
     this.progress.set(record.id, progress)
     const round = { record, progress, slots }
     if (record.everyMs > 0) this.imageTransfers.start(`${record.id} ${progress.workKey}`, round)

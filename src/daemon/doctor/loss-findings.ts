@@ -2,9 +2,10 @@ import { asSentence } from '#base/sentence.js'
 import { vanishedRemedy } from '#engine/volume/volume-contents.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { describeLoss, lossesMax, lossesOf } from '#model/data/volume-loss.js'
+import { describeSetback, setbackOf } from '#model/data/volume-stamp.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 
-/** The volumes of this host that have vanished, or have lost most of their content. */
+/** The volumes of this host that have vanished, have gone back in time, or have lost most of their content. */
 export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'listLabels'>): Promise<Finding[]> {
   const about = (name: string): Pick<Finding, 'Check' | 'Level' | 'Subject'> => ({
     Check: 'volume data',
@@ -20,6 +21,14 @@ export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'list
     }),
   )
   for (const [name, labels] of volumes.listLabels()) {
+    const setback = setbackOf(labels)
+    if (setback)
+      findings.push({
+        ...about(name),
+        Code: 'volume-went-back',
+        Message: `Volume ${name} has gone back in time, as after a boot from a disk snapshot. ${asSentence(describeSetback(setback))} Its copies from that time are kept.`,
+        Remedy: `To get those writes back, choose the last copy of that time in "skep volume copies ${name}", and run "skep volume restore --id ID ${name}". To go on without them, run "skep volume confirm ${name}".`,
+      })
     const losses = lossesOf(labels)
     if (losses.length === 0) continue
     const limit = losses.length >= lossesMax ? ' No copies are kept for further losses.' : ''

@@ -27,6 +27,8 @@ export interface LastBackup {
   series: string
   id: string
   timeMs: number
+  /** See `CopyStamp`. */
+  stamp?: string
   /** For how long a scheduled backup has frozen containers. */
   pauseMs?: number
 }

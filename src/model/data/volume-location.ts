@@ -51,6 +51,8 @@ export interface VolumeData {
 export interface VolumeQuery {
   name: string
   createdMs: number
+  /** Of the copies that the store knows. See `CopyStamp`. */
+  stamps?: string[]
 }
 
 export interface VolumeReport {

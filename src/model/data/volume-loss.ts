@@ -1,6 +1,7 @@
 import { humanSize } from '#base/byte-size.js'
 import type { Labels } from './backup-labels.js'
 import type { VolumeBackup } from './volume-backup.js'
+import { setbackOf, withSetback } from './volume-stamp.js'
 
 /** On a volume: its losses that nobody has confirmed. As a label, it follows the volume through moves and promotions. */
 export const lostContentLabel = 'skep.lost-content'
@@ -77,6 +78,11 @@ export function withLosses(labels: Labels, losses: readonly VolumeLoss[]): Recor
   return texts.length > 0 ? { ...others, [lostContentLabel]: texts.join(';') } : others
 }
 
+/** The labels with all that `source` says about lost data, in place of what they say themselves. */
+export function withLossesOf(labels: Labels, source: Labels): Record<string, string> {
+  return withSetback(withLosses(labels, lossesOf(source)), setbackOf(source))
+}
+
 export function describeLoss({ beforeMs, noticedMs, bytesBefore, bytesAfter }: VolumeLoss): string {
   return `it had ${humanSize(bytesBefore, 3)} at ${timeText(beforeMs)}, and ${humanSize(bytesAfter, 3)} at ${timeText(noticedMs)}`
 }
@@ -98,6 +104,8 @@ export interface ConfirmedLoss {
   Vanished: boolean
   /** One sentence for each time that it has lost most of its content. */
   Losses: string[]
+  /** If the volume has gone back in time, a sentence about the writes that it lacks. */
+  WentBack?: string
 }
 
 const timeText = (ms: number): string => new Date(ms).toISOString()

@@ -1,5 +1,6 @@
 import type { KeptVolume } from './kept-volume.js'
 import type { ContainerSpec } from '../containers/container-spec.js'
+import type { CopyStamp } from './volume-stamp.js'
 
 /** A node answers when the step is done, or after this time with its progress. The leader then asks again. */
 export const stepAnswerWithinMs = 1_000
@@ -14,8 +15,9 @@ export const stepAnswerWithinMs = 1_000
  * the question of a former leader may arrive late.
  */
 export type MoveStep = { moveId: string; volumes: string[] } & (
-  | /** Source: checks rsync and the volumes, and reports `totalBytes` and `details`. Changes nothing. */ {
+  | /** Source: checks rsync and the volumes, and reports `totalBytes` and `details`. Changes no data. */ {
       step: 'measure'
+      stamps?: CopyStamp[]
     }
   | /** Target: checks rsync, the room, and that the names are free. */ {
       step: 'prepare'

@@ -1,6 +1,8 @@
+import type { CopyStamp } from './volume-stamp.js'
+
 /**
  * What tells a volume from a later one of its name. A move and a promotion keep the time of creation. A volume that has
- * lost most of its content counts as a later one.
+ * lost most of its content, or has gone back in time, counts as a later one.
  */
 export interface VolumeMark {
   name: string
@@ -16,15 +18,20 @@ export interface VolumeMark {
  * one. So after any failure the leader begins again, with a new id.
  *
  * A node deletes the copy of a volume only if `originals` shows that the primary still has that volume, with content.
- * Otherwise the copy becomes a volume that is kept aside.
+ * Otherwise the copy becomes a volume that is kept aside. So the primary first gets the `stamps` of the copies that
+ * may go, which show whether they are newer than its volumes.
  */
 export type StandbyStep = { standbyId: string } & (
-  | /** Standby: notes the time, and gets the spare generation ready. */ { step: 'prepare'; roundId: string }
-  | /** Primary: captures a moment for the target to read. Reports `afterMs` and `details`. */ {
+  | /** Standby: notes the time, and gets the spare generation ready. Reports `stamps`. */ {
+      step: 'prepare'
+      roundId: string
+    }
+  | /** Primary: captures a moment for the target to read. Reports `afterMs`, `details` and `stamp`. */ {
       step: 'capture'
       roundId: string
       volumes: string[]
       targetId: string
+      stamps?: CopyStamp[]
     }
   | /** Standby: done once the moment is its last good copy, and safe on disk. Reports `kept`. */ {
       step: 'receive'
@@ -36,9 +43,10 @@ export type StandbyStep = { standbyId: string } & (
     }
   | /** Primary: removes the moment. */ { step: 'release'; roundId: string }
   | /** Primary: removes the local copy that it keeps between rounds. */ { step: 'forget' }
-  | /** Primary: reports `originals` and `isLabelled` for the volumes that it has. */ {
+  | /** Primary: reports `originals` and `isLabelled` for the volumes that it has. Standby: reports `stamps`. */ {
       step: 'inspect'
       volumes: string[]
+      stamps?: CopyStamp[]
     }
   | /** Standby: gives up all that it has for this record. Reports `kept`. */ {
       step: 'discard'
@@ -64,6 +72,10 @@ export interface StandbyReport {
   /** What the standby has to know about the volumes. The leader passes it on unread. */
   details?: unknown
   originals?: VolumeMark[]
+  /** Of the moment that was captured. */
+  stamp?: string
+  /** Of the node's last good copy. */
+  stamps?: CopyStamp[]
   /** Whether the labels of one of the volumes ask for a standby copy. */
   isLabelled?: boolean
   /** From `inspect`: for how long a capture may freeze containers. 0 if none runs with the volumes. */

@@ -47,6 +47,8 @@ export interface StandbyCopy {
   volumes: string[]
   /** The copy has all writes from before this time, by the clock of the leader that ordered it. */
   momentMs: number
+  /** See `CopyStamp`. */
+  stamp?: string
   /** Set if a volume has been restored since, so that a promotion would undo the restore. */
   isBeforeRestore?: boolean
   /** What the last full comparison has found, and repaired, that earlier rounds had missed. */

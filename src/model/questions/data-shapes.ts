@@ -6,6 +6,7 @@ import type { VolumeDriver } from '../data/volume-driver.js'
 import type { VolumeData, VolumeQuery, VolumeReport } from '../data/volume-location.js'
 import type { Departure, MoveImage, MoveStep, StepReport } from '../data/volume-move-steps.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '../data/volume-restore.js'
+import type { CopyStamp } from '../data/volume-stamp.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '../data/volume-standby-steps.js'
 import {
   complete,
@@ -29,10 +30,11 @@ const texts = listOf(text)
 const options = mapOf(text)
 /** What the leader passes from one node to another. The node that gets it checks it. */
 const unread = maybe((value) => value)
+const stamps = maybe(listOf(complete<CopyStamp>({ volume: text, stamp: text })))
 
 export const volumeDriver = complete<VolumeDriver>({ name: text, options })
 
-export const volumeQuery = complete<VolumeQuery>({ name: text, createdMs: fraction })
+export const volumeQuery = complete<VolumeQuery>({ name: text, createdMs: fraction, stamps: maybe(texts) })
 export const volumeReport = complete<VolumeReport>({
   kind: oneOf('local', 'mounted', 'missing'),
   data: maybe(complete<VolumeData>({ createdMs: fraction, bytes: fraction, hasVanished: flag })),
@@ -87,7 +89,7 @@ const departure = maybe(
 )
 
 export const moveStep = variants<MoveStep, 'step'>('step', {
-  measure: ofMove,
+  measure: { ...ofMove, stamps },
   prepare: { ...ofMove, sourceId: text, totalBytes: count, details: unread },
   offer: { ...ofMove, targetId: text },
   copy: { ...ofMove, sourceId: text, pass: oneOf('first', 'last') },
@@ -119,11 +121,11 @@ const ofRound = { standbyId: text, roundId: text }
 
 export const standbyStep = variants<StandbyStep, 'step'>('step', {
   prepare: ofRound,
-  capture: { ...ofRound, volumes: texts, targetId: text },
+  capture: { ...ofRound, volumes: texts, targetId: text, stamps },
   receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals },
   release: ofRound,
   forget: { standbyId: text },
-  inspect: { standbyId: text, volumes: texts },
+  inspect: { standbyId: text, volumes: texts, stamps },
   discard: { standbyId: text, originals },
   describe: { standbyId: text },
   adopt: { standbyId: text, moveId: text },
@@ -137,6 +139,8 @@ export const standbyReport = complete<StandbyReport>({
   mismatch: maybe(text),
   details: unread,
   originals: maybe(originals),
+  stamp: maybe(text),
+  stamps,
   isLabelled: maybe(flag),
   pauseMaxMs: maybe(fraction),
   kept: maybe(texts),
@@ -162,7 +166,14 @@ export const restoreOrder = complete<RestoreOrder>({
 export const restoreReport = complete<RestoreReport>({ isDone: flag, lacking: maybe(texts), momentMs: maybe(count) })
 
 const progress = { endedMs: fraction, goodMs: fraction, tookMs: fraction, tries: fraction, error: text }
-const madeBackup = { repository: text, series: text, id: text, timeMs: fraction, pauseMs: maybe(fraction) }
+const madeBackup = {
+  repository: text,
+  series: text,
+  id: text,
+  timeMs: fraction,
+  pauseMs: maybe(fraction),
+  stamp: maybe(text),
+}
 
 export const backupOrder = complete<BackupOrder>({
   volume: text,

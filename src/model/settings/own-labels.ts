@@ -10,6 +10,7 @@ import {
   oneOffSharesLabel,
   oneOffsSince,
 } from '../jobs/one-off.js'
+import { wentBackLabel } from '../data/volume-stamp.js'
 import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
@@ -61,6 +62,12 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'volume',
     '0.3.0',
     'sizes and times of a [loss](volumes.md#lost-data) that nobody has confirmed',
+  ),
+  own(
+    wentBackLabel,
+    'volume',
+    '0.4.0',
+    'the time whose [writes it lacks](volumes.md#lost-data), until you confirm that',
   ),
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),

@@ -4985,6 +4985,9 @@ export namespace skep {
             /** LastBackup pauseMs. */
             pauseMs?: (number|null);
 
+            /** LastBackup stamp. */
+            stamp?: (string|null);
+
             /**
              * Creates a new LastBackup instance using the specified properties.
              * @param [properties] Properties to set
@@ -5034,6 +5037,9 @@ export namespace skep {
 
                 /** LastBackup pauseMs */
                 pauseMs?: (number|null);
+
+                /** LastBackup stamp */
+                stamp?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5826,6 +5832,9 @@ export namespace skep {
             /** StandbyCopy mismatch. */
             mismatch?: (string|null);
 
+            /** StandbyCopy stamp. */
+            stamp?: (string|null);
+
             /**
              * Creates a new StandbyCopy instance using the specified properties.
              * @param [properties] Properties to set
@@ -5878,6 +5887,9 @@ export namespace skep {
 
                 /** StandbyCopy mismatch */
                 mismatch?: (string|null);
+
+                /** StandbyCopy stamp */
+                stamp?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

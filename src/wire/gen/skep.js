@@ -7531,12 +7531,19 @@ export const skep = $root.skep = (() => {
             LastBackup.prototype.id = "";
             LastBackup.prototype.timeMs = 0;
             LastBackup.prototype.pauseMs = null;
+            LastBackup.prototype.stamp = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(LastBackup.prototype, "_pauseMs", {
                 get: $util.oneOfGetter($oneOfFields = ["pauseMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LastBackup.prototype, "_stamp", {
+                get: $util.oneOfGetter($oneOfFields = ["stamp"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -7563,6 +7570,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(41).double(message.timeMs);
                 if (message.pauseMs != null)
                     writer.uint32(81).double(message.pauseMs);
+                if (message.stamp != null)
+                    writer.uint32(90).string(message.stamp);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7646,6 +7655,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.pauseMs = reader.double();
                             message._pauseMs = "pauseMs";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.stamp = reader.stringVerify();
+                            message._stamp = "stamp";
                             continue;
                         }
                     }
@@ -8868,6 +8884,7 @@ export const skep = $root.skep = (() => {
             StandbyCopy.prototype.isBeforeRestore = null;
             StandbyCopy.prototype.freezes = null;
             StandbyCopy.prototype.mismatch = null;
+            StandbyCopy.prototype.stamp = null;
 
             let $oneOfFields;
 
@@ -8880,6 +8897,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StandbyCopy.prototype, "_mismatch", {
                 get: $util.oneOfGetter($oneOfFields = ["mismatch"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StandbyCopy.prototype, "_stamp", {
+                get: $util.oneOfGetter($oneOfFields = ["stamp"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -8909,6 +8932,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Freezes.encode(message.freezes, writer.uint32(90).fork(), _depth + 1).ldelim();
                 if (message.mismatch != null)
                     writer.uint32(98).string(message.mismatch);
+                if (message.stamp != null)
+                    writer.uint32(106).string(message.stamp);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8995,6 +9020,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.mismatch = reader.stringVerify();
                             message._mismatch = "mismatch";
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.stamp = reader.stringVerify();
+                            message._stamp = "stamp";
                             continue;
                         }
                     }

@@ -17,6 +17,9 @@ const fixedSteps: StepName[] = [
   'vanish-and-confirm',
   'promote',
   'restore-backup',
+  'older-disk-and-restore',
+  'older-manager',
+  'force-cluster',
 ]
 const stepsPerSeed = 12
 
@@ -62,5 +65,6 @@ describe("a database under its users' mistakes", function () {
     it(`loses no row in silence at step ${at + 1}, ${name}`, async () => {
       await steps[name](shop)
       await shop.checkRows()
+      assert.ok(!(await shop.hasGoneBack()), 'a volume is said to have gone back in time')
     })
 })

@@ -6,6 +6,7 @@ import {
   describeCopy,
   describeUnasked,
   findNewerCopies,
+  momentMsOf,
   type VolumeCopies,
   type VolumeCopy,
 } from '#model/data/volume-copy.js'
@@ -44,7 +45,8 @@ export function warnOfNewer(context: Context, newer: readonly VolumeCopy[]): voi
 export async function chooseBackup(context: Context, volume: string, options: BackupOptions): Promise<BackupOptions> {
   const { id, at, as, repository } = options
   if (id !== undefined) return repository === undefined ? withRepositoryOf(context, volume, id, options) : options
-  if (at !== undefined || as !== undefined) return options
+  if (at !== undefined) return repository === undefined ? withRepositoryAt(context, volume, at, options) : options
+  if (as !== undefined) return options
   const copies = await listCopies(context, volume, repository)
   warnOfShrunkBackup(context, copies, repository)
   // The user wants the live data replaced, and the standby copy has the same.
@@ -91,6 +93,26 @@ async function withRepositoryOf(
   const backup = named.find(({ Kind }) => Kind === 'backup')
   if (!backup && named[0]?.Kind === 'standby')
     throw invalid(`${id} is the standby copy: use ${commandForCopy(named[0])}`)
+  return inRepositoryOf(backup, options)
+}
+
+/** `at` is in seconds. If several nodes have a volume of that name, the daemon chooses, or asks for --node. */
+async function withRepositoryAt(
+  context: Context,
+  volume: string,
+  at: string,
+  options: BackupOptions,
+): Promise<BackupOptions> {
+  const copies = await listCopies(context, volume)
+  if (new Set(copies.flatMap(({ HomeID }) => HomeID || [])).size > 1) return options
+  const backups = copies.filter(({ Kind, InReach, Foreign }) => Kind === 'backup' && InReach && !Foreign)
+  return inRepositoryOf(
+    backups.find((copy) => momentMsOf(copy) <= Math.round(Number(at) * 1000)),
+    options,
+  )
+}
+
+function inRepositoryOf(backup: VolumeCopy | undefined, options: BackupOptions): BackupOptions {
   if (backup?.Secret === undefined || options.secret !== undefined || options.credentials !== undefined) return options
   return { ...options, repository: backup.Repository, secret: backup.Secret }
 }

@@ -21,6 +21,7 @@ export const confirm = verb({
   details: [
     'A missing volume is created again, with only what containers have written since. Its tasks start, and its backups are kept.',
     'If the volume has lost data, the problem is resolved, and the last backup from before the loss expires like any other.',
+    'If it has gone back in time, the problem is resolved, and its newer backups expire like any other.',
     'A standby copy from before the loss is kept until you remove it. On a manager, the volume may be on any node.',
   ].join('\n'),
   usage: 'VOLUME',
@@ -29,7 +30,9 @@ export const confirm = verb({
   flags: { force: flag.bool('Do not prompt for confirmation', { short: 'f' }) },
   async run({ context, args: [volume = ''], flags }) {
     const say = (line: string): void => void context.stdout.write(escapeInLines(`${line}\n`))
-    const affected = (await findVolumes(context, volume)).filter(({ loss }) => loss.Vanished || loss.Losses.length > 0)
+    const affected = (await findVolumes(context, volume)).filter(
+      ({ loss }) => loss.Vanished || loss.Losses.length > 0 || loss.WentBack !== undefined,
+    )
     const [found, second] = affected
     if (!found) return say(`No loss of ${volume} has been detected, so there is nothing to confirm.`)
     if (second)
@@ -38,6 +41,7 @@ export const confirm = verb({
       )
     const { api, node, loss } = found
     for (const text of loss.Losses) say(`${volume} on ${node} has lost most of its content: ${text}.`)
+    if (loss.WentBack !== undefined) say(`${volume} on ${node} has gone back in time: ${loss.WentBack}.`)
     if (loss.Vanished) say(`${volume} has vanished from ${node}.`)
     const question = loss.Vanished ? 'Continue with an empty volume?' : 'Let the backups from before the loss expire?'
     if (!flags.force && !(await askYesNo(context, question)))

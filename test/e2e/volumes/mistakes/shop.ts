@@ -5,6 +5,7 @@ import { must } from '#base/assert.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { VolumeCopy } from '#model/data/volume-copy.js'
+import { wentBackLabel } from '#model/data/volume-stamp.js'
 import { Ledger, readRows, writerScript } from './ledger.js'
 import { hostnames } from '../../../lab/swarm.js'
 import type { Lab } from '../../../lab/lab.js'
@@ -145,6 +146,11 @@ export class Shop implements Disposable {
         await eventually(`no row of ${volume} is lost`, () => this.checkVolume(volume), { everyMs: 2_000 })
   }
 
+  async hasGoneBack(): Promise<boolean> {
+    const answers = await Promise.all(this.lab.hosts.map((host) => host.api('GET', '/volumes')))
+    return answers.some(({ body }) => body.includes(wentBackLabel))
+  }
+
   [Symbol.dispose](): void {
     this.ledger[Symbol.dispose]()
   }
@@ -174,7 +180,7 @@ export class Shop implements Disposable {
       volumes: [`${volume}:/data`, `${this.ledger.pipePath}:/acknowledged:ro`],
       stop_signal: 'SIGKILL',
       deploy: {
-        placement: { constraints: ['node.role==worker'] },
+        placement: { constraints: [`node.hostname!=${this.manager.name}`] },
         restart_policy: { delay: '200ms' },
         update_config: { monitor: '500ms' },
       },

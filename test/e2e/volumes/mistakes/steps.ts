@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { must } from '#base/assert.js'
 import { readRowFiles, readRows } from './ledger.js'
 import { patiently, type Shop } from './shop.js'
-import { powerCut } from '../../../lab/faults.js'
+import { leaderOf, powerCut } from '../../../lab/faults.js'
 import type { LabHost } from '../../../lab/lab-host.js'
 import { eventually } from '../../../support/eventually.js'
 
@@ -131,6 +132,51 @@ export const steps = {
     await shop.waitForWriter()
     await shop.waitForStandbyCopy()
   },
+
+  async 'older-disk-and-restore'(shop) {
+    await bootFromOlderDisk(shop)
+    await restore(shop, 'kept')
+  },
+
+  async 'older-disk-and-confirm'(shop) {
+    await bootFromOlderDisk(shop)
+    assert.match(await shop.run(`volume confirm -f ${shop.volume}`), /has gone back in time/)
+  },
+
+  async 'older-manager'(shop) {
+    await shop.ensureRunning()
+    const goBack = await takeSnapshot(shop, shop.manager)
+    await steps.redeploy(shop)
+    await shop.waitForStandbyCopy()
+    await goBack()
+    await shop.waitForWriter()
+    await shop.waitForStandbyCopy()
+  },
+
+  async 'force-cluster'(shop) {
+    await shop.ensureRunning()
+    const { lab, manager } = shop
+    const others = lab.hosts.slice(1)
+    const names = others.map(({ name }) => name).join(' ')
+    await shop.run(`node promote ${names}`)
+    await waitForManagers(shop)
+    manager.cutOff()
+    const showManager = `node inspect -f {{.ManagerStatus.Reachability}} ${manager.name}`
+    const isMissed = async (): Promise<boolean> => (await shop.run(showManager, lab.host(2))).includes('unreachable')
+    await eventually('the majority goes on', isMissed, patiently)
+    const warning = await shop.run('swarm init --force-new-cluster')
+    for (const { name } of others) assert.match(warning, new RegExp(`drops the managers .*${name} \\(`))
+    manager.heal()
+    // Only the leader meets the forced manager. Once it has given way, the last one follows.
+    const leader = await leaderOf(lab, lab.host(2))
+    const readAdvice = async (): Promise<string | undefined> =>
+      /Two swarms claim this node.*?"skep (swarm join \S+)"/s.exec((await leader.trySkep('doctor')).stdout)?.[1]
+    await shop.run(await eventually('the majority names the choice', readAdvice, patiently), leader)
+    await waitForManagers(shop)
+    for (const { dataRoot } of others) assert.ok(readdirSync(join(dataRoot, 'swarm', 'set-aside')).length > 0)
+    await shop.run(`node demote ${names}`)
+    await shop.waitForWriter()
+  },
 } satisfies Record<string, (shop: Shop) => Promise<void>>
 
 export type StepName = keyof typeof steps
@@ -187,9 +233,50 @@ async function bootWithoutVolume(shop: Shop): Promise<{ host: LabHost; disk: str
   return { host, disk, copiedMs }
 }
 
+/** Copies the disk of a host that is off. Returns a function that cuts the power again, and boots from that copy. */
+async function takeSnapshot(shop: Shop, host: LabHost): Promise<(whileOff?: () => void) => Promise<void>> {
+  const snapshot = `${host.dataRoot}.snapshot`
+  await powerCut(shop.lab, host)
+  execFileSync('cp', ['-aT', host.dataRoot, snapshot])
+  await boot(shop, host)
+  await shop.waitForWriter()
+  return async (whileOff) => {
+    await powerCut(shop.lab, host)
+    whileOff?.()
+    for (const name of readdirSync(host.dataRoot)) rmSync(join(host.dataRoot, name), { recursive: true })
+    execFileSync('cp', ['-aT', snapshot, host.dataRoot])
+    rmSync(snapshot, { recursive: true })
+    await boot(shop, host)
+  }
+}
+
+/** The writer's host returns from a snapshot, and the writer goes on with the older rows. */
+async function bootFromOlderDisk(shop: Shop): Promise<void> {
+  const host = await shop.ensureRunning()
+  const goBack = await takeSnapshot(shop, host)
+  const older = readRows(shop.folderOn(host).replace(host.dataRoot, `${host.dataRoot}.snapshot`))
+  const copiedMs = await shop.waitForStandbyCopy()
+  assert.ok(!(await shop.hasGoneBack()), 'a power cut is taken for an older disk')
+  await goBack(() => {
+    const later = readRows(shop.folderOn(host)).filter((id) => !older.includes(id))
+    shop.ledger.leaveBehind(later)
+    writeOffUncopied(shop, later, copiedMs)
+  })
+  await shop.waitForWriter()
+  await shop.waitForStandbyCopy()
+  assert.ok((await shop.manager.trySkep('doctor')).stdout.includes(`Volume ${shop.volume} has gone back in time`))
+  await shop.checkRows()
+}
+
 async function boot(shop: Shop, host: LabHost): Promise<void> {
   await host.startDaemon()
   await waitForNode(shop, host, 'ready')
+}
+
+async function waitForManagers({ api }: Shop): Promise<void> {
+  const areReachable = async (): Promise<boolean> =>
+    (await api.nodes.list()).every(({ ManagerStatus }) => ManagerStatus?.Reachability === 'reachable')
+  await eventually('all hosts are managers', areReachable, patiently)
 }
 
 async function waitForNode({ api }: Shop, { name }: LabHost, state: string): Promise<void> {
