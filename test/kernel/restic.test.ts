@@ -17,6 +17,7 @@ import type { BackupCall, VolumeBackup } from '#model/data/volume-backup.js'
 import { systemClock } from '#sys/system-clock.js'
 import { BackupHost } from '../support/data/backup-host.js'
 import { resticScript } from '../support/data/backup-tools.js'
+import { MortalStore } from '../support/data/move-node.js'
 
 const shell = (script: string): string => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim()
 const dayMs = 24 * 3_600_000
@@ -103,6 +104,24 @@ describe('faults of backups with restic', function () {
       keptAside.map((name) => host.read(name)),
       ['present', 'present'],
     )
+  })
+
+  it('keeps the newer backups of a host that has returned from a snapshot, until that is confirmed', async () => {
+    const other = new BackupHost(join(root, 'other'), { engineId: 'two', hostname: 'two' }, host.environment)
+    await (await other.start()).write('notes', 'old')
+    const [notes, saved] = [{ ...call, volume: 'notes', isScheduled: true, keep: 1 }, new MortalStore()]
+    await other.backups.backUp(notes)
+    await other.store.copyTo(saved)
+    shell(`cp -a ${other.volumes.root} ${root}/snapshot`)
+    const newer = await other.backups.backUp(notes)
+    await saved.copyTo(other.store)
+    shell(`cp -aT ${root}/snapshot ${other.volumes.root}`)
+    await other.start()
+    await other.backups.backUp(notes)
+    assert.ok((await other.volumes.confirmLoss('notes', true)).WentBack)
+    assert.equal((await other.backups.forget(notes)).length, 1)
+    await other.volumes.confirmLoss('notes', false)
+    assert.deepEqual(await other.backups.forget(notes), [newer])
   })
 
   it('finds a changed byte by reading the repository back, until it is repaired', async () => {

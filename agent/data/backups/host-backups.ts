@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { delay } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, unavailable } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
@@ -10,6 +11,7 @@ import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { grantCommand } from '#model/access/grant.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
 import { unusableTextsOf } from '#model/data/backup-status.js'
+import { followSeries } from '#model/data/backup-lineage.js'
 import {
   backedUpWithLabel,
   backupSeriesLabel,
@@ -20,7 +22,8 @@ import {
   type VolumeBackup,
   type VolumeBackups,
 } from '#model/data/volume-backup.js'
-import { backupsBeforeLosses, lossesOf, withLosses } from '#model/data/volume-loss.js'
+import { backupsBeforeLosses, lossesOf, withLossesOf } from '#model/data/volume-loss.js'
+import { isFromSetback, setbackOf } from '#model/data/volume-stamp.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { checkLinkTargets } from './link-targets.js'
 import { readManifest } from './manifest.js'
@@ -68,6 +71,8 @@ export class HostBackups implements VolumeBackups {
   private readonly restorer: Restorer
   /** By repository. Two restics must not create one at the same time, and one that forgets locks out all others. */
   private readonly writes = new KeyedSequencer()
+  /** By volume: the last repository that it was compared with. */
+  private readonly compared = new Map<string, string>()
 
   constructor(private readonly deps: HostBackupsDeps) {
     this.restorer = new Restorer(deps)
@@ -89,7 +94,10 @@ export class HostBackups implements VolumeBackups {
     if (this.writes.isBusy(repository.name))
       request.onProgress?.({ phase: 'opening', waitsFor: 'another backup of this host to the same repository' })
     return this.writes.run(repository.name, async () => {
-      await this.ensureExists(repository, request)
+      const isNew = await this.ensureExists(repository, request)
+      // A snapshot that cannot be read must not prevent the next one. `forget` compares again.
+      if (!isNew && !this.isCompared(repository, volume))
+        await this.listAndCompare(repository, volume).catch(() => undefined)
       request.onProgress?.({ phase: 'capturing' })
       await using moment = await this.deps.moments.capture(volume, request.signal, this.findIdleCompanions(request))
       const names = moment.volumes.map(({ name }) => name)
@@ -103,13 +111,20 @@ export class HostBackups implements VolumeBackups {
     return (await this.listComplete(await this.prepare(request), request)).map(({ backup }) => backup)
   }
 
-  /** The newest backup of this swarm in the series. Without one, it is the series that the node has backed up last. */
+  /** The newest backup of this swarm in the series or its successors. By default, that is the node's latest series. */
   async findLast(request: BackupCall & { series?: string; nodeId: string }): Promise<FoundBackup | undefined> {
     const { volume } = request
     const stored = await this.listStored(await this.prepare(request), volume)
     const own = stored.filter((one) => isComplete(one) && !one.backup.Foreign)
     const ofNode = own.findLast(({ backup }) => backup.NodeID === request.nodeId)
-    const series = request.series ?? (ofNode && seriesOf(ofNode, volume))
+    const known = request.series ?? (ofNode && seriesOf(ofNode, volume))
+    const followed = followSeries(
+      own.map(({ backup }) => backup),
+      volume,
+      known,
+    )
+    const newest = own.findLast((one) => followed.has(seriesOf(one, volume)))
+    const series = newest && seriesOf(newest, volume)
     const ofSeries = own.filter((one) => seriesOf(one, volume) === series)
     if (ofSeries.length === 0) return undefined
     const { backup, engineId } = chooseBackup(ofSeries, { volume }, series, this.deps.clock.nowMs())
@@ -122,7 +137,7 @@ export class HostBackups implements VolumeBackups {
     const repository = await this.prepare(request)
     return this.writes.run(repository.name, async () => {
       const series = this.labelsOf(volume)[backupSeriesLabel]
-      const own = (await this.listStored(repository, volume)).filter(({ backup }) => {
+      const own = (await this.listAndCompare(repository, volume)).filter(({ backup }) => {
         const [first] = backup.Volumes
         // A backup that a wrong clock dated in the future must not replace the one that was just made.
         const isPast = Date.parse(backup.Time) <= this.deps.clock.nowMs()
@@ -186,7 +201,7 @@ export class HostBackups implements VolumeBackups {
       const series = (!hasRival && continuesSeries(one.name) && seriesOf(chosen, one.name)) || this.newSeries()
       const labels = { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series }
       // A backup from before a loss ends it.
-      return { ...one, labels: withLosses(labels, lossesOf(one.labels)) }
+      return { ...one, labels: withLossesOf(labels, one.labels) }
     })
     const source = { repository, snapshotId: backup.ID, volumes }
     return { Backup: backup, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
@@ -265,11 +280,13 @@ export class HostBackups implements VolumeBackups {
     return [...beside, ...earlier].filter((name) => this.deps.volumes.has(name))
   }
 
-  private async ensureExists(repository: ResticRepository, request: BackupRequest): Promise<void> {
+  /** Returns whether it was missing. */
+  private async ensureExists(repository: ResticRepository, request: BackupRequest): Promise<boolean> {
     const { usedRepositories, clock, ids } = this.deps
     const isForced = request.forceInit === true
     const wasUsed = usedRepositories.get(repository.name) !== undefined
-    if (!(await repository.exists())) {
+    const isMissing = !(await repository.exists())
+    if (isMissing) {
       if (wasUsed && !isForced)
         throw unavailable(
           `${unusableTextsOf(repository.name).gone}, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"`,
@@ -279,6 +296,7 @@ export class HostBackups implements VolumeBackups {
       if (!mayRace || !(await repository.exists())) await repository.create(isForced)
     }
     if (!wasUsed) await usedRepositories.put(repository.name, true)
+    return isMissing
   }
 
   private async save(repository: ResticRepository, moment: Moment, request: BackupRequest): Promise<VolumeBackup> {
@@ -291,6 +309,7 @@ export class HostBackups implements VolumeBackups {
     for (const name of names) await this.labelVolume(name, names)
     for (const source of sources) manifest.volumes.push(await this.describe(source, signal))
     const identity = await this.deps.identity()
+    const stamp = await this.deps.volumes.stamps.issue(names)
     const backup: VolumeBackup = {
       ID: '',
       Time: new Date(moment.timeMs).toISOString(),
@@ -300,6 +319,7 @@ export class HostBackups implements VolumeBackups {
       Foreign: false,
       Hostname: identity.hostname,
       NodeID: identity.swarm?.nodeId ?? '',
+      ...(stamp !== undefined && { Stamp: stamp }),
       Scheduled: request.isScheduled === true,
     }
     const command = ['backup', '--json', ...tagFlags(this.deps.ids.hexId().slice(0, 16), backup, identity.engineId)]
@@ -363,13 +383,36 @@ export class HostBackups implements VolumeBackups {
     return stack === undefined ? all : selectStackBackups(repository, all, { volume, stack })
   }
 
-  /** The backups from before a loss that nobody has confirmed, in any of their volumes. */
+  /** Lists the backups, and notices if one of their volumes has gone back in time. */
+  private async listAndCompare(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
+    const stored = await this.listStored(repository, volume)
+    const stamped = stored
+      .filter(isComplete)
+      .flatMap(({ backup: { Volumes, Stamp } }) => Volumes.map((one) => ({ ...one, Stamp })))
+    for (const [name, ofName] of groupBy(stamped, ({ Name }) => Name)) {
+      const series = this.labelsOf(name)[backupSeriesLabel]
+      await this.deps.volumes.stamps.check(
+        name,
+        ofName.flatMap(({ Stamp }) => Stamp ?? []),
+        ofName.flatMap(({ Stamp, Series }) => (Series === series && Stamp) || []),
+      )
+    }
+    this.compared.set(volume, repository.name)
+    return stored
+  }
+
+  /** Listing a repository takes seconds, so it is skipped while the volume cannot have gone back. */
+  private isCompared(repository: ResticRepository, volume: string): boolean {
+    return this.compared.get(volume) === repository.name && this.deps.volumes.stamps.isUnbroken(volume)
+  }
+
+  /** The backups with data that one of their volumes has lost, until somebody confirms that. */
   private findHeld(backups: readonly VolumeBackup[]): VolumeBackup[] {
     const names = new Set(backups.flatMap(({ Volumes }) => Volumes.map(({ Name }) => Name)))
-    return backupsBeforeLosses(
-      backups,
-      [...names].flatMap((name) => lossesOf(this.labelsOf(name))),
-    )
+    const losses = [...names].flatMap((name) => lossesOf(this.labelsOf(name)))
+    const setbacks = [...names].flatMap((name) => setbackOf(this.labelsOf(name)) ?? [])
+    const newer = backups.filter((backup) => setbacks.some((setback) => isFromSetback(backup, setback)))
+    return [...backupsBeforeLosses(backups, losses), ...newer]
   }
 
   private labelsOf(name: string): Record<string, string> {

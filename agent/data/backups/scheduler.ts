@@ -16,6 +16,7 @@ import {
   type BackupStatus,
 } from '#model/data/backup-status.js'
 import type { BackupCall, BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
+import { stampField } from '#model/data/volume-stamp.js'
 import { deepEqual } from '#model/schema/equality.js'
 
 /** The stored state of a volume's schedule, by the volume's name. It never has credentials. */
@@ -28,7 +29,7 @@ export interface ScheduleEntry {
 
 export interface SchedulerDeps {
   backups: {
-    backUp(request: BackupRequest): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes'>>
+    backUp(request: BackupRequest): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes' | 'Stamp'>>
     check?(request: BackupCall): Promise<void>
     forget(request: BackupCall & { keep: number }): Promise<unknown>
   }
@@ -224,7 +225,7 @@ export class BackupScheduler implements AsyncDisposable {
     try {
       const call = { volume, repository, ...(await readAccess()), signal: limit.signal }
       const onCaptured = (ms: number): void => void (pauseMs = Math.round(ms))
-      const { ID: id, Time, Volumes } = await backups.backUp({ ...call, isScheduled: true, onCaptured })
+      const { ID: id, Time, Volumes, Stamp } = await backups.backUp({ ...call, isScheduled: true, onCaptured })
       const secret = started.isOfService ? credentialsFrom : ''
       last = {
         repository,
@@ -232,6 +233,7 @@ export class BackupScheduler implements AsyncDisposable {
         series: Volumes[0]?.Series ?? '',
         id,
         timeMs: Date.parse(Time),
+        ...stampField(Stamp),
         ...(pauseMs > 0 && { pauseMs }),
       }
       // In a damaged repository, an old backup may be the only whole one, so the check comes before forgetting.

@@ -1,7 +1,9 @@
 import { conflict, notFound } from '#base/errors.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
+import { seriesIn } from '#model/data/backup-lineage.js'
 import type { RestoreRequest, VolumeBackup } from '#model/data/volume-backup.js'
 import type { ResticRepository } from './repository.js'
+import { listUpTo } from './time-choice.js'
 
 /*
  * A backup is two snapshots with the same tags. The first has the data, with a directory for each volume. restic saves it
@@ -60,6 +62,7 @@ export function tagFlags(runId: string, backup: VolumeBackup, engineId: string):
   const tags = [
     ...[`run=${runId}`, `time=${backup.Time}`, `origin=${backup.Origin}`, `engine=${engineId}`],
     ...[`node=${backup.NodeID}`, `hostname=${backup.Hostname.replace(/[^\w.-]/g, '_')}`, `bytes=${backup.Bytes}`],
+    ...(backup.Stamp === undefined ? [] : [`stamp=${backup.Stamp}`]),
     ...(backup.Scheduled ? ['scheduled'] : []),
     ...backup.Volumes.flatMap(({ Name, Series }, at) => [`volume=${Name}`, `series.${at}=${Name}:${Series}`]),
   ]
@@ -108,6 +111,7 @@ function decodeTags(values: ReadonlyMap<string, string | undefined>, identity: B
     Foreign: ![originOf(identity), `host-${identity.engineId}`].includes(read('origin')),
     Hostname: read('hostname'),
     NodeID: read('node'),
+    ...(values.has('stamp') && { Stamp: read('stamp') }),
     Scheduled: values.has('scheduled'),
   }
   return { backup, engineId: read('engine'), manifestId: undefined }
@@ -118,7 +122,7 @@ export function isComplete({ backup, manifestId }: StoredBackup): boolean {
 }
 
 export function seriesOf({ backup }: StoredBackup, volume: string): string | undefined {
-  return backup.Volumes.find(({ Name }) => Name === volume)?.Series
+  return seriesIn(backup, volume)
 }
 
 /**
@@ -133,34 +137,37 @@ export function chooseBackup<Stored extends StoredBackup>(
 ): Stored {
   const listing = `"skep volume backups ${volume}"`
   const named = all.filter(({ backup }) => backup.ID.startsWith(id ?? ''))
-  const last = named.at(-1)
+  const inTime = named.filter(({ backup }) => Date.parse(backup.Time) <= atMs)
+  const last = inTime.at(-1) ?? named.at(-1)
   if (!last) {
     const what = id === undefined ? 'complete backup' : `backup ${id}`
     throw notFound(`the repository has no ${what} of volume ${volume}: check both names`)
   }
   if (id !== undefined && named.length > 1) throw conflict(`several backups begin with ${id}: give more of the id`)
-  const own = named.filter(({ backup }) => !backup.Foreign)
+  const own = (inTime.length > 0 ? inTime : named).filter(({ backup }) => !backup.Foreign)
   if (own.length === 0 && !allowForeign) {
     const { Origin: origin, Hostname: hostname } = last.backup
     throw conflict(
       `this is a backup of another ${origin.startsWith('swarm-') ? 'swarm' : 'host'} (${origin}, made on ${hostname}): restore it all the same with --allow-foreign`,
     )
   }
-  const allowed = own.length > 0 ? own : named
+  const allowed =
+    own.length > 0 ? named.filter(({ backup }) => !backup.Foreign) : named.filter(({ backup }) => backup.Foreign)
   const ofVolume = allowed.filter((one) => seriesOf(one, volume) === ownSeries)
-  const candidates = ofVolume.length > 0 ? ofVolume : allowed
+  const upTo = atMs < Infinity ? listUpTo(allowed, { volume, atMs }, ownSeries) : undefined
+  const candidates = upTo?.found ?? (ofVolume.length > 0 ? ofVolume : allowed)
   const seriesCount = new Set(candidates.map((one) => seriesOf(one, volume))).size
-  if (seriesCount > 1)
+  if (seriesCount > 1 && !upTo?.isOneVolume)
     throw conflict(
       `the repository has backups of ${seriesCount} different volumes named ${volume}: choose one from ${listing} with --id`,
     )
-  const chosen = candidates.findLast(({ backup }) => Date.parse(backup.Time) <= atMs)
+  const chosen = candidates.at(-1)
   if (chosen && id === undefined && atMs === Infinity && Date.parse(chosen.backup.Time) > nowMs + clockSkewMaxMs)
     throw conflict(
       `backup ${chosen.backup.ID.slice(0, 8)} is dated ${chosen.backup.Time}, in the future, so it may not be the last: check the hosts' clocks, or choose one from ${listing} with --id`,
     )
   if (chosen) return chosen
   throw notFound(
-    `volume ${volume} has no backup up to ${new Date(atMs).toISOString()}: its first is of ${candidates[0]?.backup.Time}. See ${listing}`,
+    `volume ${volume} has no backup up to ${new Date(atMs).toISOString()}: its first is of ${named[0]?.backup.Time}. See ${listing}`,
   )
 }

@@ -12,6 +12,7 @@ import {
   type RestoreResult,
   type VolumeBackup,
 } from '#model/data/volume-backup.js'
+import { stampField } from '#model/data/volume-stamp.js'
 import type { BackupsBackend, ClusterBackups, VolumeNode } from './backups-backend.js'
 import { nodeBackups } from './node-backups.js'
 import type { ApiDeps } from '../backends.js'
@@ -99,7 +100,9 @@ class BackupExchange {
     const backup = { repository: parseRepository(repository).text, secret, id: made.ID, timeMs: Date.parse(made.Time) }
     try {
       for (const { Name: volume, Series: series } of made.Volumes)
-        await this.deps.swarm.control().recordBackup({ nodeId, volume, last: { ...backup, series } })
+        await this.deps.swarm
+          .control()
+          .recordBackup({ nodeId, volume, last: { ...backup, series, ...stampField(made.Stamp) } })
     } catch (thrown) {
       throw unavailable(
         `backup ${made.ID.slice(0, 8)} was made, but the swarm has no record of it: ${messageOf(thrown)}`,

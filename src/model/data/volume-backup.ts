@@ -48,6 +48,8 @@ export interface VolumeBackup {
   NodeID: string
   /** Only in the answer that makes it: the data of the volume's services that it leaves out. */
   Warnings?: string[]
+  /** What its volumes were stamped with for it. A volume that lacks the stamp has gone back in time. */
+  Stamp?: string
   /** Only scheduled backups are ever forgotten. */
   Scheduled: boolean
 }

@@ -116,7 +116,10 @@ describe('managers that others have dropped', function () {
     const returned = [await boot(0), await boot(1)] as const
     for (const node of returned)
       await eventually('it is back', async () => (await listCodes(node)) === 'swarm-state-set-aside', patiently)
-    const haveVotes = (): boolean => managerOf(forced).raft.members().filter(({ learner }) => !learner).length === 3
+    const haveVotes = (): boolean =>
+      managerOf(forced)
+        .raft.members()
+        .filter(({ learner }) => !learner).length === 3
     await eventually('all three vote', haveVotes, patiently)
 
     const awayId = idOf(returned[0])

@@ -103,6 +103,20 @@ describe('the backup that a restore takes', () => {
     assert.throws(() => at('09:00Z'), /no backup up to 2026-03-01T09:00:00.000Z: its first is of 2026-03-01T10:00/)
   })
 
+  it('is found by its time also after the volume was made anew, but is not taken from a stranger', () => {
+    const atMs = (hour: number): number => Date.parse(`2026-03-01T${hour}:30Z`)
+    const choices = [choose({ atMs: atMs(12) }, 'b'), choose({ atMs: atMs(13) }, 'a'), choose({ atMs: atMs(13) })]
+    assert.deepEqual(choices, ['a2', 'b1', 'b1'])
+    const stranger = stored('s1', 11, 's')
+    stranger.backup.NodeID = 'other'
+    const among = (list: StoredBackup[], hour: number, series?: string): string =>
+      chooseBackup(list, { volume: 'data', atMs: atMs(hour) }, series, atMs(15)).backup.ID
+    const mixed = all.toSpliced(1, 0, stranger)
+    assert.deepEqual([among(mixed, 11, 'b'), among(mixed.slice(1), 11, 'b')], ['a1', 's1'])
+    assert.throws(() => among(mixed, 11), /2 different volumes named data: .* --id/)
+    assert.throws(() => among([stored('f0', 10, 'f', true), ...all.slice(1)], 11, 'a'), /--allow-foreign/)
+  })
+
   it('has to be named if the last is dated in the future', () => {
     assert.throws(() => choose({}, 'a', '11:00Z'), /backup a2 is dated .* in the future/)
     assert.deepEqual([choose({ id: 'a2' }, 'a', '11:00Z'), choose({}, 'a', '11:59Z')], ['a2', 'a2'])
