@@ -63,6 +63,8 @@ const unsetValues: Readonly<Record<string, unknown>> = {
 }
 const proxyKeys: readonly string[] = ['http-proxy', 'https-proxy', 'no-proxy']
 const configBytesMax = 1024 * 1024
+/** More than a year in milliseconds. */
+const keepMinNs = 60e9
 
 /** The daemon's settings from flags and file. */
 export type DaemonConfig = DaemonFlags & {
@@ -70,6 +72,8 @@ export type DaemonConfig = DaemonFlags & {
   builder?: unknown
   /** The file's `min-api-version`, which has no flag: older clients are refused. */
   'min-api-version'?: ApiVersion
+  /** Settings of the file that cannot be meant, and what counts instead. */
+  warnings?: string[]
 }
 
 /**
@@ -99,7 +103,9 @@ export function loadConfig(flags: DaemonFlags, given: ReadonlySet<string>): Daem
     }
     // As in dockerd, null leaves a setting as it is.
     if (value === null) continue
-    const converted = convert(key, value, spec.kind)
+    const keepsNanoseconds = key === 'keep-moved-volumes' && isTooSmall(value, keepMinNs)
+    if (keepsNanoseconds) config['warnings'] = [explainKeptCopies(value)]
+    const converted = keepsNanoseconds ? 0 : convert(key, value, spec.kind)
     if (given.has(name))
       twice.push(`${key}: (from flag: ${JSON.stringify(config[name])}, from file: ${JSON.stringify(converted)})`)
     config[name] = converted
@@ -199,7 +205,7 @@ function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): 
       if (typeof value !== 'number') throw typeError('a number')
       return value
     case 'duration':
-      return duration(key, value, typeError)
+      return duration(value, typeError)
     case 'bytes': {
       const bytes = typeof value === 'string' ? parseBytes(value) : value
       if (typeof bytes !== 'number') throw typeError('a size such as "64m"')
@@ -224,14 +230,21 @@ function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): 
 }
 
 /** A bare number counts nanoseconds. A small one was meant as days, seconds or milliseconds. */
-function duration(key: string, value: unknown, wrong: (what: string) => Error): number {
+function isTooSmall(value: unknown, minNs: number): value is number {
+  return typeof value === 'number' && value > 0 && value < minNs
+}
+
+function duration(value: unknown, wrong: (what: string) => Error): number {
   const what = 'a duration with a unit (s, m or h), such as "336h"'
   const ns = typeof value === 'string' ? parseDuration(value) : value
   if (typeof ns !== 'number') throw wrong(what)
-  // A month in milliseconds would delete the old copy of a volume after seconds.
-  const meantMinNs = key === 'keep-moved-volumes' ? 60e9 : 1e9
-  if (typeof value === 'number' && ns > 0 && ns < meantMinNs) throw wrong(`${what}: ${ns} would mean nanoseconds`)
+  if (isTooSmall(value, 1e9)) throw wrong(`${what}: ${ns} would mean nanoseconds`)
   return ns
+}
+
+/** A refusal would keep a daemon from starting after its upgrade, and the number itself would delete data at once. */
+function explainKeptCopies(value: number): string {
+  return `WARNING: "keep-moved-volumes": ${value} in the configuration file would mean nanoseconds. Old copies of moved volumes are kept until you remove them. Write a duration with a unit, such as "336h".`
 }
 
 function runtimes(value: unknown, wrong: (what: string) => Error): string[] {

@@ -79,6 +79,7 @@ async function main(words: readonly string[]): Promise<number> {
         import('#engine/plugin-protocol/plugins.js'),
       ])
       await requireLogDriver(config['log-driver'], new Plugins(systemClock))
+      for (const warning of config.warnings ?? []) process.stderr.write(`${warning}\n`)
       process.stdout.write('configuration OK\n')
       return 0
     }
@@ -103,6 +104,7 @@ async function main(words: readonly string[]): Promise<number> {
   // with.
   process.umask(0o022)
   const log = createLogger(levelOf(config), undefined, config['log-format'] as LogFormat)
+  for (const warning of config.warnings ?? []) log.warn(warning)
   // Waiting for a signal, or for a child of `spawnWithFds`, does not keep Node.js running. With nothing else open, as
   // after a failed start, it would end with 0 before the error is reported.
   setInterval(() => undefined, 3_600_000)

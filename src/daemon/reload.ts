@@ -50,7 +50,9 @@ export async function reload({ config, load, parts, authorization, engineId, log
     log.error('cannot reload the configuration, keeping the old one', { err: thrown })
     return false
   }
-  const waiting = (Object.keys(fresh) as (keyof DaemonConfig)[]).filter(
+  const { warnings = [], ...settings } = fresh
+  for (const warning of warnings) log.warn(warning)
+  const waiting = (Object.keys(settings) as (keyof DaemonConfig)[]).filter(
     (name) => !reloadable.some((one) => one === name) && JSON.stringify(fresh[name]) !== JSON.stringify(config[name]),
   )
   for (const name of reloadable) Object.assign(config, { [name]: fresh[name] })

@@ -160,6 +160,7 @@ function systemInfo(
       ...tools.warnings,
       ...(isRootless ? missingLimits(tools.cgroupMode, limits) : []),
       ...remoteApiWarnings(config),
+      ...(config.warnings ?? []),
       ...parts.networks
         .list()
         .flatMap(bridgeWarnings)

@@ -29,14 +29,23 @@ describe('the daemon’s configuration', () => {
     assert.equal(load('\ufeff{"debug": true}').debug, true)
   })
 
-  it('reads durations as flags do, and refuses a bare number that is too small for nanoseconds', () => {
+  it('reads durations as flags do, and names a bare number that is too small for nanoseconds', () => {
     for (const key of ['keep-moved-volumes', 'cleanup-interval', 'encryption-key-rotation'] as const) {
       for (const value of ['336h', 336 * 3600e9]) assert.equal(load({ [key]: value })[key], 336 * 3600e9)
-      assert.throws(() => load({ [key]: 14 }), new RegExp(`"${key}" must be a duration .* 14 would mean nanoseconds`))
       for (const value of ['14', 'soon', true]) assert.throws(() => load({ [key]: value }), /a duration with a unit/)
     }
-    assert.throws(() => load({ 'keep-moved-volumes': 30 * 86_400_000 }), /would mean nanoseconds/)
-    assert.equal(load({ 'keep-moved-volumes': 0 })['keep-moved-volumes'], 0)
+    for (const key of ['cleanup-interval', 'encryption-key-rotation'])
+      assert.throws(() => load({ [key]: 14 }), new RegExp(`"${key}" must be a duration .* 14 would mean nanoseconds`))
+  })
+
+  it('starts with a small bare number for the old copies of volumes, names it, and keeps the copies', () => {
+    for (const value of [14, 30 * 86_400_000]) {
+      const { 'keep-moved-volumes': keepNs, warnings } = load({ 'keep-moved-volumes': value })
+      assert.equal(keepNs, 0)
+      assert.match(String(warnings), new RegExp(`"keep-moved-volumes": ${value} .* would mean nanoseconds`))
+    }
+    const forEver = load({ 'keep-moved-volumes': 0 })
+    assert.deepEqual([forEver['keep-moved-volumes'], forEver.warnings], [0, undefined])
   })
 
   it('turns TLS on with tlsverify, also if that is false', () => {
