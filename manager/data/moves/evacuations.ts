@@ -1,7 +1,7 @@
 import { hasEnded } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { isNodeFlapping } from '#model/hosts/outages.js'
-import { hasFailedDisk, NodeState } from '#model/node.js'
+import { hasFailedDisk, NodeState, type Node } from '#model/node.js'
 import { tasksUsingVolumes } from './groups.js'
 import { MovePlanner } from './plan.js'
 import { createMove, type MoveDeps } from './transitions.js'
@@ -11,6 +11,9 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /** After so many failed moves, the standby copy is promoted if the disk has failed. Moves are forgotten after an hour. */
 const attemptsMax = 2
+/** `node-flapping` may last for a week. A move stops the tasks, so it takes three outages in a day, and a fresh one. */
+const outagesWithinMs = 24 * 3_600_000
+const lastOutageWithinMs = 10 * 60_000
 
 export type Trouble = 'failed disk' | 'full disk' | 'flapping'
 
@@ -20,21 +23,36 @@ export function findTrouble(tx: ReadTx, standby: VolumeStandby, nowMs: number): 
   if (primary?.status.state !== NodeState.ready) return undefined
   if (hasFailedDisk(primary)) return 'failed disk'
   if (primary.description?.spaceProblem !== undefined) return 'full disk'
-  // If the standby node is lost as often, the fault is probably on the leader's side.
-  const target = tx.get('node', standby.last?.nodeId ?? '')
-  return isNodeFlapping(primary, nowMs) && !isNodeFlapping(target, nowMs) ? 'flapping' : undefined
+  if (!isDroppingOut(primary, nowMs)) return undefined
+  // If the standby node or most nodes are lost as often, the fault is probably on the leader's side.
+  const flapping = tx.list('node').filter((node) => isNodeFlapping(node, nowMs))
+  const isShared = flapping.some(({ id }) => id === standby.last?.nodeId) || 2 * flapping.length > tx.count('node')
+  return isShared ? undefined : 'flapping'
 }
 
-/** `promote` only if the data could not be read and will not come back. */
-export function nextEvacuationStep(tx: ReadTx, standby: VolumeStandby, trouble: Trouble): 'move' | 'promote' | 'wait' {
+function isDroppingOut(node: Node, nowMs: number): boolean {
+  const agoMs = (at: number): number => nowMs - (node.outages?.timesMs.at(at) ?? -Infinity)
+  return agoMs(-1) < lastOutageWithinMs && agoMs(-3) < outagesWithinMs && isNodeFlapping(node, nowMs)
+}
+
+/**
+ * `promote` only if the data could not be read and will not come back. The trouble has lasted since `sinceMs`. A move that
+ * an earlier one has broken off says nothing about the next.
+ */
+export function nextEvacuationStep(
+  tx: ReadTx,
+  standby: VolumeStandby,
+  trouble: Trouble,
+  sinceMs: number,
+): 'move' | 'promote' | 'wait' {
   const { volumes, primaryId } = standby
   const moves = [...new Set(volumes.flatMap((name) => tx.movesOfVolume(name)))]
   const own = moves.filter(({ cause, sourceId }) => cause === 'failover' && sourceId === primaryId)
   if (!moves.every(hasEnded) || own.some(({ phase }) => phase === 'cancelled')) return 'wait'
+  // A user has brought the volumes back.
+  if (trouble === 'flapping' && own.some(({ phase }) => phase === 'done')) return 'wait'
   // A task that gets by on a full disk is left alone.
   if (trouble === 'full disk' && tasksUsingVolumes(tx, primaryId, volumes).length > 0) return 'wait'
-  // A move that the next outage has broken off says nothing about the one after it.
-  const sinceMs = trouble === 'flapping' ? (tx.get('node', primaryId)?.outages?.timesMs.at(-1) ?? 0) : 0
   const failures = own.filter(({ phase, meta }) => phase === 'failed' && meta.createdAtMs >= sinceMs)
   if (failures.length < attemptsMax) return 'move'
   return trouble === 'failed disk' ? 'promote' : 'wait'

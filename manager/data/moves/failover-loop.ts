@@ -113,9 +113,11 @@ class FailoverLoop implements LoopHandler {
   private evacuate(tx: WriteTx, standbyId: string, outage: Outage): boolean {
     const standby = tx.get('volumeStandby', standbyId)
     if (!standby || !this.isOver(tx, standbyId, outage)) return false
-    const trouble = findTrouble(tx, standby, this.deps.clock.nowMs())
+    const { clock } = this.deps
+    const trouble = findTrouble(tx, standby, clock.nowMs())
     if (trouble === undefined) return isPrimaryLost(tx, standby)
-    const step = nextEvacuationStep(tx, standby, trouble)
+    const sinceMs = clock.nowMs() - (clock.monotonicMs() - outage.sinceMs)
+    const step = nextEvacuationStep(tx, standby, trouble, sinceMs)
     if (step === 'move') startEvacuation(tx, this.deps, standby)
     return step === 'promote'
   }

@@ -313,6 +313,48 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done'], ['n2']])
   })
 
+  it('tries to read a failed disk, although moves have failed while it was only full', async () => {
+    await standby.deploy(stopping('auto'))
+    swarm.onStep = failReading
+    await describeFirstNode({ spaceProblem: 'short of disk space' })
+    await swarm.manager.store.update((tx) => {
+      for (const task of swarm.tasksOf('db'))
+        tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed } })
+    })
+    await standby.pass(70_000)
+    swarm.onStep = () => undefined
+    await describeFirstNode(readOnly)
+    await standby.pass(70_000)
+    assert.deepEqual(outcomes(), ['failover failed', 'failover failed', 'failover done'])
+  })
+
+  async function flap(nodeIds: string[], minutesAgo: number[]): Promise<void> {
+    const timesMs = minutesAgo.map((minutes) => swarm.manager.clock.nowMs() - minutes * 60_000)
+    for (const id of nodeIds) await swarm.manager.setNode(id, (node) => ({ ...node, outages: { timesMs } }))
+    await lose('n1')
+    await bringBack('n1')
+    await standby.pass(20_000)
+  }
+
+  for (const [when, nodeIds, minutesAgo] of [
+    ['are weeks apart', ['n1'], [20_000, 10_000, 0]],
+    ['have ended an hour ago', ['n1'], [300, 180, 60]],
+    ['most nodes share, as when the link of the only manager drops', ['n1', 'n3'], [4, 2, 0]],
+  ] as const)
+    it(`moves no volume for outages that ${when}`, async () => {
+      await standby.deploy(stopping('auto'))
+      await flap([...nodeIds], [...minutesAgo])
+      assert.deepEqual(outcomes(), [])
+    })
+
+  it('leaves a volume on a node that has dropped out, if a user has moved it back there', async () => {
+    await standby.deploy(stopping('auto'))
+    await flap(['n1'], [4, 2, 0])
+    await swarm.control.moveVolume({ volume: 'data', target: 'n1' })
+    await standby.pass(120_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done', 'user done'], ['n1']])
+  })
+
   it('is left to the user without the label, who may promote from a failed disk but not from one that hangs', async () => {
     await standby.deploy(stopping('manual'))
     await describeFirstNode({ diskProblem: 'disk hangs: it does not answer' })
