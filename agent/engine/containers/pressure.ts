@@ -30,6 +30,8 @@ const fullShares = { begin: 0.9, end: 0.75 }
 const availableShareMin = 0.05
 const availableBytesMin = 512 * 2 ** 20
 const sampleGapMinMs = 5_000
+/** Outside a swarm, only "skep doctor" measures. */
+const sampleAgeMaxMs = 120_000
 /** Another container is named only if it uses this much more, so that equal ones do not take turns. */
 const overtakeFactor = 1.5
 
@@ -43,9 +45,9 @@ export class PressureWatch {
 
   constructor(private readonly deps: PressureDeps) {}
 
-  /** Whether the last measurement has found that pressure. */
+  /** Whether a recent measurement has found that pressure. */
   has(resource: Resource): boolean {
-    return this.found.has(resource)
+    return this.found.has(resource) && this.deps.clock.monotonicMs() - (this.last?.atMs ?? 0) < sampleAgeMaxMs
   }
 
   /** Whether the containers have used up their process ids at this moment. */

@@ -34,15 +34,28 @@ export interface Disk {
   mountPoint: string
 }
 
-/** The file system of a path without links. A later mount hides the earlier ones at and below its target. */
-export function diskOf(path: string, mounts: readonly MountInfo[]): Disk | undefined {
+/** A later mount hides the earlier ones at and below its target. */
+function mountOf(path: string, mounts: readonly MountInfo[]): MountInfo | undefined {
   const above = mounts.filter(({ target }) => target === '/' || `${path}/`.startsWith(`${target}/`))
   const parentIds = new Set(above.filter(({ id, parentId }) => id !== parentId).map(({ parentId }) => parentId))
-  const mount = above.findLast(({ id }) => !parentIds.has(id))
+  return above.findLast(({ id }) => !parentIds.has(id))
+}
+
+/** The file system of a path without links. */
+export function diskOf(path: string, mounts: readonly MountInfo[]): Disk | undefined {
+  const mount = mountOf(path, mounts)
   return mount && { device: mount.device, mountPoint: mount.target }
 }
 
-/** Undefined unless the path is a directory. Blocks as `isDirectoryOnOwnDisk` does. */
+/** Undefined for a read-only one. squashfs, and the root of a host with composefs, always have 0 bytes free. */
+export function writableDiskOf(path: string, mounts: readonly MountInfo[]): Disk | undefined {
+  const mount = mountOf(path, mounts)
+  return mount?.options.includes('ro') || mount?.superOptions.includes('ro') ? undefined : diskOf(path, mounts)
+}
+
+/** Undefined unless the path is a directory on a writable file system. Blocks as `isDirectoryOnOwnDisk` does. */
 export function findDiskOfDirectory(path: string): Disk | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ? diskOf(realpathSync(path), listMounts()) : undefined
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory()
+    ? writableDiskOf(realpathSync(path), listMounts())
+    : undefined
 }

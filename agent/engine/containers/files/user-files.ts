@@ -21,7 +21,7 @@ export interface UserFiles extends TreeFiles {
   find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
   /** Whether the path is a directory on a disk of this host, and not on a share or in memory. */
   isOnOwnDisk(path: string): Promise<boolean>
-  /** The file system of a directory. Undefined for other files. */
+  /** The file system of a directory. Undefined for other files, and if it is read-only. */
   findDisk(path: string): Promise<Disk | undefined>
   /** The bytes and inodes of a path's file system. */
   readSpace(path: string): Promise<StatsFs>

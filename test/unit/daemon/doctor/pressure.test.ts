@@ -49,6 +49,13 @@ describe('the pressure of containers on their host', () => {
     assert.deepEqual(await run(10, 2), [])
   })
 
+  it('gives health checks more time only while it is measured', async () => {
+    await run(20, 4)
+    assert.equal(watch.has('cpu'), true)
+    await clock.advance(600_000)
+    assert.equal(watch.has('cpu'), false)
+  })
+
   it('is a problem if containers have taken the memory, but not if other programs have', async () => {
     availableBytes = 1e8
     load = { ...idle, memoryBytes: 1e9 }

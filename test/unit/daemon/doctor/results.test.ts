@@ -9,7 +9,7 @@ import { memoryFindings } from '#daemon/doctor/memory-findings.js'
 import { LastSwarmBackup } from '#daemon/swarm-backups/last-backup.js'
 import { Container } from '#engine/containers/container.js'
 import type { ContainerRecord, StateRecord } from '#engine/containers/container-record.js'
-import { diskOf } from '#engine/containers/files/own-disk.js'
+import { diskOf, writableDiskOf } from '#engine/containers/files/own-disk.js'
 import { userFilesHere } from '#engine/containers/files/user-files.js'
 import type { MountInfo } from '#engine/kernel/mount.js'
 import type { ReadTx } from '#manager/store/store.js'
@@ -90,6 +90,16 @@ describe('the room on the disks of containers', () => {
     assert.deepEqual(await during, before)
     assert.deepEqual(await listFaults(), before)
     assert.equal(calls.filter((call) => call === 'read').length, 2)
+  })
+
+  it('does not count on a read-only file system, which is always full', () => {
+    const mounts = [
+      { id: 1, parentId: 0, target: '/', device: '0:1', options: ['ro'], superOptions: ['rw'] },
+      { id: 2, parentId: 1, target: '/snap', device: '0:2', options: ['rw'], superOptions: ['ro'] },
+      { id: 3, parentId: 1, target: '/var', device: '0:3', options: ['rw'], superOptions: ['rw', 'errors=remount-ro'] },
+    ] as MountInfo[]
+    const devices = ['/', '/snap/core', '/var/db'].map((path) => writableDiskOf(path, mounts)?.device)
+    assert.deepEqual(devices, [undefined, undefined, '0:3'])
   })
 
   it('is that of the mount which is on top', () => {
