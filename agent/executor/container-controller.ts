@@ -185,7 +185,8 @@ export class ContainerController implements Controller {
     const id = container.Id as string
     // The status of a task that an older release started lacks these fields.
     const reported = this.task.status.container
-    if (reported && reported.imageVolume === undefined) changed()
+    const lacksCheck = !reported?.hasImageCheck && hasImageCheck(this.task, container)
+    if (reported && (reported.imageVolume === undefined || lacksCheck)) changed()
     else if (reported && !reported.data) void this.data.examine(this.task, container).then((data) => data && changed())
     const ended = new AbortController()
     using either = anySignal(signal, ended.signal)
@@ -264,6 +265,7 @@ export class ContainerController implements Controller {
         exitCode: ExitCode,
         imageVolume: findImageVolumes(container)[0]?.path ?? '',
         ...(data && { data }),
+        ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
       },
       ports: publishedPorts(this.task, container),
       ...(this.portProblem !== undefined && { err: this.portProblem }),
@@ -500,6 +502,10 @@ function concerns(event: EventMessage, id: string): boolean {
 function hasHealthCheck(container: ContainerInspectResponse): boolean {
   const test = container.Config?.Healthcheck?.Test ?? []
   return test.length > 0 && test[0] !== 'NONE'
+}
+
+function hasImageCheck({ spec }: Task, container: ContainerInspectResponse): boolean {
+  return hasHealthCheck(container) && !spec.container?.healthCheck?.test.length
 }
 
 async function ignoreErrors(kinds: readonly string[], work: Promise<void>): Promise<void> {

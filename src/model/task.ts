@@ -86,6 +86,8 @@ export interface ContainerStatus {
   imageVolume?: string
   /** Absent if the node has not examined the mounts, or there is nothing to examine. Read it with `dataOf`. */
   data?: ContainerData
+  /** Set if the container has a health check that only its image defines. */
+  hasImageCheck?: boolean
 }
 
 /** The facts about a task's data that only its node knows. */

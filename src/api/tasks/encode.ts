@@ -48,7 +48,7 @@ export function encodeTaskSummary(task: Task, service: Service | undefined): Tas
     ...(task.jobIteration !== undefined && { JobIteration: { Index: task.jobIteration } }),
     Image: task.spec.container?.image ?? '',
     UpToDate: isUpToDate(task, service),
-    ...(check !== 'NONE' && { HasHealthCheck: true }),
+    ...((check !== 'NONE' || task.status.container?.hasImageCheck) && { HasHealthCheck: true }),
   }
 }
 

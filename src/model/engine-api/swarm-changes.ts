@@ -20,7 +20,7 @@ export interface TaskSummary
   Image: string
   /** Whether the task has its service's current spec. */
   UpToDate: boolean
-  /** Set if its spec has a health check, which a task that runs has passed. */
+  /** Set if its spec or image has a health check, which a task that runs has passed. */
   HasHealthCheck?: true
 }
 

@@ -10904,6 +10904,9 @@ export namespace skep {
             /** ContainerStatus data. */
             data?: (skep.v1.ContainerData.$Properties|null);
 
+            /** ContainerStatus hasImageCheck. */
+            hasImageCheck?: (boolean|null);
+
             /**
              * Creates a new ContainerStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -10950,6 +10953,9 @@ export namespace skep {
 
                 /** ContainerStatus data */
                 data?: (skep.v1.ContainerData.$Properties|null);
+
+                /** ContainerStatus hasImageCheck */
+                hasImageCheck?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -16758,12 +16758,19 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.exitCode = 0;
             ContainerStatus.prototype.imageVolume = null;
             ContainerStatus.prototype.data = null;
+            ContainerStatus.prototype.hasImageCheck = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ContainerStatus.prototype, "_imageVolume", {
                 get: $util.oneOfGetter($oneOfFields = ["imageVolume"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ContainerStatus.prototype, "_hasImageCheck", {
+                get: $util.oneOfGetter($oneOfFields = ["hasImageCheck"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -16788,6 +16795,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.imageVolume);
                 if (message.data != null)
                     $root.skep.v1.ContainerData.encode(message.data, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.hasImageCheck != null)
+                    writer.uint32(48).bool(message.hasImageCheck);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16859,6 +16868,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.data = $root.skep.v1.ContainerData.decode(reader, reader.size(), $undefined, _depth + 1, message.data);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasImageCheck = reader.bool();
+                            message._hasImageCheck = "hasImageCheck";
                             continue;
                         }
                     }

@@ -129,6 +129,21 @@ describe('the container controller', () => {
     await end
   })
 
+  it('reports a health check that only the image defines, also for a task that 0.3.0 started', async () => {
+    await running(taskOf('t'))
+    const container = { containerId: engine.find(name).id, pid: 4711, exitCode: 0, imageVolume: '' }
+    const upgraded = controllerOf(taskOf('t', { status: { ...taskOf('t').status, container } }))
+    assert.equal((await upgraded.observe()).container?.hasImageCheck, undefined)
+    const inspect = engine.inspect.bind(engine)
+    engine.inspect = async (ref) => ({ ...(await inspect(ref)), Config: { Healthcheck: { Test: ['CMD', 'true'] } } })
+    let changes = 0
+    const end = upgraded.wait(never, () => changes++)
+    await settle()
+    assert.deepEqual([changes, (await upgraded.observe()).container?.hasImageCheck], [1, true])
+    engine.exit(name, 0)
+    await end
+  })
+
   it('reports a container when it runs, healthy or not, or has failed to start', async () => {
     const controller = controllerOf(taskOf('t', {}, { healthCheck: check }))
     await controller.prepare(never)
