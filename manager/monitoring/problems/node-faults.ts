@@ -61,7 +61,7 @@ function nodeFaults(
     return [fault('node-down', 'problem', `${name} is down.`, { remedy })]
   }
   if (isDeadHost(node)) {
-    const remedy = `Start skepd there, and check that it can reach the managers on port ${ports.managers}/tcp.`
+    const remedy = `Start skepd there, and check that it can reach the managers on port ${ports.managers}/tcp. If it hangs, as with a frozen disk, turn the host off and fail over.`
     return [fault('node-down', 'problem', `${name} (${status.address}) is down.`, { remedy })]
   }
   if (status.state === 'disconnected') {

@@ -15,7 +15,8 @@ export const problemCodes = {
     section: 'between',
     check: 'nodes',
     meaning: 'A node sends no heartbeats.',
-    remedy: 'Start skepd there, and check that it can reach the managers on port 2377/tcp.',
+    remedy:
+      'Start skepd there, and check that it can reach the managers on port 2377/tcp. If it hangs, as with a frozen disk, turn the host off and fail over.',
   },
   'node-flapping': {
     section: 'between',

@@ -46,6 +46,7 @@ describe('the problems of a node that is half broken or busy', () => {
       await swarm.beginTerm()
       await lose()
       assert.deepEqual(open(), ['node-down/n2 < node-flapping/n2', 'node-flapping/n2'])
+      assert.match(swarm.row('node-down/n2').remedy, /If it hangs, .* turn the host off/)
       await swarm.pass(45)
       assert.deepEqual(open(), ['node-down/n2', 'node-flapping/n2 < node-down/n2'])
       await connect({}, 70)
