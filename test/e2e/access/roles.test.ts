@@ -272,9 +272,8 @@ describe('the roles of users', function () {
             await expect(own, /403/)
             continue
           }
-          // Volumes and images belong to one host.
-          const isMissing =
-            (check === 'volume' && host !== leader) || (check === 'image' && (host !== leader || name !== 'deployer'))
+          // Volumes belong to one host, and viewers see no images.
+          const isMissing = (check === 'volume' && host !== leader) || (check === 'image' && name !== 'deployer')
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead && check === 'stackVolume') {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)
