@@ -10,6 +10,7 @@ import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
 import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
 import { fileObjectKinds, isFromStackFile, recordOrigin } from '../stacks/rules/file-objects.js'
+import { checkKeyUnprotected } from '../stacks/rules/protection.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
@@ -69,6 +70,7 @@ function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret
   checkRemovable(tx, table, file)
   const backup = table === 'secret' && findBackupOpenedBy(tx, file.spec.name)
   if (backup) throw invalid(describeKeptSecret(file.spec.name, backup.volume))
+  if (table === 'secret') checkKeyUnprotected(tx, file.spec)
   retireFile(tx, table, file)
 }
 

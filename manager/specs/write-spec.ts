@@ -16,7 +16,7 @@ import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
-import { checkUpdateUnprotected } from '../stacks/rules/protection.js'
+import { checkNewBackupsUnprotected, checkUpdateUnprotected } from '../stacks/rules/protection.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -79,7 +79,10 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     owner,
   })
   // An automatic rollback takes away only what the failed update has brought.
-  if (present && change.cause !== 'failed-update') checkUpdateUnprotected(tx, present, admitted.spec, alongside)
+  if (change.cause !== 'failed-update') {
+    if (present) checkUpdateUnprotected(tx, present, admitted.spec, alongside)
+    checkNewBackupsUnprotected(tx, present?.spec, admitted.spec)
+  }
   const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {
     file,
     rights: rightsOf(tx, actor),

@@ -1,10 +1,12 @@
 import { protectedError } from '#model/access/protection.js'
+import { mountsWithBackups } from '#model/data/backup-labels.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import type { Annotations } from '#model/object.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { lostProtectionsOf } from '#model/settings/lost.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { volumeSettings } from '#model/settings/volume-settings.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { volumeGroup, type Volume } from '#model/volume.js'
@@ -61,6 +63,18 @@ export function checkUpdateUnprotected(
   if (next.labels[stackLabel] !== stack || isPassing(next))
     throw protectedError(stack, `its service ${spec.name} cannot leave it`)
   checkTakenOver(stack, spec, next, listOtherSpecs(tx, spec, [...(alongside?.values() ?? [])], false))
+}
+
+/** Of several services with backups of a volume, one decides how many are kept. So a further one may not keep fewer. */
+export function checkNewBackupsUnprotected(tx: ReadTx, old: ServiceSpec | undefined, next: ServiceSpec): void {
+  const known = old ? mountsWithBackups(old.task).map(({ source }) => source) : []
+  for (const { source } of mountsWithBackups(next.task).filter((mount) => !known.includes(mount.source)))
+    for (const { spec } of tx.list('service')) {
+      const stack = protectedStackOf(tx, spec)
+      if (stack === undefined) continue
+      const [lost] = lostProtectionsOf(spec, next, source, [volumeSettings.backupKeep])
+      if (lost !== undefined) throw protectedError(stack, `its volume ${source} cannot lose ${lost}`)
+    }
 }
 
 /** Without its secret, nobody can read a backup. */

@@ -31,9 +31,13 @@ export function volumeProtectionsOf(spec: ServiceSpec): string[] {
 }
 
 /** The backups and copies that a volume has with `old` and lacks with `next`, such as `the standby copy`. */
-export function lostProtectionsOf(old: ServiceSpec, next: ServiceSpec | undefined, volume: string): string[] {
-  const { backupSchedule, backupKeep, copies } = volumeSettings
-  return [backupSchedule, backupKeep, copies].flatMap((setting: Setting) => {
+export function lostProtectionsOf(
+  old: ServiceSpec,
+  next: ServiceSpec | undefined,
+  volume: string,
+  compared: readonly Setting[] = [volumeSettings.backupSchedule, volumeSettings.backupKeep, volumeSettings.copies],
+): string[] {
+  return compared.flatMap((setting) => {
     const [before, after] = [old, next].map((spec) => spec && labelsWith(setting, labelSetsOf(spec)).get(volume))
     return (before && setting.lost?.(valueOf(setting, before), valueOf(setting, after), before)) ?? []
   })

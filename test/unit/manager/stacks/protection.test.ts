@@ -59,6 +59,26 @@ describe('a protected stack', () => {
     await refused('forbidden', 'all but the last 1 backups', update(db({ ...backups, 'skep.backup.keep': '1' }), admin))
   })
 
+  it('loses no backups by a further service that keeps fewer', async () => {
+    const { control, update } = await startProtected()
+    const fewer = { ...backups, 'skep.backup.keep': '1' }
+    await refused('forbidden', 'all but the last 1 backups', control.createService(db(fewer, 'a'), admin))
+    await control.createService(db({}, 'a'), admin)
+    await refused('forbidden', 'all but the last 1 backups', update(db(fewer, 'a'), admin))
+    await update(db(backups, 'a'), admin)
+  })
+
+  it('keeps the secret of its former repository in a prune', async () => {
+    const { apply, deploy, store } = await startProtected()
+    assert.equal(await apply({ secrets: [fileOf('app_former', 'app')] }), '')
+    const last = { repository: '/b', secret: 'app_restic', series: 's', id: 'i', timeMs: 2 }
+    const others = { backups: [{ ...last, repository: '/a', secret: 'app_former', timeMs: 1 }] }
+    const place = { id: 'app_data/', volume: 'app_data', nodeId: '', nodeName: '' }
+    await store.update((tx) => tx.create('volumeBackup', { ...place, last, others, problem: '' }))
+    assert.equal(await deploy(web, files, db()), '')
+    assert.ok(store.view().byName('secret', 'app_former'))
+  })
+
   it('may drop a service without data, and rename one with its volume and backups', async () => {
     const { deploy } = await startProtected()
     assert.equal(await deploy(files, db(backups, 'pg')), '')
