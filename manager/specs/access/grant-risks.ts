@@ -17,6 +17,8 @@ interface RiskOptions {
   alongside?: readonly Grant[]
 }
 
+const ownedKinds: readonly Grant['kind'][] = ['secret', 'config', 'volume', 'network']
+
 /** Why it is dangerous to give the grant to a stack or pattern, as the rest of a sentence that begins with its flag. */
 export function describeRisk(tx: ReadTx, stack: string, grant: Grant, options: RiskOptions = {}): string | undefined {
   if (amountsToRoot(grant)) return rootRisk
@@ -27,7 +29,10 @@ export function describeRisk(tx: ReadTx, stack: string, grant: Grant, options: R
   const cause = judge.findWayToRoot()
   if (cause !== undefined) return `${rootRisk}, because ${cause}`
   const stacks = [...new Set(judge.listAffectedStacks())].sort()
-  if (stacks.length === 0) return undefined
+  if (stacks.length === 0)
+    return grant.value === '*' && ownedKinds.includes(grant.kind)
+      ? `gives access to every ${grant.kind}, also those of admins and other stacks`
+      : undefined
   const whom = options.namesStacks ? `stack${stacks.length > 1 ? 's' : ''} ${listSome(stacks)}` : 'another stack'
   if (grant.kind === 'build') return `takes images from ${whom}, which can then be overwritten and no longer deployed`
   if (grant.kind === 'route' || grant.kind === 'alias') return `takes a name from ${whom}, and can draw its traffic`

@@ -33,7 +33,10 @@ const rootValues = [
     .map((name) => `CapabilityAdd=${name}`),
   'Download=localhost',
   'Download=127.0.0.1',
-  'skep.backup.to=/etc',
+  'skep.backup.to=s3:http://localhost/bucket',
+  'skep.backup.to=s3:https://localhost/bucket',
+  'skep.backup.to=sftp:root@localhost:/etc',
+  'skep.backup.to=sftp://root@localhost//etc',
 ]
 
 /** Whether the grant by itself lets a task out of its container. */
@@ -42,6 +45,8 @@ export function amountsToRoot(grant: Grant): boolean {
   if (kind === 'path') return isRootPath(value)
   if (kind === 'network') return value === 'host'
   if (kind !== 'allow') return false
+  // The daemon writes a repository as root, and reads one with the deployer's password.
+  if (value.startsWith('skep.backup.to=/')) return reaches(value.slice(value.indexOf('/')), systemPaths)
   return (
     rootFields.includes(value.split('=', 1)[0] ?? '') ||
     /^Download=(localhost|127\.[\d.]+|\[::1\])(:|$)/.test(value) ||
@@ -61,12 +66,17 @@ export function isInside(path: string, directory: string): boolean {
 function isRootPath(value: string): boolean {
   const { path, isWritable } = pathOf(value)
   const [start = path] = path.split('*', 1)
-  const isPattern = start !== path
   // A pattern also matches paths inside its own matches, where a task can put a link to anywhere.
-  if (isPattern && isWritable) return true
+  if (start !== path && isWritable) return true
   // A home directory, or its hidden files.
   if (path.endsWith('.sock') || /^\/home(\/[^/]*(\/(\..*)?)?)?$/.test(start)) return true
-  return (isWritable ? systemPaths : privatePaths).some(
-    (one) => one === path || isInside(start, one) || (isPattern ? one.startsWith(start) : isInside(one, path)),
+  return reaches(path, isWritable ? systemPaths : privatePaths)
+}
+
+/** Whether the path or pattern is one of these, inside one, or above one. */
+function reaches(path: string, paths: readonly string[]): boolean {
+  const [start = path] = path.split('*', 1)
+  return paths.some(
+    (one) => one === path || isInside(start, one) || (start === path ? isInside(one, path) : one.startsWith(start)),
   )
 }

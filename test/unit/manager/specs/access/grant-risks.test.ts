@@ -10,9 +10,12 @@ describe('a dangerous grant', () => {
   it('amounts to root if it reaches the host', () => {
     const root = `--path / --path /:ro --path /etc:ro --path /etc/cron.d --path /var --path /home/ada --path /home/ada/.ssh:ro
       --path /run/skep.sock:ro --path /srv/* --path /e*:ro --network host --allow Privileged --allow PidMode=host
-      --allow CapabilityAdd --allow CapabilityAdd=SYS_* --allow Download --allow Download=localhost:80 --allow skep.backup.to`
+      --allow CapabilityAdd --allow CapabilityAdd=SYS_* --allow Download --allow Download=localhost:80 --allow skep.backup.to
+      --allow skep.backup.to=/* --allow skep.backup.to=/var/* --allow skep.backup.to=/etc/cron.d --allow skep.backup.to=s3:*
+      --allow skep.backup.to=sftp:*`
     const harmless = `--path /srv/shop --path /etc/localtime:ro --path /srv/*:ro --path /home/ada/site --path /etcetera
-      --network proxy --port 80 --allow CapabilityAdd=NET_ADMIN --allow Download=github.com --allow skep.backup.to=/mnt/b`
+      --network proxy --port 80 --allow CapabilityAdd=NET_ADMIN --allow Download=github.com --allow skep.backup.to=/mnt/b
+      --allow skep.backup.to=/mnt/b/* --allow skep.backup.to=/var/backups --allow skep.backup.to=s3:https://s3.test/b/*`
     assert.deepEqual(
       grantsIn(root).filter((grant) => !amountsToRoot(grant)),
       [],
@@ -61,6 +64,17 @@ describe('a dangerous grant', () => {
     for (const [flag, expected] of rows)
       for (const one of grantsIn(flag))
         assert.match(describeRisk(store.view(), 'app', one, { namesStacks: true }) ?? '', expected, flag)
+  })
+
+  it('is marked if it covers all names, even before another stack has one', async () => {
+    const { store } = await startTeam()
+    await store.update((tx) => {
+      for (const kind of ['service', 'secret'] as const) for (const { id } of tx.list(kind)) tx.remove(kind, id)
+    })
+    for (const one of grantsIn('--allow skep.backup.secret --allow skep.backup.secret=* --secret * --volume *'))
+      assert.match(describeRisk(store.view(), 'app', one) ?? '', /^gives access to every (secret|volume)/, one.value)
+    for (const one of grantsIn('--allow skep.backup.secret=restic --secret app_*'))
+      assert.equal(describeRisk(store.view(), 'app', one), undefined)
   })
 
   it('is marked in a refusal, which also has the builds and names no other stack', async () => {
