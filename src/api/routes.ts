@@ -72,5 +72,6 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...httpRoutes(deps),
     ...statsRoutes(deps),
   ]
-  return withAccessChecks(routes, { access: deps.access, images: deps.images, volumes: deps.volumes, loggedTasks })
+  const { access, images, managerImages, remote, volumes } = deps
+  return withAccessChecks(routes, { access, images, managerImages, remote, volumes, loggedTasks })
 }

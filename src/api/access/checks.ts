@@ -9,10 +9,13 @@ import { isPublicLabel } from './filters/values.js'
 import { checkImageRemoval, checkTag } from './image-checks.js'
 import type { Scope } from './scope.js'
 
-export type CheckDeps = Pick<ApiDeps, 'access' | 'images' | 'volumes'> & { loggedTasks: LoggedTasks }
+export type CheckDeps = Pick<ApiDeps, 'access' | 'images' | 'managerImages' | 'remote' | 'volumes'> & {
+  loggedTasks: LoggedTasks
+}
 type Request = CheckDeps & { exchange: Exchange; scope: Scope }
 
 const patternsMax = 10
+const volumeNameLengthMax = 255
 
 /**
  * The checks of what a request names. Each throws `forbidden` or `notFound`. They replace references by full ids, so that

@@ -1,12 +1,13 @@
-import { conflict, kindOf, notFound } from '#base/errors.js'
+import { conflict, invalid, kindOf, notFound } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import { grantCommand, imageRepositoryOf } from '#model/access/grant.js'
 import { familiarName, parseReference, referenceOf, withDefaultTag } from '#model/images/image-reference.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
+import { listDeployersImages } from '../images/manager-images.js'
 import type { Scope } from './scope.js'
 
-type Request = Pick<ApiDeps, 'access' | 'images'> & { exchange: Exchange; scope: Scope }
+type Request = Pick<ApiDeps, 'access' | 'images' | 'managerImages' | 'remote'> & { exchange: Exchange; scope: Scope }
 
 /** A deployer may give an own name to an image that they may use, as a build from that image could. */
 export async function checkTag(request: Request): Promise<void> {
@@ -46,15 +47,24 @@ function isOwn({ access, scope }: Request, name: string): boolean {
  * The names that the path means, of those that the user sees. Each has a tag or digest, because the image store also
  * takes a name such as `db1` for the start of an id.
  */
-async function findNames({ exchange, scope, images }: Request): Promise<[string, ...string[]]> {
+async function findNames(request: Request): Promise<[string, ...string[]]> {
+  const { exchange, scope } = request
   const ref = exchange.param('name')
   if (scope.seesImage(ref)) return [familiarName(withDefaultTag(parseReference(ref)))]
-  const found = /^(sha256:)?[0-9a-f]{4,64}$/.test(ref)
-    ? await images.inspect(ref).catch((thrown: unknown) => {
-        if (kindOf(thrown) !== 'notFound') throw thrown
-      })
-    : undefined
-  const [first, ...others] = (found?.RepoTags ?? []).filter((name) => scope.seesImage(name))
+  const [first, ...others] = /^(sha256:)?[0-9a-f]{4,64}$/.test(ref) ? await listNamesOfId(request, ref) : []
   if (first === undefined) throw notFound(`No such image: ${ref}`)
   return [first, ...others]
+}
+
+/** A name that another manager has since given to a newer build does not count, because it would lead to that one. */
+async function listNamesOfId(request: Request, ref: string): Promise<string[]> {
+  const { exchange, scope, images } = request
+  // The store also knows an image by the digests of its manifest and index.
+  const here = await images.inspect(ref).catch((thrown: unknown) => {
+    if (kindOf(thrown) !== 'notFound') throw thrown
+  })
+  const start = here?.Id ?? `sha256:${ref.replace('sha256:', '')}`
+  const found = (await listDeployersImages(request, exchange, scope)).filter(({ Id }) => Id?.startsWith(start))
+  if (new Set(found.map(({ Id }) => Id)).size > 1) throw invalid(`several images begin with ${ref}: give a longer id`)
+  return found.flatMap(({ RepoTags }) => RepoTags ?? [])
 }

@@ -1,5 +1,4 @@
 import { invalid } from '#base/errors.js'
-import type { ImageDeleteResponseItem } from '#model/engine-api/image.js'
 import { packageFormats } from '#model/engine-api/image-scan.js'
 import { filterImageNames, filterImages } from '../access/filters/resources.js'
 import { Filters } from '../filters.js'
@@ -128,7 +127,7 @@ function imageHandlers(deps: Deps) {
   }
 
   const remove: Handler = async (exchange) => {
-    const { query, version, scope } = exchange
+    const { query, version } = exchange
     if (exchange.param('name').trim() === '') throw invalid('image name cannot be blank')
     const platforms = atLeast(version, '1.50') ? platformParameters(query, 'platforms') : []
     const options = {
@@ -136,14 +135,7 @@ function imageHandlers(deps: Deps) {
       prune: !query.flag('noprune'),
       ...(platforms.length > 0 && { platforms }),
     }
-    const removed: ImageDeleteResponseItem[] = []
-    try {
-      for (const ref of scope?.imageNames ?? [exchange.param('name')])
-        removed.push(...(await images.remove(ref, options)))
-    } catch (thrown) {
-      throw scope?.hideNamesInError(thrown) ?? thrown
-    }
-    exchange.json(200, removed)
+    exchange.json(200, await images.remove(exchange.param('name'), options))
   }
 
   const prune: Handler = async (exchange) => {

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
-import type { ImageInspect, ImageSummary } from '#model/engine-api/image.js'
+import { kindOf, StatusError } from '#base/errors.js'
+import type { ImageDeleteResponseItem, ImageInspect, ImageSummary } from '#model/engine-api/image.js'
 import {
   familiarName,
   familiarRepository,
@@ -10,6 +10,7 @@ import {
   withDefaultTag,
 } from '#model/images/image-reference.js'
 import { filterImageNames, filterImages } from '../access/filters/resources.js'
+import type { Scope } from '../access/scope.js'
 import type { ApiDeps } from '../backends.js'
 import { isUserConnection } from '../connection-user.js'
 import type { Exchange } from '../exchange.js'
@@ -65,6 +66,7 @@ export function withManagerImages(routes: readonly Route[], deps: Deps): Route[]
 
 async function serveUser(deps: Deps, route: Route, exchange: Exchange): Promise<void> {
   const { scope, signal } = exchange
+  if (scope?.imageNames) return removeNames(deps, exchange, scope.imageNames)
   const names = await listNames(deps, route, exchange)
   const mustBeSure = shippingPaths.includes(route.path)
   const search = { mustBeSure, withRegistryImages: mustBeSure || scope !== undefined }
@@ -74,11 +76,10 @@ async function serveUser(deps: Deps, route: Route, exchange: Exchange): Promise<
   if (new Set(newest.map(({ nodeId }) => nodeId)).size > 1)
     throw new StatusError('conflict', 'these images were built on different managers. Name one tag in each command')
   const name = route.path === pushPath ? exchange.param('name') : (names[0] ?? '')
-  const path = route.path.replace(':name', () => name.split('/').map(encodeURIComponent).join('/'))
-  // An older build would take the place of the one that is removed.
-  if (route.method === 'DELETE')
-    for (const { nodeId, isHere } of found[0]?.slice(1) ?? [])
-      await removeOlder(deps, exchange, { nodeId, isHere, name, path })
+  const path = pathFor(route.path, name)
+  // An older build would take the place of the one that is removed, unless that loses only a platform.
+  if (route.method === 'DELETE' && exchange.query.all('platforms').length === 0)
+    for (const older of found[0]?.slice(1) ?? []) await removeOn(deps, exchange, older, name)
   const [holder] = newest
   if (!holder || holder.isHere) return route.handle(exchange)
   const amend = ({ status, text }: WholeAnswer): string => {
@@ -102,38 +103,57 @@ async function listNames(deps: Deps, { path }: Route, exchange: Exchange): Promi
   const repository = familiarRepository(reference)
   const tag = query.text('tag')
   if (tag !== undefined) return [`${repository}:${tag}`]
-  const here = await deps.images.list({
-    all: false,
-    filters: new Filters(new Map()),
-    sharedSize: false,
-    digests: false,
-    manifests: false,
-  })
+  const here = await listHere(deps)
   const others = await listOnOthers(deps, exchange, '/images/json')
   const tags = [...here, ...others.flatMap(({ images }) => images)].flatMap(({ RepoTags }) => RepoTags ?? [])
   return [...new Set(tags.filter((one) => splitReference(one).name === repository))]
 }
 
-async function removeOlder(
+function pathFor(pattern: string, name: string): string {
+  return pattern.replace(':name', () => name.split('/').map(encodeURIComponent).join('/'))
+}
+
+/** Removes a deployer's names from all managers, the older builds first. */
+async function removeNames(deps: Deps, exchange: Exchange, names: readonly string[]): Promise<void> {
+  const removed: ImageDeleteResponseItem[] = []
+  for (const name of names) {
+    const holders = await deps.managerImages.findHolders(name, { withRegistryImages: true }, exchange.signal)
+    const [newest = { nodeId: '', isHere: true }, ...older] = holders
+    for (const holder of older) await removeOn(deps, exchange, holder, name)
+    removed.push(...(await removeOn(deps, exchange, newest, name)))
+  }
+  exchange.json(200, removed)
+}
+
+async function removeOn(
   deps: Deps,
   exchange: Exchange,
-  { nodeId, isHere, name, path }: { nodeId: string; isHere: boolean; name: string; path: string },
-): Promise<void> {
-  const hide = (text: string): string => exchange.scope?.hideNames(text) ?? text
-  // Removing one platform leaves the name in place.
-  if (exchange.query.all('platforms').length > 0) return
+  { nodeId, isHere }: { nodeId: string; isHere: boolean },
+  name: string,
+): Promise<ImageDeleteResponseItem[]> {
+  const { scope, query, signal } = exchange
   if (isHere) {
-    const options = { force: exchange.query.flag('force'), prune: !exchange.query.flag('noprune') }
-    await deps.images.remove(name, options).catch((thrown: unknown) => {
-      throw new StatusError(kindOf(thrown), hide(messageOf(thrown)))
+    const options = { force: query.flag('force'), prune: !query.flag('noprune') }
+    return deps.images.remove(name, options).catch((thrown: unknown) => {
+      throw scope?.hideNamesInError(thrown) ?? thrown
     })
-    return
   }
-  const connection = await connect(deps, exchange, nodeId)
-  const { status, text } = await requestWhole(connection, 'DELETE', exchange.uriWithPath(path), exchange.signal)
-  if (status === 200 || status === 404) return
+  const uri = exchange.uriWithPath(pathFor('/images/:name', name))
+  const { status, text } = await requestWhole(await connect(deps, exchange, nodeId), 'DELETE', uri, signal)
+  if (status === 200) return JSON.parse(text) as ImageDeleteResponseItem[]
+  if (status === 404) return []
   const { message = text } = JSON.parse(text) as { message?: string }
-  throw new StatusError('conflict', `another manager cannot remove its older ${name}: ${hide(message)}`)
+  throw new StatusError('conflict', `another manager cannot remove ${name}: ${scope?.hideNames(message) ?? message}`)
+}
+
+/** The images that a deployer's list has, whichever manager answers. */
+export async function listDeployersImages(deps: Deps, exchange: Exchange, scope: Scope): Promise<ImageSummary[]> {
+  return withOtherManagersImages(deps, exchange, filterImages(scope, await listHere(deps)), '/images/json')
+}
+
+function listHere({ images }: Deps): Promise<ImageSummary[]> {
+  const filters = new Filters(new Map())
+  return images.list({ all: false, filters, sharedSize: false, digests: false, manifests: false })
 }
 
 /** A deployer's list with the images of the other managers. Each tag is listed once, for its newest image. */
@@ -141,10 +161,11 @@ export async function withOtherManagersImages(
   deps: Deps,
   exchange: Exchange,
   here: ImageSummary[],
+  uri = exchange.uriWithPath('/images/json'),
 ): Promise<ImageSummary[]> {
   const { scope, signal } = exchange
   if (!scope?.seesValues) return here
-  const others = await listOnOthers(deps, exchange, exchange.uriWithPath('/images/json'))
+  const others = await listOnOthers(deps, exchange, uri)
   const lists = [
     { nodeId: '', images: here },
     ...others.map(({ nodeId, images }) => ({ nodeId, images: filterImages(scope, images) })),
