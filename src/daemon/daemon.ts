@@ -23,7 +23,7 @@ import { returnFreeMemory } from '#engine/kernel/malloc.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { listFilledVolumes } from '#node/filled-volumes.js'
-import { removeStackVolumes } from '#node/stack-volumes.js'
+import { removeStackVolume, removeStackVolumes } from '#node/stack-volumes.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AdjustableLogger } from '#sys/logger.js'
@@ -273,13 +273,10 @@ export async function startDaemon(
     )
     const stopping = new AbortController()
     scope.defer(() => stopping.abort(unavailable('the daemon is stopping')))
-    agent.answers.set(questions.removeStackVolumes, (stack) =>
-      removeStackVolumes(
-        { volumes: parts.volumes, listNeeds: (names) => keptImages.listNeeds(names), clock },
-        stack,
-        stopping.signal,
-      ),
-    )
+    const stackVolumes = { volumes: parts.volumes, listNeeds: (names: string[]) => keptImages.listNeeds(names), clock }
+    agent.answers
+      .set(questions.removeStackVolumes, (stack) => removeStackVolumes(stackVolumes, stack, stopping.signal))
+      .set(questions.removeStackVolume, (volume) => removeStackVolume(stackVolumes, volume, stopping.signal))
     const fetchImage = async (imageId: string, name: string, signal = stopping.signal): Promise<void> => {
       if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, signal)
     }

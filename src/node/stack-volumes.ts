@@ -1,6 +1,7 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import { protectedError } from '#model/access/protection.js'
+import { matchesStack } from '#model/access/user.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import { stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
@@ -21,12 +22,15 @@ export async function removeStackVolumes(
   { volumes, listNeeds, clock }: StackVolumeDeps,
   stack: string,
   signal: AbortSignal,
+  only?: string,
 ): Promise<VolumeRemoval[]> {
   const deadlineMs = clock.monotonicMs() + inUseWaitMaxMs
   const results = new Map<string, VolumeRemoval>()
   for (;;) {
     const names = [...volumes.listLabels()].flatMap(([name, labels]) =>
-      labels[stackLabel] === stack && !(keptAsideLabel in labels) && !results.has(name) ? name : [],
+      labels[stackLabel] === stack && !(keptAsideLabel in labels) && !results.has(name) && name === (only ?? name)
+        ? name
+        : [],
     )
     if (names.length === 0) return [...results.values()]
     // Each round asks again, because the stack may have been deployed again meanwhile.
@@ -45,4 +49,15 @@ export async function removeStackVolumes(
     }
     if (names.some((name) => !results.has(name))) await delay(clock, retryPeriodMs, signal)
   }
+}
+
+/** As `removeStackVolumes` for one volume. Does nothing unless it belongs to one of these stacks or patterns. */
+export async function removeStackVolume(
+  deps: StackVolumeDeps,
+  { name, stacks }: { name: string; stacks: readonly string[] },
+  signal: AbortSignal,
+): Promise<VolumeRemoval[]> {
+  const stack = deps.volumes.has(name) ? deps.volumes.labelsOf(name)[stackLabel] : undefined
+  const isOwn = stack !== undefined && stacks.some((pattern) => matchesStack(pattern, stack))
+  return isOwn ? removeStackVolumes(deps, stack, signal, name) : []
 }

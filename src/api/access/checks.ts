@@ -79,6 +79,16 @@ export const checks = {
     throw stacks.length > 0 ? asMissing(request, message) : notFound(message)
   },
 
+  /** The name only spares the nodes a question. The volume's label decides, which its node checks. */
+  volumeRemoval(request) {
+    const { exchange, scope } = request
+    const name = exchange.param('name')
+    if (name.includes('.old-')) throw scope.refusal(`remove the old copy ${name}: ask an admin`)
+    const prefixes = [...name.slice(0, volumeNameLengthMax).matchAll(/_/g)].map(({ index }) => name.slice(0, index))
+    if (!prefixes.some((stack) => scope.seesStack(stack)))
+      throw asMissing(request, `get ${name}: no such volume in the user's stacks`)
+  },
+
   stack({ exchange, scope }) {
     if (!scope.seesStack(exchange.param('name'))) throw outsideStacks(scope, 'stack', exchange.param('name'))
   },

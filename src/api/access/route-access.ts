@@ -92,6 +92,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
 
   // Each node checks which of its volumes belong to the stack.
   'DELETE /skep/v1/stacks/:name/volumes': { role: 'deployer', check: 'stack' },
+  'DELETE /volumes/:name': { role: 'deployer', check: 'volumeRemoval' },
   'POST /skep/v1/volumes/:name/backup': { role: 'deployer', check: 'stackVolume' },
   'GET /skep/v1/volumes/:name/backups': { role: 'deployer', check: 'stackVolume' },
   'GET /skep/v1/volumes/:name/copies': { role: 'deployer', check: 'stackVolume' },
@@ -217,7 +218,6 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /swarm/unlockkey': { role: 'admin' },
   'POST /swarm/update': { role: 'admin' },
   'GET /system/df': { role: 'admin' },
-  'DELETE /volumes/:name': { role: 'admin' },
   'PUT /volumes/:name': { role: 'admin' },
   'POST /volumes/create': { role: 'admin' },
   'POST /volumes/prune': { role: 'admin' },

@@ -20,6 +20,7 @@ import { checkVolumeUnprotected, findProtectingStack } from './protection.js'
 import { volumeStatusRoute } from './statuses.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
+import { removeDeployersVolume } from '../stacks/volume-removal.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
 import { volumeCopyRoutes } from './copies.js'
@@ -27,13 +28,15 @@ import { volumeCopyRoutes } from './copies.js'
 export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock'> & StackCopiesDeps): Route[] {
   const { volumes, swarm, backups, standbys, clock } = deps
   const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
+  const remove: Handler = (exchange) =>
+    exchange.scope ? removeDeployersVolume(deps, exchange, exchange.scope) : handlers.remove(exchange)
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
     { method: 'POST', path: '/volumes/create', handle: handlers.create },
     { method: 'POST', path: '/volumes/prune', handle: handlers.prune },
     { method: 'GET', path: '/volumes/:name', handle: handlers.inspect },
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
-    { method: 'DELETE', path: '/volumes/:name', handle: handlers.remove },
+    { method: 'DELETE', path: '/volumes/:name', handle: remove },
     { method: 'POST', path: '/skep/v1/volumes/:name/confirm', handle: handlers.confirm },
     ...volumeMoveRoutes({ swarm, clock }),
     ...volumeCopyRoutes(deps),

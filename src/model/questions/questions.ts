@@ -1,4 +1,5 @@
 import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../schema/json-check.js'
+import { stackBackupsSince } from '../data/volume-backup.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
@@ -82,6 +83,13 @@ export const questions = {
     kind: 'remove-stack-volumes',
     body: json(text),
     answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text })), 512 * 1024),
+  }),
+  /** The same for one volume, if it belongs to one of these stacks or patterns. */
+  removeStackVolume: question({
+    kind: 'remove-stack-volume',
+    since: stackBackupsSince,
+    body: json(complete<{ name: string; stacks: string[] }>({ name: text, stacks: listOf(text) })),
+    answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text }))),
   }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
   volumeDriver: question({

@@ -8,6 +8,7 @@ import { resultDefinition } from '#buildkit/definition.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
+import { askAs } from '../../support/api/user-requests.js'
 import { BuildKitClient } from '../../support/builds/buildkit-client.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
@@ -305,6 +306,7 @@ describe('a deployer', function () {
     await asAdmin('stack protect app')
     for (const command of ['stack rm app', 'service rm app_web'])
       await refused('docker', command, ['stack app is protected'])
+    await refused('docker', 'volume rm app_data', ['stack app is protected'])
     await refused('docker', 'stack rm blog', ["outside the user's stacks"])
     await assert.rejects(lab.host(2).docker('volume', 'rm', '-f', 'app_data'), /stack app is protected/)
     assert.doesNotMatch(await lab.host(2).docker('volume', 'prune', '-af'), /app_data/)
@@ -339,8 +341,8 @@ describe('a deployer', function () {
 
   describe('with backups in a repository that stacks share', () => {
     const repository = (): string => `${lab.folder}/shared-backups`
-    const stackFile = (volume: string, node: string): string => {
-      const settings = { schedule: '0 0 29 2 *', to: repository(), secret: 'restic' }
+    const stackFile = (volume: string, node: string, schedule = '0 0 29 2 *'): string => {
+      const settings = { schedule, to: repository(), secret: 'restic' }
       const labels = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`skep.backup.${key}`, value]))
       const deploy = { placement: { constraints: [node] }, update_config: { monitor: '1ms' } }
       const db = { image: 'busybox', command: 'sleep 1000', stop_signal: 'SIGKILL', volumes: [`${volume}:/d`], deploy }
@@ -394,9 +396,13 @@ describe('a deployer', function () {
       await refused('skep', `volume restore --id ${foreignId} --as app_drill app_eu_data`, ['has no backup'])
       await refused('skep', 'volume restore --as drill app_eu_data', ['begins with app_'])
       await allowed('skep', 'volume restore --as app_drill app_eu_data')
+      await allowed('docker', 'volume rm app_drill')
+      await refused('docker', 'volume rm app_drill', ['no such volume'])
+      await allowed('skep', 'volume restore --as app_drill app_eu_data')
       await allowed('skep', 'service exec app_db rm /d/name')
       await scale(0)
       await refused('skep', 'volume restore --node h1 app_eu_data', ['does not own volume app_eu_data'])
+      await refused('skep', 'volume rm -f app_eu_data', ['stays on h2: a service mounts it'])
       const restored = await allowed('skep', 'volume restore -q app_eu_data')
       assert.match(
         restored,
@@ -405,6 +411,31 @@ describe('a deployer', function () {
       await scale(1)
       assert.equal(await allowed('skep', 'service exec app_db cat /d/name'), 'Ada\n')
       assert.match(await allowed('skep', 'stack rm --volumes app'), /Removed volume app_drill on h2/)
+      await refused('skep', 'volume rm app_eu_data', ['no such volume'])
+      assert.equal(await admin.docker('volume', 'ls', '-q'), 'app_eu_data')
+    })
+
+    it('has its own schedule followed, and restores on another node', async () => {
+      await allowed('skep', `${deploy} ${stackFile('data', 'node.hostname==h1')} app`)
+      await converged(admin, 'app_db', 1)
+      await allowed('skep', "service exec app_db sh -c 'echo Grace > /d/name'")
+      const schedule = (when?: string) =>
+        allowed('skep', `${deploy} ${stackFile('data', 'node.role==manager', when)} app`)
+      await schedule('@every 5s')
+      const isBackedUp = async (): Promise<boolean> => {
+        const { text } = await askAs(user, admin, 'GET /skep/v1/volume-statuses')
+        const statuses = JSON.parse(text) as { Name: string; LastBackupTime?: string }[]
+        return statuses.some(({ Name, LastBackupTime }) => Name === 'app_data' && LastBackupTime)
+      }
+      await eventually('the schedule has made a backup', isBackedUp, { timeoutMs: 120_000 })
+      await schedule()
+      assert.match(await allowed('skep', 'volume backups app_data'), /h1 +scheduled/)
+      await scale(0)
+      await allowed('skep', 'volume restore -q --node h2 app_data')
+      await scale(1)
+      assert.equal(await allowed('skep', 'service exec app_db cat /d/name'), 'Grace\n')
+      assert.match(await allowed('skep', 'service ps -f desired-state=running app_db'), / h2 /)
+      await allowed('skep', 'stack rm --volumes app')
     })
   })
 

@@ -48,6 +48,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '{"info":{"capacityBytes":0,"volumeContext":{},"volumeId":"v","accessibleTopology":[{"segments":{"zone":"a"}}]}}',
   ],
   removeStackVolumes: ['remove-stack-volumes', '"shop"', '[{"name":"shop_data","error":""}]'],
+  removeStackVolume: ['remove-stack-volume', '{"name":"shop_a","stacks":["shop"]}', '[{"name":"shop_a","error":""}]'],
   filledVolumes: ['filled-volumes', '', '["a","b"]'],
   volumeDriver: ['volume-driver', 'data', 'null'],
   volumeContents: [
