@@ -66,14 +66,16 @@ describe('settings on the command line', () => {
     const labels = Object.keys(meant)
     const file = fileWith(`deploy: {labels: ${JSON.stringify(labels)}}`)
     const plan = await run(`${deploy} --plan`, file)
+    await succeed('service create -d --no-resolve-image --name api x:1')
     const answers = {
       plan: plan.stdout + plan.stderr,
       deploy: await succeed(deploy, file),
       create: await succeed(`${create} --label ${labels.join(' --label ')} x:1`),
-      update: await succeed('service update -d --env-add A=1 web'),
+      update: await succeed(`service update -d --label-add ${labels.join(' --label-add ')} api`),
     }
     for (const [command, said] of Object.entries(answers))
       for (const warning of Object.values(meant)) assert.match(said, warning, `${command}: ${said}`)
+    assert.doesNotMatch(await succeed('service update -d --env-add A=1 web'), /has no effect/)
   })
 
   it('names a schedule in the labels of the containers before the job runs', async () => {
