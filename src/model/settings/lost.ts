@@ -1,9 +1,13 @@
+import { scheduleOff } from '../data/backup-labels.js'
+import { parseSchedule } from '../jobs/cron.js'
 import type { ServiceSpec } from '../service.js'
 import { howToSet, labelInFile } from './advice.js'
 import { valueOf, type Setting } from './setting.js'
 import { labelSetsOf, settings, type LabelSet } from './settings.js'
 import { volumeSettings } from './volume-settings.js'
 import { limited } from './warnings.js'
+
+const sampledRunsMax = 30
 
 /** A sentence for each route or protection that the service has with `old` and lacks with `next`, and how to keep it. */
 export function lostSettings(old: ServiceSpec, next: ServiceSpec): string[] {
@@ -37,10 +41,28 @@ export function lostProtectionsOf(
   volume: string,
   compared: readonly Setting[] = [volumeSettings.backupSchedule, volumeSettings.backupKeep, volumeSettings.copies],
 ): string[] {
-  return compared.flatMap((setting) => {
+  const lost = compared.flatMap((setting) => {
     const [before, after] = [old, next].map((spec) => spec && labelsWith(setting, labelSetsOf(spec)).get(volume))
     return (before && setting.lost?.(valueOf(setting, before), valueOf(setting, after), before)) ?? []
   })
+  if (lost.length > 0 || !next) return lost
+  // The estimates are rough, so a schedule that only moves its runs must pass.
+  const isShorter = backupSpanMs(next, volume) <= backupSpanMs(old, volume) / 2
+  return isShorter ? ['the older backups'] : []
+}
+
+/** About how far back the kept backups reach. NaN if the volume has no schedule, or keeps all. */
+function backupSpanMs(spec: ServiceSpec, volume: string): number {
+  const { backupSchedule, backupKeep } = volumeSettings
+  const labels = labelsWith(backupSchedule, labelSetsOf(spec)).get(volume)
+  const [text = scheduleOff, keep] = [valueOf(backupSchedule, labels), valueOf(backupKeep, labels)]
+  if (text === scheduleOff || keep === undefined) return NaN
+  const schedule = parseSchedule(text)
+  const runs = Math.min(keep, sampledRunsMax)
+  const firstMs = schedule.nextAfter(0)
+  let lastMs = firstMs
+  for (let run = 0; run < runs && lastMs < Infinity; run++) lastMs = schedule.nextAfter(lastMs)
+  return ((lastMs - firstMs) / runs) * keep
 }
 
 /** By the names of volumes. Of several mounts of a volume, one with the label counts. */

@@ -59,6 +59,15 @@ describe('a protected stack', () => {
     await refused('forbidden', 'all but the last 1 backups', update(db({ ...backups, 'skep.backup.keep': '1' }), admin))
   })
 
+  it('loses no backups by a denser schedule, unless more are kept', async () => {
+    const { control, update } = await startProtected()
+    const hourly = { ...backups, 'skep.backup.schedule': '@hourly' }
+    await refused('forbidden', 'the older backups of volume app_data', update(db(hourly), admin))
+    await refused('forbidden', 'the older backups', control.createService(db(hourly, 'a'), admin))
+    await update(db({ ...backups, 'skep.backup.schedule': '30 2 * * *' }), admin)
+    await update(db({ ...hourly, 'skep.backup.keep': '168' }), admin)
+  })
+
   it('loses no backups by a further service that keeps fewer', async () => {
     const { control, update } = await startProtected()
     const fewer = { ...backups, 'skep.backup.keep': '1' }
