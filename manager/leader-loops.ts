@@ -38,7 +38,7 @@ import { fileVersionReaperLoop } from './orchestrator/file-version-reaper.js'
 import { globalLoop } from './orchestrator/global/loop.js'
 import { imageCopiesLoop } from './orchestrator/image-copies.js'
 import { jobLoops } from './orchestrator/jobs/loop.js'
-import { privateImagesLoop } from './orchestrator/private-images.js'
+import { LoginUses, privateImagesLoop } from './orchestrator/private-images.js'
 import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
@@ -108,6 +108,7 @@ export function leaderLoops({
     confirmLead: () => raft.confirmRead(),
     areProblemsCurrent: () => problems.whyStuck() === undefined,
   }
+  const loginUses = new LoginUses()
   const loops: LeaderLoop[] = [
     signingLoop(
       certificates,
@@ -129,7 +130,7 @@ export function leaderLoops({
     restoreLoop(asking),
     backupLoop(asking),
     imageCopiesLoop({ ...asking, images: dispatcher.images }),
-    privateImagesLoop({ ...asking, images: dispatcher.images }),
+    privateImagesLoop({ ...asking, images: dispatcher.images, loginUses }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),
     ...(acmeNetwork ? [acmeLoop({ ...acme, network: acmeNetwork })] : []),
     schedulerLoop({ ...orchestration, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),
@@ -148,7 +149,7 @@ export function leaderLoops({
     sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
-    stackOutcomeLoop(orchestration),
+    stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),
   ]

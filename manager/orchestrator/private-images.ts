@@ -14,6 +14,18 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 
 interface PrivateImagesDeps extends LoopDeps, AskDeps {
   images: ReportedImages
+  loginUses: LoginUses
+}
+
+/** Tells the verdict on a change whether the service's login is still needed. A CI job that ends takes it along. */
+export class LoginUses {
+  /** By service id, the image that needs the login no more, or for which it is of no use. */
+  ended = new Map<string, string>()
+
+  isPending({ id, spec }: Service): boolean {
+    const image = privateImageOf(spec.task.container)?.image
+    return image !== undefined && this.ended.get(id) !== image
+  }
 }
 
 /** Time for the scheduler, so that the nodes with the service's new tasks are the ones that are asked. */
@@ -79,6 +91,7 @@ class PrivateImages implements LoopHandler {
     const view = this.deps.store.view()
     const before = this.attempts
     this.attempts = new Map()
+    const ended = new Map<string, string>()
     for (const service of view.list('service')) {
       const wanted = privateImageOf(service.spec.task.container)
       if (!wanted) continue
@@ -88,7 +101,19 @@ class PrivateImages implements LoopHandler {
       this.attempts.set(service.id, attempts)
       this.checkLogin(view, service, attempts)
       this.addCopy(view, service, attempts)
+      if (!this.isLoginInUse(service.id, wanted.image)) ended.set(service.id, wanted.image)
     }
+    this.deps.loginUses.ended = ended
+  }
+
+  /** The second copy comes from the first. */
+  private isLoginInUse(serviceId: string, image: string): boolean {
+    const { images } = this.deps
+    if (this.jobs.has(`check ${serviceId}`)) return true
+    return (
+      images.holdersOf(splitReference(image).digest).length === 0 &&
+      (!images.isComplete || this.jobs.has(`pull ${image}`))
+    )
   }
 
   private checkWithin(delayMs: number): void {

@@ -13,7 +13,7 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 import { isWatched, judge, withVerdict } from './outcome.js'
 import { burstPauseMs, changeBytesMax } from './record.js'
 import { dropOldRevisions, historyLimitOf } from './retention.js'
-import { judgeService } from './service-verdict.js'
+import { judgeFirstPull, judgeService } from './service-verdict.js'
 import type { Verdict } from './task-verdict.js'
 import { LeaderWatch } from './watch.js'
 
@@ -21,6 +21,11 @@ import { LeaderWatch } from './watch.js'
 const lookAfterMinMs = 50
 const lookAfterMaxMs = 2_000
 const tasksPerMs = 5
+
+interface OutcomeDeps extends LoopDeps {
+  /** Whether a node is still getting the service's image with its registry login. */
+  needsLogin(service: Service): boolean
+}
 
 /** A stack, or a service outside of any. Its verdicts are written together. */
 interface Group {
@@ -55,7 +60,7 @@ class Outcomes implements LoopHandler {
   private beganMs = 0
 
   constructor(
-    private readonly deps: LoopDeps,
+    private readonly deps: OutcomeDeps,
     private readonly loop: Loop,
   ) {}
 
@@ -166,7 +171,10 @@ class Outcomes implements LoopHandler {
       getOrCreate(verdicts, service.id, () => {
         taskCount += service.spec.mode.kind === 'replicated' ? service.spec.mode.replicas : tx.count('node')
         isHeld ||= hasActivity(service, 'held') && openRolloutOf(service) !== undefined
-        return judgeService(tx, service, watch)
+        const verdict = judgeService(tx, service, watch)
+        return verdict.outcome === 'completed' && this.deps.needsLogin(service)
+          ? judgeFirstPull(tx, service, watch)
+          : verdict
       })
     const news: News = { services: [] }
     for (const id of [...group.open]) {
@@ -207,6 +215,6 @@ class Outcomes implements LoopHandler {
 }
 
 /** The loop that gives the verdicts on changes of services and stacks. Start it while leading. */
-export function stackOutcomeLoop(deps: LoopDeps): StoreLoop {
+export function stackOutcomeLoop(deps: OutcomeDeps): StoreLoop {
   return new StoreLoop(deps, Outcomes)
 }

@@ -1,15 +1,20 @@
 import { NodeState } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
-import { taskIdIn } from '#model/services/rollout-record.js'
+import { openRolloutOf, taskIdIn } from '#model/services/rollout-record.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { startFailures, waitingMaxMs } from '#model/services/start-limits.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { TaskState } from '#model/task-state.js'
 import { waitsForPreStart } from '#model/task.js'
 import { findUnmet } from '../orchestrator/start-order/conditions.js'
 import type { ReadTx } from '../store/store.js'
 import { completed, judgeTasks, type Verdict } from './task-verdict.js'
 import type { Watch } from './watch.js'
+
+/** A pull that takes longer goes on without a command that waits for it. */
+const firstPullMaxMs = 600_000
+const firstPullCheckMs = 250
 
 /**
  * Whether a service runs as its spec says, has failed to, or is on its way. `waiters` are the services that wait for it,
@@ -33,6 +38,19 @@ export function judgeService(tx: ReadTx, service: Service, watch: Watch, waiters
     if (tx.list('node').some(({ status }) => status.state === NodeState.unknown))
       return { outcome: 'running', message: 'waits for a node to report', isUp: true }
   return verdict
+}
+
+/** The change of a service without tasks, such as a scheduled job, stays open while a node gets its private image. */
+export function judgeFirstPull(tx: ReadTx, service: Service, watch: Watch): Verdict {
+  const hasImage = tx
+    .tasksByService(service.id)
+    .some(
+      ({ spec, status }) =>
+        status.state === TaskState.running && spec.container?.image === service.spec.task.container?.image,
+    )
+  if (hasImage || !openRolloutOf(service) || watch.hasHeld(`${service.id} pull`, firstPullMaxMs)) return completed
+  watch.lookAgainIn(firstPullCheckMs)
+  return { outcome: 'running', message: 'waits until a node has its image', isUp: true }
 }
 
 const waitsAtCanary: Verdict = { outcome: 'running', message: 'its canary is not promoted yet' }

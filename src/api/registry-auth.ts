@@ -3,7 +3,7 @@ import type { AuthConfig } from '#model/engine-api/image.js'
 import { decodeBase64 } from '#base/base64.js'
 import { shape, text } from '#model/schema/json-check.js'
 import type { ServiceSpec } from '#model/service.js'
-import { parseReference } from '#model/images/image-reference.js'
+import { isImageReference, parseReference } from '#model/images/image-reference.js'
 import { isLoginAddressOf } from '#model/images/registry-login.js'
 
 const headerBytesMax = 64 * 1024
@@ -44,6 +44,18 @@ export function registryAuth(headers: IncomingHttpHeaders): AuthConfig {
 export function serviceLogin(encoded: string | undefined, image: string): AuthConfig {
   const login = registryAuth({ 'x-registry-auth': encoded })
   return !login.serveraddress || isLoginAddressOf(login.serveraddress, parseReference(image).domain) ? login : {}
+}
+
+/** Says that a service gets a login which `serviceLogin` will keep from the registry of its image. */
+export function foreignLoginWarnings({ name, task }: ServiceSpec, stored: ServiceSpec | undefined): string[] {
+  const { image = '', registryAuth: encoded } = task.container ?? {}
+  if (encoded === undefined || encoded === stored?.task.container?.registryAuth || !isImageReference(image)) return []
+  const { serveraddress: address } = registryAuth({ 'x-registry-auth': encoded })
+  const { domain } = parseReference(image)
+  if (!address || isLoginAddressOf(address, domain)) return []
+  return [
+    `${name} pulls its image without the login, whose "serveraddress" names another registry. Send a login for ${domain}`,
+  ]
 }
 
 /** The header `X-Registry-Auth` unchanged, after checking it. Undefined if it contains nothing. Throws `invalid`. */

@@ -2,6 +2,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { isPinnedForm } from '#model/images/pinned-digest.js'
 import { imageVolumeWarnings } from './image-volumes.js'
 import type { ApiDeps } from '../backends.js'
+import { foreignLoginWarnings } from '../registry-auth.js'
 import { hostPortWarnings } from './host-port-warnings.js'
 import type { CompletedSpec, ImageIntent } from './image-backend.js'
 import { withIsolationOf } from './isolation.js'
@@ -40,6 +41,7 @@ export async function completeSpec(
     notices: [...notices, ...(isOrdinary ? uncovered : [])],
     warnings: [
       ...kept.warnings,
+      ...foreignLoginWarnings(spec, stored?.spec),
       ...warnings,
       ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec)),
       ...(isOrdinary ? [] : uncovered),

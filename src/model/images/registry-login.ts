@@ -35,4 +35,4 @@ function hostOf(address: string): string {
   return hubHosts.includes(name) ? 'docker.io' : name
 }
 
-const hubHosts = ['index.docker.io', 'registry-1.docker.io', 'registry.hub.docker.com']
+const hubHosts = ['index.docker.io', 'registry-1.docker.io', 'registry.hub.docker.com', 'hub.docker.com']

@@ -5,6 +5,7 @@ import type { Control } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { withAuth } from '#api/registry-auth.js'
+import { completeSpec } from '#api/services/completed-spec.js'
 import { FakeDaemon } from '../../support/api/fake-backends.js'
 import { task } from '../../support/cluster/objects.js'
 
@@ -53,6 +54,18 @@ describe('services and tasks in the API', () => {
     }
     assert.equal(await loginAfter('team/app:v2'), 'e30=')
     assert.equal(await loginAfter('reg.test/app:v2'), undefined)
+  })
+
+  it('warn of a login that names another registry than their image', async () => {
+    const warningsFor = async (serveraddress: string): Promise<string> => {
+      const { spec: stored } = await daemon.deps.swarm.theControl.getService(id)
+      const login = Buffer.from(JSON.stringify({ username: 'ci', password: 'x', serveraddress })).toString('base64')
+      const intent = { wasLookedUp: false, isRollback: false }
+      return (await completeSpec(daemon.deps, withAuth(stored, login), undefined, intent)).warnings.join()
+    }
+    assert.match(await warningsFor('reg.test'), /without the login.* Send a login for docker.io/)
+    for (const address of ['', 'https://index.docker.io/v1/', 'hub.docker.com'])
+      assert.doesNotMatch(await warningsFor(address), /login/)
   })
 
   it('say that they wait for their volume, but repeat no other warning, if an update changes nothing', async () => {

@@ -1,7 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { StatusError } from '#base/errors.js'
-import { privateImagesLoop } from '#manager/orchestrator/private-images.js'
+import { LoginUses, privateImagesLoop } from '#manager/orchestrator/private-images.js'
 import { withCheckedImage } from '#manager/scheduler/checked-image.js'
+import { firstRollout } from '#manager/specs/rollouts.js'
+import { stackOutcomeLoop } from '#manager/stacks/outcome-loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import { questions } from '#model/questions/questions.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
@@ -13,7 +15,8 @@ const confinedTo = (stack: string) => ({ stack, exemptVolumes: [], exemptImages:
 
 describe('the private image of a service without tasks', () => {
   let manager: TestManager
-  let loop: StoreLoop
+  let loops: StoreLoop[]
+  let pulled: Promise<void>
   let holders: string[]
   let checks: number
   let isLoginValid: boolean
@@ -21,29 +24,35 @@ describe('the private image of a service without tasks', () => {
   beforeEach(async () => {
     manager = await TestManager.lead(4)
     manager.leaveOut('private images')
+    manager.leaveOut('stack outcomes')
+    pulled = Promise.resolve()
     ;[holders, checks, isLoginValid] = [[], 0, true]
     const allowed = new Set<string>()
     const allow = (nodeId: string, name: string): Disposable => {
       allowed.add(`${nodeId} ${name}`)
       return { [Symbol.dispose]: () => void allowed.delete(`${nodeId} ${name}`) }
     }
-    const pull = nodesAnswering(questions.moveImage, (nodeId) => {
+    const pull = nodesAnswering(questions.moveImage, async (nodeId) => {
       assert.ok(allowed.has(`${nodeId} ${image}`))
+      await pulled
       holders.push(nodeId)
     })
     const check = (): void => {
       checks++
       if (!isLoginValid) throw new StatusError('unauthorized', 'authentication required')
     }
-    loop = privateImagesLoop({
+    const loginUses = new LoginUses()
+    const loop = privateImagesLoop({
       ...manager.deps,
+      loginUses,
       images: { isComplete: true, holdersOf: () => holders, allow },
       askNode: nodesAnswering(questions.checkLogin, check, pull),
     })
-    loop.start()
+    loops = [loop, stackOutcomeLoop({ ...manager.deps, needsLogin: (service) => loginUses.isPending(service) })]
+    for (const one of loops) one.start()
   })
   afterEach(async () => {
-    await loop[Symbol.asyncDispose]()
+    for (const loop of loops) await loop[Symbol.asyncDispose]()
     await manager[Symbol.asyncDispose]()
   })
 
@@ -53,7 +62,8 @@ describe('the private image of a service without tasks', () => {
     await manager.store.update((tx) => {
       const service = manager.service('report')
       const wanted = taskSpec({ placement, container: containerSpec({ image, registryAuth: 'e30=' }) })
-      tx.update('service', { ...service, spec: { ...service.spec, task: wanted }, confinement: confinedTo('shop') })
+      const spec = { ...service.spec, task: wanted }
+      tx.update('service', { ...service, spec, confinement: confinedTo('shop'), ...firstRollout({ spec }) })
     })
     await manager.pass(30_000, 1_000)
   }
@@ -72,6 +82,18 @@ describe('the private image of a service without tasks', () => {
     assert.deepEqual(holders, ['n3', 'n4'])
   })
 
+  const verdict = (): string | undefined => manager.service('report').rollouts?.recent.at(-1)?.outcome
+
+  it('is on a node before the change completes, and a job that waits for that can end', async () => {
+    let finish = (): void => undefined
+    pulled = new Promise((resolve) => (finish = resolve))
+    await deploy()
+    assert.equal(verdict(), 'running')
+    finish()
+    await manager.pass(5_000, 500)
+    assert.equal(verdict(), 'completed')
+  })
+
   it('needs no further login in its stack, and stays closed to others', async () => {
     await deploy()
     assert.equal(checks, 1)
@@ -85,5 +107,6 @@ describe('the private image of a service without tasks', () => {
     isLoginValid = false
     await deploy()
     assert.deepEqual([holders, checks, isExemptFor('shop')], [[], 5, false])
+    assert.equal(verdict(), 'completed')
   })
 })
