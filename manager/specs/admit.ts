@@ -5,6 +5,7 @@ import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import { withoutSchedules } from './access/backups.js'
+import { isSameRevision } from '../stacks/rules/same-revision.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { checkNetworkPrefixes, checkServiceAccess } from './access/services.js'
 import { checkAutoscale } from './autoscale.js'
@@ -107,12 +108,12 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   for (const check of checks) {
     let known: Set<string> | undefined
     for (const fault of check(spec, context)) {
+      known ??= new Set(stored && messagesOf(check(stored, context)))
       if (isFromFile && isOfExternalVolume(check, fault)) {
-        if (kept.size < namedFaultsMax)
+        if (kept.size < namedFaultsMax && !known.has(fault.message))
           kept.add(`service ${spec.name} lacks protection that it asks for: ${fault.message}`)
         continue
       }
-      known ??= new Set(stored && messagesOf(check(stored, context)))
       const isOld = known.has(fault.message) || (isFormAccepted && !fitChecks.includes(check))
       if (!isOld && !(rest.isRollback && mendableChecks.includes(check))) throw fault
       const [faults, what] = isOld
@@ -121,6 +122,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
       if (faults.size < namedFaultsMax) faults.add(`service ${spec.name} ${what}: ${fault.message}`)
     }
   }
+  // A deployment sends all services of its file. Those that it leaves as they are have no news.
+  if (old && isSameRevision(old, spec)) kept.clear()
   const said = old ? lastingWarnings(tx.base, old) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]

@@ -1,5 +1,6 @@
 import { listSome } from '#base/list-some.js'
 import type { PreStart, Service } from '#compose/specification.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
 import { isShared } from './extension.js'
 import { bridgeOptions } from './networks-and-data.js'
 import type { StackFile } from './load.js'
@@ -30,6 +31,8 @@ const meaningless: Partial<Record<Key, string>> = {
 }
 /** Docker's clients name these on a line of their own. */
 const deprecated: ReadonlySet<string> = new Set<Key>(['container_name', 'expose', 'volume_driver', 'volumes_from'])
+/** A service works the same without these. */
+const harmless: ReadonlySet<string> = new Set(['attach', 'container_name', 'develop', 'expose', 'ports.app_protocol'])
 /** Keys of a service's networks. */
 const attachmentKeys: Readonly<Record<string, string>> = {
   link_local_ips: 'the managers choose the addresses: use ipv4_address or ipv6_address for a fixed one',
@@ -51,14 +54,20 @@ const hookKeys: ReadonlySet<string> = new Set<keyof PreStart>([
 /** An option of the file that a deployment ignores, with what to do instead if that matters. */
 type Ignored = readonly [option: string, reason: string]
 
-/** The options of a file that a deployment ignores, as lines for the user. Users' own keys (`x-…`) are not settings. */
+/**
+ * The options of a file that a deployment ignores, as lines for the user. Users' own keys (`x-…`) are not settings.
+ * `deployed` has the services that the stack has already, by their keys. Of those, only options with consequences are named.
+ */
 export function ignoredOptions(
   file: StackFile,
   { conflicts }: Pick<ImpliedNames, 'conflicts'>,
   isBuilt = false,
+  deployed: ReadonlyMap<string, SwarmService> = new Map(),
 ): string {
   const reasons = new Map<string, string>([
-    ...Object.values(file.services).flatMap(unusedSettings),
+    ...Object.entries(file.services).flatMap(([key, service]) =>
+      unusedSettings(service).filter(([option]) => !deployed.has(key) || !harmless.has(option)),
+    ),
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
     ...conflicts.map((reason): Ignored => ['links', reason]),
     ...(file.jobs
@@ -71,7 +80,13 @@ export function ignoredOptions(
       : []),
   ])
   if (isBuilt) reasons.delete('pull_policy: build')
-  const unbuilt = isBuilt ? [] : Object.keys(file.services).filter((key) => file.services[key]?.build)
+  // A service that runs a registry's image is built elsewhere.
+  const isFromRegistry = (key: string): boolean =>
+    deployed.get(key)?.Spec?.TaskTemplate?.ContainerSpec?.Image?.includes('@') === true &&
+    file.services[key]?.image !== undefined
+  const unbuilt = isBuilt
+    ? []
+    : Object.keys(file.services).filter((key) => file.services[key]?.build && !isFromRegistry(key))
   const given = [...reasons.keys()].sort()
   const formatIgnored = (what: string, keys: readonly string[]): string =>
     keys.length > 0 ? `Ignoring ${what} options: ${keys.join(', ')}\n\n` : ''

@@ -4,11 +4,12 @@ import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
-import { checkServiceCount } from '#model/stacks/stack.js'
+import { checkServiceCount, shortName } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import { buildImages, checkBuilt, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
 import { keepEquivalents } from './equivalents.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
+import { ignoredOptions } from './ignored.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
@@ -77,10 +78,10 @@ export async function prepareStack(
   let plannedBuilds: PlannedBuild[] = []
   if (options.build) {
     // A host that is no manager refuses now, and not after the builds.
-    const deployed = await listPresent()
+    const before = await listPresent()
     await checkGrantsBeforeBuilds(context, file, () => {
       const { secrets, configs, networks, unordered } = convertFile(
-        dropIgnoredByDocker(file, stack, deployed).file,
+        dropIgnoredByDocker(file, stack, before).file,
         stack,
       )
       return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
@@ -89,6 +90,9 @@ export async function prepareStack(
     plannedBuilds = await buildImages(context, file, stack, { ...options.build, needsApproval })
   } else if (options.ifPlan !== undefined) plannedBuilds = await findPlannedBuilds(context, file)
   const present = await listPresent()
+  const deployed = new Map(present.map((service) => [shortName(stack, service.Spec?.Name ?? ''), service]))
+  const isBuilt = options.build !== undefined || plannedBuilds.length > 0
+  context.stderr.write(ignoredOptions(written, impliedNames(written.services), isBuilt, deployed))
   const kept = dropIgnoredByDocker(file, stack, present)
   for (const warning of kept.warnings) context.stderr.write(warning)
   const { unordered, ...objects } = kept.warnings.length > 0 ? convertFile(kept.file, stack) : converted

@@ -182,7 +182,18 @@ describe('a deployment that the managers apply', () => {
       const { code, stderr } = await deploy(`${withDb}volumes: {data: {external: true, labels: {${labels}}}}`)
       assert.equal(code, 0, stderr)
       assert.match(stderr, /service shop_db lacks protection that it asks for: /)
+      const next = `${withDb.replaceAll('x:1', 'x:2')}volumes: {data: {external: true, labels: {${labels}}}}`
+      assert.doesNotMatch((await deploy(next)).stderr, /lacks protection/)
     })
+
+  it('names harmless options and a build for a registry once, and options with consequences each time', async () => {
+    const text = (digit: number): string =>
+      `services: {a: {image: "x@sha256:${String(digit).repeat(64)}", build: ., expose: [80], storage_opt: {size: 1G}}}`
+    assert.match((await deploy(text(1))).stderr, /storage_opt[^]*deprecated options: expose[^]*Not building a/)
+    const { stderr } = await deploy(text(2))
+    assert.match(stderr, /unsupported options: storage_opt/)
+    assert.doesNotMatch(stderr, /expose|Not building/)
+  })
 
   it('prunes nothing by an empty file, but all by one that says so', async () => {
     await deploy(file(1))

@@ -9,9 +9,8 @@ import type { Context } from '../../context.js'
 import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
-import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
+import { ignoredAddresses } from '../../stack/ignored.js'
 import { withConfigHints } from '../../stack/refusals.js'
-import { impliedNames } from '../../stack/implied-names.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
 
 const composeFile = flag.list(
@@ -53,7 +52,6 @@ export const deploy = verb({
         "'skep stack deploy' requires 1 argument: the name of the stack, unless the Compose file has a name",
       )
     checkStackName(stack)
-    context.stderr.write(ignoredOptions(project, impliedNames(project.services), flags.build))
     warnOfIgnoredAddresses(context, project)
     const deployed = await deployStack(context, stack, project, {
       prune: flags.prune,

@@ -125,6 +125,7 @@ describe('the admission of specs', () => {
     assert.match(said, /b keeps a fault that it had before: dependency cycle/)
     assert.match(await succeed('service scale -d c=2'), /c keeps a fault that it had before: .*schedule/)
     assert.equal(running('c'), 2)
+    assert.doesNotMatch(await succeed('service restart -d c'), /keeps a fault/)
   })
 
   it('lets no old fault hide a new one of its kind', async () => {
