@@ -38,6 +38,7 @@ export function* judge(
     const isChanged = !entry || (entry.revision === revision.number && entry.action !== 'unchanged')
     if (isChanged || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {
       isUp &&= verdict.outcome === 'completed' || verdict.isUp === true
+      if (verdict.outcome === 'completed' && verdict.message !== '') remark ||= `${name}: ${verdict.message}`
       if (ranks[verdict.outcome] > ranks[worst.outcome]) worst = { ...verdict, message: `${name}: ${verdict.message}` }
     } else if (verdict.outcome !== 'completed' && !verdict.isUp)
       remark ||= `${name}, which it has not changed: ${verdict.message}`

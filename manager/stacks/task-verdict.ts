@@ -1,5 +1,6 @@
+import { listSome } from '#base/list-some.js'
 import { defaults } from '#model/defaults.js'
-import { Availability, NodeState } from '#model/node.js'
+import { Availability, nodeName, NodeState } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import * as limits from '#model/services/start-limits.js'
@@ -67,9 +68,20 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   // Nodes need a moment for a change that starts no task, such as a new route or fewer replicas.
   const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
   const leftMs = job ? 0 : Math.min(monitorMs, monitorDefaultMs) - watch.ageMs(changedAtMs)
-  if (leftMs <= 0) return completed
+  if (leftMs <= 0) return { ...completed, message: describePausedNodes(tx, service) }
   watch.lookAgainIn(leftMs)
   return { outcome: 'running', message: 'it has just changed', isUp: true }
+}
+
+/** Names the nodes on which a global service still runs an older version. Empty if there are none. */
+function describePausedNodes(tx: ReadTx, service: Service): string {
+  if (!isGlobal(service) || isJob(service)) return ''
+  const names = tx.tasksByService(service.id).flatMap((task) => {
+    const node = tx.get('node', task.nodeId)
+    const isPaused = node?.spec.availability === Availability.pause
+    return isPaused && isWanted(task) && isTaskDirty(service, task, node) ? nodeName(node) : []
+  })
+  return names.length > 0 ? `the old version runs on paused nodes until they are active: ${listSome(names)}` : ''
 }
 
 /** A period of 0 holds only for a rollout. Without one, no new task would be watched at all. */

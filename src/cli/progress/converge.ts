@@ -148,6 +148,7 @@ class Wait {
     this.isEnded = true
     const results = this.followers.flatMap(({ result }) => result ?? [])
     if (this.failures.length === 0) for (const { text } of results) if (text) this.lines.show({ text })
+    for (const { warning } of results) if (warning) this.context.stderr.write(escapeInLines(`${warning}\n`))
     return [...results.flatMap(({ failure }) => failure ?? []), ...this.failures]
   }
 

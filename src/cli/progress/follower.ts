@@ -32,6 +32,7 @@ export interface FollowOptions {
 export interface Result {
   /** The closing line. */
   text?: string
+  warning?: string
   failure?: string
   /** It has no verdict yet, because it waits for a user's decision. */
   isAtCanary?: boolean
@@ -47,6 +48,7 @@ export class Follower {
   private readonly canary: CanaryWatch
   private readonly dependencies: DependencyWatch
   private judgement: OwnJudgement | undefined
+  private serviceId: string | undefined
 
   constructor(
     private readonly context: Context,
@@ -71,7 +73,10 @@ export class Follower {
     const read = await this.rounds.service(this.ref).catch((thrown: unknown) => {
       if (kindOf(thrown) !== 'notFound') throw thrown
     })
-    if (!read) return void (this.result = { failure: `Service ${this.ref} was removed.` })
+    this.serviceId ??= read?.service.ID
+    // A new service of the same name counts its changes from the start again.
+    if (!read || read.service.ID !== this.serviceId)
+      return void (this.result = { failure: `Service ${this.ref} was removed.` })
     const { service, atMs } = read
     const judgement = (this.judgement ??= new OwnJudgement(service, this.options.wantsRollback))
     const records = this.change.rollout === undefined ? undefined : service.Skep?.Rollouts
@@ -102,7 +107,7 @@ export class Follower {
     const verdict = own
       ? await this.readVerdict(own, next, snapshot, atMs)
       : await judgement.check(snapshot, stableForMs, atMs, this.dependencies)
-    if (verdict === 'completed') this.complete(service)
+    if (verdict === 'completed') this.complete(service, own?.Message)
     else if (verdict) await this.fail(service, verdict)
   }
 
@@ -134,10 +139,11 @@ export class Follower {
     }
   }
 
-  private complete(service: SwarmService): void {
+  private complete(service: SwarmService, remark: string | undefined): void {
     const what = isJob(service) ? `Job ${this.ref} complete` : `Service ${this.ref} converged`
     this.shown.end(service, what, 'done')
     this.result = this.options.isSummary ? { text: `verify: ${what}` } : {}
+    if (remark) this.result.warning = `${service.Spec?.Name ?? this.ref}: ${remark}`
   }
 
   private async fail(service: SwarmService, setback: Setback): Promise<void> {

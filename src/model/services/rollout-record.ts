@@ -5,7 +5,7 @@ export interface RolloutRecord {
   /** Higher than that of any earlier change of the service. */
   id: number
   outcome: RevisionOutcome
-  /** Why it has failed or was rolled back. Otherwise empty. */
+  /** Why it has failed or was rolled back. For a completed one, what it has left out, if anything. */
   message: string
   /** The task that shows the failure, which may belong to a dependency or a `pre_start`. */
   taskId?: string

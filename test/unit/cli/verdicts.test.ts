@@ -69,6 +69,33 @@ for (const hasVerdicts of [true, false])
       assert.deepEqual([code, outcomes()?.[1]], [1, 'superseded'])
     })
 
+    it('fails if a colleague removes the stack and deploys another version', async () => {
+      meanwhile(async () => {
+        await run('stack rm shop')
+        await deploy('web: {image: good}', '')
+      })
+      const { code, stderr } = await deploy('web: {image: slow}')
+      assert.deepEqual([code, stderr], [1, 'Service shop_web was removed.\n'])
+    })
+
+    it('says when a restart resumes a paused update to another image', async () => {
+      await run('service create --no-resolve-image --name web --replicas 2 good')
+      assert.doesNotMatch((await run('service restart web')).stderr, /paused/)
+      assert.equal((await run('service update --no-resolve-image --image bad web')).code, 1)
+      assert.match((await run('service restart -d web')).stderr, /resumes the paused update of web to image bad/)
+    })
+
+    if (hasVerdicts)
+      it('says that a paused node keeps the old version of a global service', async () => {
+        const file = (image: string): string => `web: {image: ${image}, deploy: {mode: global}}`
+        assert.equal((await deploy(file('good'))).stderr, '')
+        await daemon.manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, availability: 'pause' } }))
+        const { code, stderr } = await deploy(file('better'))
+        const remark = 'web: the old version runs on paused nodes until they are active: n2'
+        assert.deepEqual([code, stderr], [0, `shop_${remark}\n`])
+        assert.equal(daemon.manager.store.view().get('stack', 'shop')?.revisions.at(-1)?.message, remark)
+      })
+
     it('ends as shells expect after a signal, and names no route', async () => {
       for (const [signal, expected] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 })) {
         const takeSignals: LineOptions['takeSignals'] = (handler) => {

@@ -1,7 +1,10 @@
+import { isDeepStrictEqual } from 'node:util'
 import { flag } from '#base/flags.js'
+import type { EngineApi } from '#client/engine.js'
 import { hasPinnedImage, prepareRestart } from '#client/service-images.js'
 import { changesOf, submitUpdate } from '#client/service-updates.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { TaskSpec } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import { planFlags } from '../../plan-flags.js'
 import { warnAndFollow } from '../../progress/converge.js'
@@ -25,12 +28,28 @@ export const restart = verb({
     const prepared = await prepareRestart(api, service)
     const code = await reviewOnRequest(context, changesOf(prepared), flags)
     if (code !== undefined) return code
+    const ofImage = [...warnOfLooseImage(service), ...(await warnOfUnfinishedUpdate(api, service))]
     const { warnings, rollout } = await submitUpdate(api, prepared)
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, { ref, rollout }, [...warnings, ...warnOfLooseImage(service)], flags)
+    await warnAndFollow(context, { ref, rollout }, [...warnings, ...ofImage], flags)
     return 0
   },
 })
+
+/** The tasks that a paused update has not reached get the service's image too. */
+async function warnOfUnfinishedUpdate(
+  api: EngineApi,
+  { ID: id = '', Spec: spec, UpdateStatus: status }: SwarmService,
+): Promise<string[]> {
+  if (!status?.State?.endsWith('paused')) return []
+  const imageOf = (task: TaskSpec | undefined) => [task?.ContainerSpec?.Image, task?.ContainerSpec?.Skep?.FixedImage]
+  const tasks = await api.tasks.list({ service: [id], 'desired-state': ['running'] })
+  if (tasks.every(({ Spec: task }) => isDeepStrictEqual(imageOf(task), imageOf(spec?.TaskTemplate)))) return []
+  const [name = '', image = ''] = [spec?.Name, spec?.TaskTemplate?.ContainerSpec?.Image?.split('@')[0]]
+  return [
+    `the restart resumes the paused update of ${name} to image ${image}. To go back instead, use "skep service rollback ${name}"`,
+  ]
+}
 
 /** A restart cannot keep an image that is only a tag. */
 function warnOfLooseImage(service: SwarmService): string[] {
