@@ -166,7 +166,10 @@ describe("the dashboard's logs and terminals on three hosts", function () {
 
   it('cuts a line of 1 MB, and stays small and usable in a flood', async () => {
     const longLine = String.raw`head -c 1048576 /dev/zero | tr '\0' x; echo; echo after`
-    const flood = `until [ -e /tmp/go ]; do sleep 0.2; done; for i in $(seq 20); do seq 10000 | sed "s/^/flood $i /"; sleep 1; done`
+    const rounds = (file: string, numbers: string): string =>
+      `until [ -e /tmp/${file} ]; do sleep 0.2; done; for i in $(seq ${numbers}); do seq 10000 | sed "s/^/flood $i /"; sleep 1; done`
+    // However slow the browser is, the second half comes after the pause.
+    const flood = `${rounds('go', '1 10')}; ${rounds('paused', '11 20')}`
     await create('flood', `${longLine}; ${flood}; echo finished; exec sleep 1d`)
     await page.goto('/logs?service=flood')
     await lineWith('after').waitFor()
@@ -181,6 +184,7 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     const earlyBytes = await measureHeap()
     await page.getByRole('button', { name: 'Pause' }).click()
     const held = await readLines()
+    await manager.skep('service', 'exec', 'flood', 'touch', '/tmp/paused')
     await page.getByRole('button', { name: 'Follow new lines' }).waitFor()
     assert.deepEqual(await readLines(), held)
     await waitUntil('a note of the lines that are left out', async () => {
