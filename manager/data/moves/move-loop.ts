@@ -4,7 +4,8 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { Availability, NodeState } from '#model/node.js'
 import { MoveSteps, type Progress, type StepDeps } from './steps.js'
-import { completePhase, failMove, reconcileMove, undoSwitch } from './transitions.js'
+import { awaitsWriters } from './takeovers.js'
+import { completePhase, failMove, outlastsOutage, reconcileMove, undoSwitch } from './transitions.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -143,6 +144,7 @@ function wantedJobs(tx: ReadTx): Map<string, Job> {
   const stateOf = (nodeId: string): NodeState | undefined => tx.get('node', nodeId)?.status.state
   for (const move of tx.list('volumeMove')) {
     const { id, phase } = move
+    if (awaitsWriters(tx, move) || outlastsOutage(tx, move)) continue
     if (hasEnded(move)) {
       for (const nodeId of move.uncleanNodeIds)
         if (stateOf(nodeId) === NodeState.ready) jobs.set(`${id} ${nodeId}`, { move, nodeId })

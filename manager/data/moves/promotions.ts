@@ -68,7 +68,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), copy.volumes)
   const running = volumes.flatMap((name) => tx.movesOfVolume(name)).find((move) => !hasEnded(move))
   if (running) throw refuse(`it is on its way to ${running.targetName}. "skep volume moves" says what that waits for`)
-  // A task on a failed disk writes nothing more, and the promotion stops it.
+  // On a node with a failed disk, the promotion stops the tasks itself: see `awaitsWriters`.
   const writer =
     isGone && tasksUsingVolumes(tx, source.id, volumes).find(({ status }) => status.state > TaskState.preparing)
   if (writer)
@@ -167,9 +167,11 @@ export function switchToStandby(
   if (sourceId !== confirmed.sourceId || targetId !== confirmed.targetId)
     throw conflict(`cannot promote ${volumes.join(', ')}: its nodes have changed meanwhile. Try again`)
   const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
+  const hasWriters = planned.hasFailedDisk && tasksUsingVolumes(tx, sourceId, volumes).length > 0
   relocateVolumes(tx, move)
   tx.create('volumeMove', {
     ...move,
+    ...(hasWriters && { pausedAtMs: clock.nowMs() }),
     phase: 'switched',
     error: '',
     totalBytes: 0,

@@ -16,6 +16,13 @@ export function findUncleanTarget(tx: ReadTx, volumes: readonly string[], nodeId
   return move.phase === 'done' && move.error !== '' ? `${problem}: ${move.error}` : `${problem}. Try again in a moment`
 }
 
+/** Whether a promotion waits for tasks of a source that is not down. Their volume may be on a disk that still works. */
+export function awaitsWriters(tx: ReadTx, { takeover, phase, pausedAtMs, sourceId, volumes }: VolumeMove): boolean {
+  if (!takeover || phase !== 'switched' || pausedAtMs === undefined) return false
+  const state = tx.get('node', sourceId)?.status.state ?? NodeState.down
+  return state !== NodeState.down && tasksUsingVolumes(tx, sourceId, volumes).length > 0
+}
+
 /**
  * A host that was removed can only return as a new node. One with the source's name takes over the duty to set the
  * volumes aside, unless the swarm has put volumes of those names there.

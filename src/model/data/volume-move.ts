@@ -123,9 +123,10 @@ export function awaitsSource({ phase, takeover }: VolumeMove): boolean {
   return phase === 'done' && takeover?.isSetAside === false
 }
 
-/** The time from the moment of a takeover's copy until the takeover, rounded up. */
-export function lostSecondsOf({ meta, takeover }: VolumeMove): number {
-  return takeover ? Math.max(0, Math.ceil((meta.createdAtMs - takeover.momentMs) / 1000)) : 0
+/** The time from the moment of a takeover's copy until the takeover, or its end if it had tasks to stop. Rounded up. */
+export function lostSecondsOf({ meta, takeover, pausedAtMs, endedAtMs }: VolumeMove): number {
+  const untilMs = (pausedAtMs === undefined ? undefined : endedAtMs) ?? meta.createdAtMs
+  return takeover ? Math.max(0, Math.ceil((untilMs - takeover.momentMs) / 1000)) : 0
 }
 
 /** Sorts the oldest first. A drain may make its next attempt in the same millisecond. */

@@ -56,11 +56,12 @@ export const promote = verb({
 function describePlan(plan: PromotionPlanJson): string {
   const { SourceName: source, LostSeconds: lost, LostSecondsIfOff: ifOff } = plan
   const less = ifOff < lost ? ` (${ifOff} s if ${source} has been off since it was found down)` : ''
+  const more = plan.HasFailedDisk ? ', and whatever its tasks write until they have stopped' : ''
   const state = plan.HasFailedDisk ? 'has a failed disk' : plan.HasVanished ? 'has lost the volume' : 'is down'
   const move = `If the disk can still be read, "skep volume move ${plan.Volumes[0]} ${plan.TargetName}" loses none.`
   return [
     `${source} ${state}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
-    `Up to ${lost} s of writes will be lost${less}.`,
+    `Up to ${lost} s of writes will be lost${less}${more}.`,
     ...(plan.HasFailedDisk ? [move] : []),
     '',
   ].join('\n')

@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { moveEvents } from '#manager/history/move-events.js'
 import type { ClusterEvent } from '#model/control.js'
+import { lostSecondsOf } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
@@ -289,6 +290,21 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual(swarm.nodesOf('db'), ['n2'])
   })
 
+  for (const end of ['has stopped', 'is turned off'])
+    it(`waits for a task beside a failed disk until it ${end}, and counts that time as lost`, async () => {
+      await standby.deploy()
+      await describeFirstNode(readOnly)
+      swarm.manager.agent.silent.add('n1')
+      await promote()
+      await standby.pass(90_000)
+      assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['promote switched'], ['n1']])
+      assert.match(swarm.moves[0]?.error ?? '', /a task on n1 has yet to stop/)
+      await (end === 'has stopped' ? bringBack('n1') : lose('n1'))
+      await standby.pass(20_000)
+      assert.deepEqual([outcomes(), swarm.nodesOf('db').includes('n2')], [['promote done'], true])
+      assert.ok(lostSecondsOf(must(swarm.moves[0], 'there is one')) >= 100)
+    })
+
   it('leaves a task alone that runs on a full disk, and never gives up the data there', async () => {
     await standby.deploy(stopping('auto'))
     swarm.onStep = failReading
@@ -335,6 +351,30 @@ describe('the automatic promotion of a standby copy', () => {
     await bringBack('n1')
     await standby.pass(20_000)
   }
+
+  it('goes on with one copy through the outages of a node, and loses no write', async () => {
+    await standby.deploy(stopping('auto'))
+    swarm.stalled.add('copy first')
+    await flap(['n1'], [4, 2, 0])
+    for (let outage = 0; outage < 3; outage++) {
+      await lose('n1')
+      await standby.pass(30_000)
+      await bringBack('n1')
+    }
+    await swarm.resume()
+    await standby.pass(10_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done'], ['n2']])
+    assert.ok(!swarm.asked.includes('n2 discard'))
+  })
+
+  it('gives that copy up for the standby copy if the node stays away', async () => {
+    await standby.deploy(stopping('auto'))
+    swarm.stalled.add('copy first')
+    await flap(['n1'], [4, 2, 0])
+    await lose('n1')
+    await standby.pass(80_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover failed', 'auto-promote done'], ['n2']])
+  })
 
   for (const [when, nodeIds, minutesAgo] of [
     ['are weeks apart', ['n1'], [20_000, 10_000, 0]],
