@@ -8,7 +8,7 @@ import type { WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
-import { FlapTracker } from './flapping.js'
+import { FlapTracker, seriesKeyOf } from './flapping.js'
 import {
   afterEnd,
   holdMsOf,
@@ -89,8 +89,7 @@ class AlertLoop implements LoopHandler {
     this.flaps.forgetEnded(nowMs)
     for (const [id, condition] of conditions) {
       const sinceMs = Math.max(condition.sinceMs, this.raisedAtMs.get(id) ?? 0)
-      // The node is part of the key, so that restarting one host after the other does not add up.
-      condition.sinceMs = this.flaps.observe(`${id} ${view.get('problem', id)?.nodeId}`, sinceMs, nowMs)
+      condition.sinceMs = this.flaps.observe(seriesKeyOf(view, id), sinceMs, nowMs)
     }
     const ids = new Set([...conditions.keys(), ...view.list('alert').map(({ id }) => id)])
     await batch(store, [...ids], (tx, id) => updateAlert(tx, id, conditions.get(id), nowMs, this.holdMs))

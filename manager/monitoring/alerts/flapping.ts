@@ -1,3 +1,16 @@
+import type { ReadTx } from '../../store/store.js'
+
+/**
+ * The occurrences of a problem add up while this stays the same. It has the node, so that restarting one host after the
+ * other does not add up. Neither do outages that the node's record counts, because `node-flapping` is their alert.
+ */
+export function seriesKeyOf(tx: ReadTx, problemId: string): string {
+  const { code, nodeId = '', causeId = '' } = tx.get('problem', problemId) ?? {}
+  const isOutage = code === 'node-down' || tx.get('problem', causeId)?.code === 'node-down'
+  const previousMs = isOutage ? tx.get('node', nodeId)?.outages?.timesMs.at(-2) : undefined
+  return `${problemId} ${nodeId} ${previousMs}`
+}
+
 interface Series {
   firstSinceMs: number
   /** The start of the latest occurrence, and when it was last seen. */
