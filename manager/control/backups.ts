@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
-import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
+import type { BackupRecord, LastBackup, ManualBackup } from '#model/data/backup-record.js'
+import { unusableTextsOf } from '#model/data/backup-status.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
@@ -47,6 +48,30 @@ export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup
       const { others: _, ...rest } = old
       tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })
     } else tx.create('volumeBackup', { id, ...place, ...backups, problem: '' })
+  }
+  repeatLostBackups(tx, nodeId, last)
+}
+
+/**
+ * A repository that a run has missed and that now takes a backup was probably created anew, without the backups of other
+ * volumes. Their schedules count as failed, which makes them run at once.
+ */
+function repeatLostBackups(tx: WriteTx, nodeId: string, { repository, timeMs }: LastBackup): void {
+  const { gone } = unusableTextsOf(repository)
+  // The same path may be another directory on each host.
+  const records = tx
+    .list('volumeBackup')
+    .filter((one) => one.schedule?.settings.repository === repository)
+    .filter((one) => one.nodeId === nodeId || !repository.startsWith('/'))
+  const missedMs = Math.max(
+    ...records.flatMap(({ schedule }) => (schedule?.error.includes(gone) ? schedule.endedMs : [])),
+  )
+  if (missedMs >= timeMs) return
+  const error = `${gone}, or was created anew since the last backup of this volume`
+  for (const record of records) {
+    const { schedule, last } = record
+    if (schedule && last && last.timeMs <= missedMs && schedule.endedMs < timeMs - 1)
+      tx.update('volumeBackup', { ...record, schedule: { ...schedule, error, tries: 0, endedMs: timeMs - 1 } })
   }
 }
 

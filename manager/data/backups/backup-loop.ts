@@ -88,6 +88,11 @@ class BackupLoop implements LoopHandler {
       this.arePlansStale ||= this.serviceIds.has(task.serviceId) && old?.status.state !== task.status.state
     } else if (change.table === 'secret' || change.table === 'volumeLocation' || change.table === 'stackGrants') {
       this.arePlansStale = true
+    } else if (change.table === 'volumeBackup') {
+      const { schedule, nodeId } = change.object
+      // See `repeatLostBackups`.
+      if (schedule?.error && schedule.tries === 0 && schedule.endedMs !== change.old?.schedule?.endedMs)
+        this.askAtMs.set(nodeId, 0)
     } else if (change.table === 'cluster') {
       if (change.old?.scheduleHold?.isHeld !== change.object.scheduleHold?.isHeld)
         for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)

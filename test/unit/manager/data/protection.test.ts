@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { listProtection } from '#manager/data/copies/list-protection.js'
 import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
-import { applySettings } from '#model/data/backup-schedule.js'
+import { applySettings, nextRunMs } from '#model/data/backup-schedule.js'
 import { unusableTextsOf } from '#model/data/backup-status.js'
 import { describeLoss } from '#model/data/protection.js'
 import { questions } from '#model/questions/questions.js'
@@ -94,6 +94,40 @@ describe("the protection of a service's volume", () => {
         await backUp(repository)
         assert.match(await judge('share'), /^kept/)
       })
+
+    it('is none after another volume has created the repository anew, and its backup is due at once', async () => {
+      const { manager, control } = standby.swarm
+      const repository = 's3:https://s3.test/b'
+      manager.leaveOut('backup loop')
+      const backUpOther = (): Promise<void> => {
+        const last = { repository, secret: 's', series: 'o', id: 'o', timeMs: manager.clock.nowMs() }
+        return control.recordBackup({ nodeId: 'n2', volume: 'other', last })
+      }
+      const settings = { schedule: '@yearly', repository, keep: 0, credentialsFrom: 's' }
+      const endRun = (volume: string, error: string): Promise<void> =>
+        manager.store.update((tx) => {
+          const schedule = { ...applySettings(undefined, { settings, secretId: '' }, manager.clock.nowMs()), error }
+          for (const record of tx.list('volumeBackup'))
+            if (record.volume === volume) tx.update('volumeBackup', { ...record, schedule })
+        })
+      await backUp(repository)
+      await endRun('data', '')
+      for (const error of ['', unusableTextsOf(repository).gone]) {
+        await backUpOther()
+        assert.match(await judge('share'), /^kept/)
+        await endRun('other', error)
+        await standby.pass(1_000)
+      }
+      await backUpOther()
+      await endRun('other', '')
+      assert.match(await judge('share'), /^lost.*is gone/)
+      const { schedule } =
+        manager.store
+          .view()
+          .list('volumeBackup')
+          .find(({ volume }) => volume === 'data') ?? {}
+      assert.ok(schedule && nextRunMs(schedule) <= manager.clock.nowMs())
+    })
   })
 
   it('is reported as ended without its label, also after a rename, until it is turned off', async () => {
