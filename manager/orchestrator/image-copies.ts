@@ -1,5 +1,6 @@
 import { kindOf } from '#base/errors.js'
-import { diskObstacleOf, Availability, NodeRole, type Node } from '#model/node.js'
+import { diskObstacleOf, Availability, NodeRole, nodeName, type Node } from '#model/node.js'
+import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { pinnedIdsOf, type KeepImageRequest } from '#model/images/pinned-image.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -31,6 +32,8 @@ const checkPeriodMs = 2_000
 const retryAfterMs = 20_000
 /** The most images that one node is asked for at once. It answers other questions too. */
 const openPerNodeMax = 4
+/** After this time, a second copy that could be made is overdue. */
+const overdueAfterMs = 10 * 60_000
 
 /** An image that a service runs, or would run after a rollback. */
 interface Needed {
@@ -43,6 +46,8 @@ interface Needed {
   failedAtMs: Map<string, number>
   /** Since when too few nodes have it. */
   shortSinceMs?: number
+  /** Set while one node has it, although another is ready. */
+  lone?: { holderName: string; sinceMs: number }
 }
 
 interface Question {
@@ -103,14 +108,31 @@ class ImageCopies implements LoopHandler {
     if (this.needed.size > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isCheckDue = true))
   }
 
+  /** One for each service, however many of its images lack a copy. */
+  listFaults(): Fault[] {
+    const { store, clock } = this.deps
+    const faults = new Map<string, Fault>()
+    for (const { lone, serviceId, request } of this.needed.values()) {
+      const isOverdue = lone && clock.monotonicMs() - lone.sinceMs >= overdueAfterMs
+      const service = isOverdue ? store.view().get('service', serviceId) : undefined
+      if (!lone || !service || faults.has(serviceId)) continue
+      const message = `The image ${request.name} of ${service.spec.name} would be lost with ${lone.holderName}. No other node has a copy.`
+      faults.set(serviceId, { code: 'image-copy-missing', level: 'problem', subject: serviceSubject(service), message })
+    }
+    return [...faults.values()]
+  }
+
   private reconcile(view: ReadTx, image: Needed): void {
     const { images, clock } = this.deps
     const nowMs = clock.monotonicMs()
     const hasFailedLately = ({ id }: Node): boolean => nowMs - (image.failedAtMs.get(id) ?? -Infinity) < retryAfterMs
-    const holders = images
-      .holdersOf(image.request.id)
-      .flatMap((id) => view.get('node', id) ?? [])
-      .filter((node) => canKeep(node) && !hasFailedLately(node))
+    const reporters = images.holdersOf(image.request.id).flatMap((id) => view.get('node', id) ?? [])
+    const ready = reporters.filter(canKeep)
+    const [only] = ready.length === 1 ? ready : []
+    if (only && view.count('node') > 1 && view.list('node').some((node) => node.id !== only.id && canKeep(node)))
+      image.lone = { holderName: nodeName(only), sinceMs: image.lone?.sinceMs ?? nowMs }
+    else delete image.lone
+    const holders = ready.filter((node) => !hasFailedLately(node))
     image.keepers = new Set(holders.map(({ id }) => id).filter((id) => image.keepers.has(id)))
     const isChosen = (node: Node): boolean => isManager(node) || image.keepers.has(node.id) || image.asked.has(node.id)
     const chosen = holders.filter(isChosen)

@@ -5,6 +5,7 @@ import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
+import type { Fault } from '#model/monitoring/problem.js'
 import { LoopScope, type Loop } from './loop-scope.js'
 import { finishSteps, stepForAWhile, type Steps } from './steps.js'
 import type { ReadTx, Store, StoreEvent } from './store.js'
@@ -36,6 +37,8 @@ export interface LoopHandler {
   observe(change: StoreChange): void
   /** Does the recorded work. Never runs twice at once. After a failure, `reset` is called and it runs again. */
   run(): Promise<void>
+  /** The faults that only this loop can see. */
+  listFaults?(): Fault[]
 }
 
 /** What a loop has done since it started. */
@@ -105,6 +108,10 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
     const nowMs = this.deps.clock.monotonicMs()
     const currentRunMs = nowMs - (this.runningSinceMs ?? nowMs)
     return { runs, failures: failures + this.scope.jobFailures, runMs, currentRunMs }
+  }
+
+  listFaults(): Fault[] {
+    return this.handler.listFaults?.() ?? []
   }
 
   /** Undefined unless a run hangs, or all runs have failed for some time. */

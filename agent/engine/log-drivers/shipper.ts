@@ -22,6 +22,8 @@ const retryMaxMs = 30_000
 const farewellMaxMs = 10_000
 const warnPeriodMs = 60_000
 const recordDelayMs = 1_000
+/** A target that takes nothing for this long is stalled. */
+const stalledAfterMs = 5 * 60_000
 
 /** How much of a log was sent. The time of the last line finds the position if its file was compressed. */
 interface SentPosition extends LogPosition {
@@ -56,9 +58,18 @@ export class LogShipper {
   private target: LogTarget | undefined
   private unrecorded: SentPosition | undefined
   private recordTimer: Timer | undefined
+  /** Since when the target has taken nothing, and when the last lines were dropped. That is infinite while some wait. */
+  private unsent: { sinceMs: number; untilMs: number } | undefined
 
   constructor(private readonly deps: ShipperDeps) {
     this.done = this.keepRunning()
+  }
+
+  /** Whether lines have been waiting for the target, or were dropped again and again, for a long time. */
+  get isStalled(): boolean {
+    if (!this.unsent) return false
+    const [{ sinceMs, untilMs }, nowMs] = [this.unsent, this.deps.clock.monotonicMs()]
+    return nowMs - untilMs < stalledAfterMs && Math.min(nowMs, untilMs) - sinceMs >= stalledAfterMs
   }
 
   /** Stops sending. The next shipper continues. */
@@ -150,11 +161,18 @@ export class LogShipper {
     const { signal } = this.stopping
     const backoff = new Backoff(rng, delivery.retryFirstMs, Math.max(delivery.retryFirstMs, retryMaxMs))
     let failures = 0
+    const nowMs = clock.monotonicMs()
+    const sinceMs = this.unsent && nowMs - this.unsent.untilMs < stalledAfterMs ? this.unsent.sinceMs : nowMs
+    this.unsent = { sinceMs, untilMs: Infinity }
     const send = async (): Promise<void> => {
-      if (failures > delivery.retriesMax) return
+      if (failures > delivery.retriesMax) {
+        this.unsent = { sinceMs, untilMs: clock.monotonicMs() }
+        return
+      }
       this.target ??= await this.deps.target()
       // A name server may be slow, and ignores the signal.
       await unlessAborted(this.target.send(lines, signal), signal)
+      this.unsent = undefined
     }
     await retry(send, { clock, backoff, signal }, (thrown) => {
       const next = ++failures > delivery.retriesMax ? 'were dropped, as its options say' : 'are kept and sent later'

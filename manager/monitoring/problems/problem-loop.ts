@@ -24,7 +24,7 @@ const pauseMaxMs = 10_000
 export interface ProblemLoopDeps extends LoopDeps, NodeSurveyDeps {
   requests: RouteJudge
   /** The loops of this term. */
-  listLoops(): readonly { name: string; whyStuck?(): string | undefined }[]
+  listLoops(): readonly { name: string; whyStuck?(): string | undefined; listFaults?(): Fault[] }[]
 }
 
 /** Keeps the table of problems equal to what the judge finds. */
@@ -90,16 +90,18 @@ class ProblemKeeper implements LoopHandler {
     const serviceIds = [...this.suspects]
     this.suspects.clear()
     const services = serviceIds.flatMap((id) => tx.get('service', id) ?? [])
-    const stuck = this.deps.listLoops().flatMap((one) => loopFaults(one.name, one.whyStuck?.()))
+    const ofLoops = this.deps
+      .listLoops()
+      .flatMap((one) => [...loopFaults(one.name, one.whyStuck?.()), ...(one.listFaults?.() ?? [])])
     const judged = await runSteps(judgeSwarm({ tx, nowMs, answers, requests, services }), clock, () =>
       store.nextTurn(),
     ).catch((thrown: unknown) => {
       // A judge that fails must not look like a healthy swarm.
-      stuck.push(...loopFaults(this.name, `keeps failing: ${messageOf(thrown)}`))
+      ofLoops.push(...loopFaults(this.name, `keeps failing: ${messageOf(thrown)}`))
       for (const { id } of services) this.suspects.add(id)
     })
     for (const { subject } of judged ?? []) if (subject.kind === 'service') this.suspects.add(subject.id)
-    const faults = [...(judged ?? []), ...withIds(stuck)].filter(({ isPassing }) => !isPassing)
+    const faults = [...(judged ?? []), ...withIds(ofLoops)].filter(({ isPassing }) => !isPassing)
     this.seenAtMs = new Map(faults.map(({ id }) => [id, this.seenAtMs.get(id) ?? startMs]))
     const sinceMsOf = ({ id, finding }: JudgedFault): number | undefined => {
       const ageMs = Math.floor(startMs - (this.seenAtMs.get(id) ?? startMs))

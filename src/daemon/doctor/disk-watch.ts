@@ -1,19 +1,18 @@
-import type { StatsFs } from 'node:fs'
-import { readdir, realpath, statfs } from 'node:fs/promises'
+import { access, constants, readdir, realpath, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Clock } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
+import { errnoOf, kindOf } from '#base/errors.js'
 import { getOrCreate } from '#base/get-or-create.js'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import type { Container } from '#engine/containers/container.js'
-import { diskOf, type Disk } from '#engine/containers/files/own-disk.js'
+import { diskOf, type Disk, type Space } from '#engine/containers/files/own-disk.js'
 import type { UserFiles } from '#engine/containers/files/user-files.js'
 import { listMounts } from '#engine/kernel/mount.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
-import { withCode } from './finding.js'
+import { problem, withCode } from './finding.js'
 import { diskFinding } from './host-findings.js'
 import { Reading, waitBriefly } from './reading.js'
 
@@ -39,12 +38,14 @@ export class DiskWatch {
   private own: { directories: OwnDirectory[]; foundMs: number } | undefined
   /** By the start of a container and a path that it writes to. */
   private disks = new Map<string, Reading<Disk | undefined>>()
+  /** By path. A disk that was mounted read-only since still counts for the next container. */
+  private lastDisks = new Map<string, Disk>()
   /** By device. */
-  private spaces = new Map<string, Reading<StatsFs>>()
+  private spaces = new Map<string, Reading<Space>>()
 
   constructor(private readonly deps: DiskWatchDeps) {}
 
-  /** At rest, it makes one system call for each further disk. */
+  /** At rest, it makes two system calls for each further disk. */
   async listFindings(): Promise<Finding[]> {
     const directories = await this.findOwnDirectories()
     const ofOwn = await Promise.all(directories.slice(1).map((one) => this.checkOwn(one)))
@@ -74,6 +75,8 @@ export class DiskWatch {
   private async checkOwn({ path, mountPoint }: OwnDirectory): Promise<Finding[]> {
     const stats = await statfs(path).catch(() => undefined)
     if (!stats) return []
+    const errno = await access(path, constants.W_OK).catch(errnoOf)
+    if (errno === 'EROFS') return [describeReadOnly(mountPoint, `skep's directory ${path}`)]
     const finding = diskFinding(path, stats, { limitsTasks: path === this.deps.execRoot })
     const Remedy = `Free some space in ${mountPoint}, or enlarge it.`
     return [finding.Level === 'ok' ? finding : withCode('disk-filling', { ...finding, Remedy }, path)]
@@ -92,15 +95,16 @@ export class DiskWatch {
       }),
     )
     const onOthers = uses.flatMap((use) => {
-      const disk = this.disks.get(use.key)?.value
+      const disk = this.disks.get(use.key)?.value ?? this.lastDisks.get(use.path)
       return disk && !ownDevices.has(disk.device) ? { ...use, ...disk } : []
     })
+    this.lastDisks = new Map(onOthers.map(({ path, device, mountPoint }) => [path, { device, mountPoint }]))
     const byDevice = groupBy(onOthers, ({ device }) => device)
     this.spaces = new Map([...this.spaces].filter(([device]) => byDevice.has(device)))
     await waitBriefly(
       clock,
       [...byDevice].map(([device, [{ path } = { path: '' }]]) =>
-        getOrCreate(this.spaces, device, () => new Reading<StatsFs>()).refresh(() => files.readSpace(path)),
+        getOrCreate(this.spaces, device, () => new Reading<Space>()).refresh(() => files.readSpace(path)),
       ),
     )
     return [...byDevice].flatMap(([device, users]) => {
@@ -117,13 +121,20 @@ function unlessSilent(thrown: unknown): undefined {
   if (kindOf(thrown) === 'deadline') throw thrown
 }
 
-function describeDataDisk(mountPoint: string, owners: readonly string[], stats: StatsFs): Finding {
+function describeDataDisk(mountPoint: string, owners: readonly string[], stats: Space): Finding {
+  if (stats.isReadOnly) return describeReadOnly(mountPoint, `data of ${listSome(owners)}`)
   const { check: Check } = problemCodes['data-disk-filling']
   const finding = { ...diskFinding(mountPoint, stats, { limitsTasks: false }), Check }
   if (finding.Level === 'ok') return finding
   const Message = `${finding.Message} It holds data of ${listSome(owners)}.`
   const Remedy = `Free some space in ${mountPoint}, or enlarge it.`
   return withCode('data-disk-filling', { ...finding, Message, Remedy }, mountPoint)
+}
+
+function describeReadOnly(mountPoint: string, content: string): Finding {
+  const { check, remedy } = problemCodes['data-disk-failed']
+  const finding = problem(check, `${mountPoint} is read-only. It holds ${content}.`, remedy)
+  return withCode('data-disk-failed', finding, mountPoint)
 }
 
 /** A full disk often ends the task, so a service without a running container counts with its newest one. */

@@ -34,6 +34,7 @@ import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
+import { stalledLogFindings } from './log-findings.js'
 import { lossFindings } from './loss-findings.js'
 import { memoryFindings } from './memory-findings.js'
 import { supersededFindings } from './move-findings.js'
@@ -158,7 +159,7 @@ export class Doctor {
   async examine(except?: 'services'): Promise<HostReport> {
     const { config, parts, tools, swarm, clock } = this.deps
     const report = await hostReport(config, clock, tools, () => this.deps.disk.check())
-    const { pressure, store } = parts.engine.context
+    const { pressure, store, logs } = parts.engine.context
     const alertDelayMs = holdMsOf({ alertHoldMs: config['alert-delay'] && config['alert-delay'] / 1e6 })
     const ofLoad = pressureFindings(pressure.measure(), (id) => store.byExactId(id), alertDelayMs)
     const { firewall, kernel } = parts.networks
@@ -173,6 +174,7 @@ export class Doctor {
       ...(await this.disks.listFindings()),
       ...ofLoad,
       ...unstartedCheckFindings(parts.engine.all()),
+      ...stalledLogFindings(parts.engine.all().filter((one) => one.isUp && logs.isStalled(one))),
       ...firewallFindings(names, droppingChains, containerMark),
       ...networkFindings(
         parts.networkTables,

@@ -50,13 +50,12 @@ export function swarmReport(
     return [{ ...answer.report, Findings }]
   })
   // Only the leader sees its loops.
-  const ofLoops = [...stored.values()]
-    .filter(({ code }) => code === 'loop-stuck')
-    .map((one) => findingOf(one, one.sinceMs))
+  const ofLoops = (wanted: ProblemCode): Finding[] =>
+    [...stored.values()].filter(({ code }) => code === wanted).map((one) => findingOf(one, one.sinceMs))
   // A node that does not answer has no section, but its record may tell why.
   const unreported = sections.get('host')?.filter(({ finding }) => !finding) ?? []
-  const between = [...[...(sections.get('between') ?? []), ...unreported].map(show), ...ofLoops]
-  const services = [...(sections.get('services') ?? []).map(show), ...ofNames]
+  const between = [...[...(sections.get('between') ?? []), ...unreported].map(show), ...ofLoops('loop-stuck')]
+  const services = [...(sections.get('services') ?? []).map(show), ...ofLoops('image-copy-missing'), ...ofNames]
   const isTrafficBroken = faults.some(({ code }) => trafficCodes.has(code))
   return {
     Hosts,

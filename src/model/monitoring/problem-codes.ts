@@ -150,6 +150,12 @@ export const problemCodes = {
     meaning: 'No mount of a single replica covers a VOLUME of its image.',
     remedy: 'Mount a named volume at exactly that path.',
   },
+  'image-copy-missing': {
+    section: 'services',
+    check: 'image copies',
+    meaning: "For ten minutes, only one node has had a service's image that is in no registry.",
+    remedy: 'Check the free space of the other nodes. "journalctl -u skepd" on the leader has the cause.',
+  },
   'setting-invalid': {
     section: 'services',
     check: 'settings',
@@ -277,6 +283,18 @@ export const problemCodes = {
     check: 'data disk',
     meaning: 'Less than a tenth is free on another disk that containers write to.',
     remedy: 'Free some space there, or enlarge the disk.',
+  },
+  'data-disk-failed': {
+    section: 'host',
+    check: 'data disk',
+    meaning: 'Another disk that containers or skep write to has become read-only.',
+    remedy: 'See "dmesg" there, then repair the disk and mount it again.',
+  },
+  'logs-undelivered': {
+    section: 'host',
+    check: 'log drivers',
+    meaning: 'A log server has accepted no lines of a container for five minutes.',
+    remedy: 'Check that the server runs, and the address in the log options.',
   },
   'audit-failed': {
     section: 'host',

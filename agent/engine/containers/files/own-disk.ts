@@ -1,4 +1,5 @@
-import { realpathSync, statfsSync, statSync } from 'node:fs'
+import { accessSync, constants, realpathSync, statfsSync, statSync, type StatsFs } from 'node:fs'
+import { errnoOf } from '#base/errors.js'
 import { listMounts, type MountInfo } from '../../kernel/mount.js'
 
 /**
@@ -47,10 +48,27 @@ export function diskOf(path: string, mounts: readonly MountInfo[]): Disk | undef
   return mount && { device: mount.device, mountPoint: mount.target }
 }
 
-/** Undefined for a read-only one. squashfs, and the root of a host with composefs, always have 0 bytes free. */
+/** These turn read-only after an error, while their mounts keep the option `rw`. */
+const readOnlyAfterErrors = ['ext4', 'btrfs', 'f2fs']
+
+/** Undefined for one that is meant to be read-only. squashfs, and the root of a host with composefs, always have 0 bytes free. */
 export function writableDiskOf(path: string, mounts: readonly MountInfo[]): Disk | undefined {
   const mount = mountOf(path, mounts)
-  return mount?.options.includes('ro') || mount?.superOptions.includes('ro') ? undefined : diskOf(path, mounts)
+  const isReadOnlyKind = mount?.superOptions.includes('ro') && !readOnlyAfterErrors.includes(mount.type)
+  return mount?.options.includes('ro') || isReadOnlyKind ? undefined : diskOf(path, mounts)
+}
+
+export type Space = StatsFs & { isReadOnly?: boolean }
+
+/** Blocks as `isDirectoryOnOwnDisk` does. */
+export function readSpaceOf(path: string): Space {
+  const space: Space = structuredClone(statfsSync(path))
+  try {
+    accessSync(path, constants.W_OK)
+  } catch (thrown) {
+    space.isReadOnly = errnoOf(thrown) === 'EROFS'
+  }
+  return space
 }
 
 /** Undefined unless the path is a directory on a writable file system. Blocks as `isDirectoryOnOwnDisk` does. */

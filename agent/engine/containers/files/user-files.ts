@@ -1,4 +1,4 @@
-import { closeSync, constants, mkdirSync, openSync, readFileSync, statfsSync, statSync, type StatsFs } from 'node:fs'
+import { closeSync, constants, mkdirSync, openSync, readFileSync, statSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
 import { mountMapped } from '../../kernel/mapped-mount.js'
@@ -6,7 +6,7 @@ import { diskUsage } from '../../snapshot/disk-usage.js'
 import { resolveBelow } from '../../snapshot/held-folder.js'
 import { textOf } from '../../snapshot/paths.js'
 import { parseCdiSpec, type CdiSpec } from '../cdi/spec-file.js'
-import { findDiskOfDirectory, isDirectoryOnOwnDisk, type Disk } from './own-disk.js'
+import { findDiskOfDirectory, isDirectoryOnOwnDisk, readSpaceOf, type Disk, type Space } from './own-disk.js'
 import { readInRoot } from './rootfs-path.js'
 import { readTree, statPath, writeTree, type TreePlan, type UnpackOptions } from './tree-files.js'
 
@@ -21,10 +21,10 @@ export interface UserFiles extends TreeFiles {
   find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
   /** Whether the path is a directory on a disk of this host, and not on a share or in memory. */
   isOnOwnDisk(path: string): Promise<boolean>
-  /** The file system of a directory. Undefined for other files, and if it is read-only. */
+  /** The file system of a directory. Undefined for other files, and if it is meant to be read-only. */
   findDisk(path: string): Promise<Disk | undefined>
-  /** The bytes and inodes of a path's file system. */
-  readSpace(path: string): Promise<StatsFs>
+  /** The bytes and inodes of a path's file system, and whether it is read-only. */
+  readSpace(path: string): Promise<Space>
   /**
    * Resolves a path below a directory of the host, with the directory as `/` for links. Returns the path without links,
    * and an identity that no other file ever has (`inode`). `part` is looked up below that. Throws `notFound`, and
@@ -85,7 +85,7 @@ export const userFilesHere: UserFiles = {
   },
   isOnOwnDisk: async (path) => isDirectoryOnOwnDisk(path),
   findDisk: async (path) => findDiskOfDirectory(path),
-  readSpace: async (path) => structuredClone(statfsSync(path)),
+  readSpace: async (path) => readSpaceOf(path),
   findBelow: async (folder, path, part) => {
     using resolved = await Promise.resolve(resolveBelow(folder, path, part))
     const { dev, ino, birthtimeNs } = resolved.stat

@@ -118,6 +118,11 @@ export class ContainerLogs {
     return this.files(container, restarts)
   }
 
+  /** Whether the remote target of the container's log has taken no lines for long. */
+  isStalled({ id }: Container): boolean {
+    return this.known.get(id)?.shipper?.isStalled === true
+  }
+
   private files(container: Container, restarts: boolean): LogSource {
     const { driver, options } = configOf(container.record)
     return {

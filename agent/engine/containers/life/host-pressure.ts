@@ -1,5 +1,5 @@
-import { freemem } from 'node:os'
 import type { Clock } from '#base/clock.js'
+import { readAvailableBytes } from '../../kernel/available-memory.js'
 import { readLoad, reservePids } from '../../runtime/cgroup/load.js'
 import { groupPath } from '../../runtime/cgroup/cgroup.js'
 import type { EngineContext } from '../context.js'
@@ -25,8 +25,7 @@ export function watchPressure(
         }),
       )
     },
-    // On Linux, this is `MemAvailable` of proc_meminfo(5).
-    availableMemoryBytes: freemem,
+    availableMemoryBytes: readAvailableBytes,
     host,
     clock,
   })

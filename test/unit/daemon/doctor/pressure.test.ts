@@ -1,8 +1,13 @@
 import { strict as assert } from 'node:assert'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { pressureFindings } from '#daemon/doctor/pressure-findings.js'
 import type { Container } from '#engine/containers/container.js'
 import { PressureWatch } from '#engine/containers/pressure.js'
-import type { GroupLoad } from '#engine/runtime/cgroup/load.js'
+import { reclaimableArcBytes } from '#engine/kernel/available-memory.js'
+import type { Cgroups } from '#engine/runtime/cgroup/cgroup.js'
+import { reservePids, type GroupLoad } from '#engine/runtime/cgroup/load.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe('the pressure of containers on their host', () => {
@@ -54,6 +59,28 @@ describe('the pressure of containers on their host', () => {
     assert.equal(watch.has('cpu'), true)
     await clock.advance(600_000)
     assert.equal(watch.has('cpu'), false)
+  })
+
+  it("takes ZFS's cache above its minimum for available memory", () => {
+    const arcstats = (size: number): string =>
+      `name      type data\nc_min     4    200\nhdr_size  4    7\nsize      4    ${size}\n`
+    assert.deepEqual([arcstats(900), arcstats(100), ''].map(reclaimableArcBytes), [700, 0, 0])
+  })
+
+  it('leaves a tenth of the process ids to the host, and keeps a limit that is set', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'skep-pids-'))
+    const limitAfter = (before: string): number => {
+      writeFileSync(join(folder, 'pids.max'), before)
+      reservePids({ support: { pids: true }, folderOf: () => folder } as unknown as Cgroups, '/skep')
+      return Number(readFileSync(join(folder, 'pids.max'), 'utf8'))
+    }
+    try {
+      const ofHost = ['pid_max', 'threads-max'].map((name) => Number(readFileSync(`/proc/sys/kernel/${name}`, 'utf8')))
+      assert.equal((limitAfter('max\n') / Math.min(...ofHost)).toFixed(2), '0.90')
+      assert.equal(limitAfter('500\n'), 500)
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
   })
 
   it('is a problem if containers have taken the memory, but not if other programs have', async () => {

@@ -1,17 +1,21 @@
 import { strict as assert } from 'node:assert'
-import type { StatsFs } from 'node:fs'
+import fs from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import type { SwarmBackupsBackend } from '#api/swarm/backups.js'
 import { nullLogger } from '#base/log.js'
 import { isStoredOnThisHost, type RepositoryPlaceDeps } from '#daemon/backends/repository-place.js'
 import { BackupPlaces } from '#daemon/doctor/backup-places.js'
 import { DiskWatch } from '#daemon/doctor/disk-watch.js'
+import { stalledLogFindings } from '#daemon/doctor/log-findings.js'
 import { memoryFindings } from '#daemon/doctor/memory-findings.js'
+import { noLeaderFinding } from '#daemon/doctor/quorum-findings.js'
 import { LastSwarmBackup } from '#daemon/swarm-backups/last-backup.js'
 import { Container } from '#engine/containers/container.js'
 import type { ContainerRecord, StateRecord } from '#engine/containers/container-record.js'
-import { diskOf, writableDiskOf } from '#engine/containers/files/own-disk.js'
+import { diskOf, writableDiskOf, type Space } from '#engine/containers/files/own-disk.js'
 import { userFilesHere } from '#engine/containers/files/user-files.js'
 import type { MountInfo } from '#engine/kernel/mount.js'
+import type { Manager } from '#manager/manager.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
@@ -32,7 +36,7 @@ describe('the room on the disks of containers', () => {
   const roomy = { type: 0, bsize: 1e6, blocks: 1e4, bfree: 5e3, bavail: 5e3, files: 1e6, ffree: 5e5 }
   let clock: ManualClock
   let containers: Container[]
-  let space: StatsFs | undefined
+  let space: Space | undefined
   let calls: string[]
   let watch: DiskWatch
   const listFaults = async (): Promise<string[]> =>
@@ -52,7 +56,7 @@ describe('the room on the disks of containers', () => {
       files: {
         findDisk: async (path) => {
           calls.push(`find ${path}`)
-          return { device: 'extra', mountPoint: '/mnt/extra' }
+          return space?.isReadOnly ? undefined : { device: 'extra', mountPoint: '/mnt/extra' }
         },
         readSpace: async () => {
           calls.push('read')
@@ -78,6 +82,49 @@ describe('the room on the disks of containers', () => {
     assert.equal((await listFaults()).length, 1)
     containers.push(task('db', { startedMs: 2 }))
     assert.deepEqual(await listFaults(), [])
+  })
+
+  it('is a problem once the disk is read-only, also for the task that replaces a failed one', async () => {
+    const listFailed = async (): Promise<string[]> =>
+      (await watch.listFindings()).flatMap(({ Code, Message }) => (Code === 'data-disk-failed' ? Message : []))
+    assert.deepEqual(await listFailed(), [])
+    space = { ...roomy, isReadOnly: true }
+    containers = [task('db', { startedMs: 2 }, '/mnt/extra/db')]
+    assert.deepEqual(await listFailed(), ['/mnt/extra is read-only. It holds data of db.'])
+    space = roomy
+    assert.deepEqual(await listFailed(), [])
+    const failed = {
+      id: 1,
+      parentId: 0,
+      target: '/',
+      device: '8:1',
+      type: 'ext4',
+      options: ['rw'],
+      superOptions: ['ro'],
+    }
+    assert.equal(writableDiskOf('/db', [failed as MountInfo])?.device, '8:1')
+  })
+
+  it('is a problem if the run directory is full', async () => {
+    const { statfs } = fs
+    // Only root can make a file system that is full.
+    Object.assign(fs, { statfs: async () => ({ ...roomy, bavail: 0 }) })
+    syncBuiltinESMExports()
+    try {
+      const deps = { listContainers: () => [], files: userFilesHere, clock }
+      const findings = await new DiskWatch({
+        ...deps,
+        dataRoot: import.meta.dirname,
+        execRoot: '/dev/shm',
+      }).listFindings()
+      assert.deepEqual(
+        findings.map(({ Level, Code, Message }) => `${Level} ${Code}: ${Message}`),
+        ['problem disk-filling: /dev/shm has 0.0 GB free (0%). That is too little for new tasks of a swarm.'],
+      )
+    } finally {
+      Object.assign(fs, { statfs })
+      syncBuiltinESMExports()
+    }
   })
 
   it('keeps the last figures of a disk that hangs, and does not ask it again', async () => {
@@ -125,6 +172,34 @@ describe('a process that is killed for memory', () => {
       'A process in a task of web was killed for lack of memory at 1970-01-01 00:00:01 UTC. The task has a limit of 32MiB.',
     ])
     assert.deepEqual([messagesAt(2_000), messagesAt(6_000, 'exited'), messagesAt(3_601_000)], [[], [], []])
+  })
+})
+
+describe('logs that do not reach their server', () => {
+  it('are one problem, which names each service once', () => {
+    assert.deepEqual(stalledLogFindings([]), [])
+    assert.deepEqual(
+      stalledLogFindings(['web', 'db', 'web'].map((name) => task(name, {}))).map(({ Message }) => Message),
+      ['The logs of db, web have not reached their log server for five minutes or more.'],
+    )
+  })
+})
+
+describe('a manager without a quorum', () => {
+  it('names the managers that it misses, and counts no learner', () => {
+    const members = [1, 2, 3, 4].map((n) => ({
+      nodeId: `n${n}`,
+      address: `192.0.2.${n}:2377`,
+      reachable: n === 1,
+      learner: n === 4,
+    }))
+    const get = (_table: string, id: string): unknown =>
+      id === 'n2' ? { id, spec: { name: '' }, description: { hostname: 'host2' } } : undefined
+    const manager = { raft: { members: () => members }, store: { view: () => ({ get }) } } as unknown as Manager
+    assert.equal(
+      noLeaderFinding(manager, new Error('no leader')).Message,
+      'The swarm cannot be checked. This manager cannot reach 192.0.2.3:2377, host2 (192.0.2.2:2377), and needs 2 of 3 managers for a quorum.',
+    )
   })
 })
 

@@ -73,6 +73,23 @@ describe('the copies of an image that no registry has', () => {
     assert.deepEqual(await keptAfterAWhile(), ['n4 b'])
   })
 
+  it('are a fault if no second node has taken one for ten minutes', async () => {
+    for (const id of ['n2', 'n3', 'n4'])
+      failures.set(
+        id,
+        Array.from({ length: 100 }, () => new StatusError('exhausted', 'no room')),
+      )
+    held.add('n1 a')
+    await create('a')
+    await manager.pass(540_000, 30_000)
+    assert.deepEqual(loop.listFaults(), [])
+    await manager.pass(120_000, 30_000)
+    assert.match(loop.listFaults()[0]?.message ?? '', /of web would be lost with n1/)
+    failures.clear()
+    await manager.pass(30_000, 2_000)
+    assert.deepEqual(loop.listFaults(), [])
+  })
+
   it('are also made of the image that only a revision of a stack has', async () => {
     const { control } = controlFixture({
       store: manager.store,

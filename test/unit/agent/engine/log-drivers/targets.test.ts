@@ -8,6 +8,7 @@ import { createServer as createTlsServer } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import { decode, decodeMulti, encode } from '@msgpack/msgpack'
 import { DgramSocket } from 'node-unix-socket'
+import type { Clock } from '#base/clock.js'
 import { deliveryOf } from '#engine/log-drivers/delivery.js'
 import type { LogLine } from '#engine/log-drivers/log-line.js'
 import type { LogOptions } from '#engine/log-drivers/options.js'
@@ -31,6 +32,7 @@ import { execOk } from '#sys/exec.js'
 import { createLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { eventually } from '#test/support/eventually.js'
 
 const context: LogContext = {
@@ -460,14 +462,14 @@ describe('a log driver', () => {
         close: () => undefined,
       }
       const segments = new LogSegments(path, limits)
-      const ship = (target: LogTarget = working, options: LogOptions = {}): LogShipper => {
+      const ship = (target: LogTarget = working, options: LogOptions = {}, clock: Clock = systemClock): LogShipper => {
         const shipper = new LogShipper({
           segments,
           writer,
           target: () => Promise.resolve(target),
           positionPath: `${path}.position`,
           delivery: deliveryOf('fluentd', options),
-          clock: systemClock,
+          clock,
           rng: systemRng,
           log: createLogger('fatal'),
         })
@@ -498,6 +500,25 @@ describe('a log driver', () => {
         got,
         [1, 2, 3, 4].map((n) => `line ${n}`),
       )
+    })
+
+    it('is stalled once its target has taken nothing for five minutes, until it does', async () => {
+      const { path, ship } = setUp()
+      const clock = new ManualClock()
+      let accept: (() => void) | undefined
+      appendFileSync(path, entry(1))
+      const shipper = ship(
+        { send: () => new Promise((resolve) => (accept = resolve)), close: () => undefined },
+        {},
+        clock,
+      )
+      await eventually('the line waits', () => accept !== undefined)
+      await clock.advance(299_000)
+      assert.equal(shipper.isStalled, false)
+      await clock.advance(1_000)
+      assert.equal(shipper.isStalled, true)
+      accept?.()
+      await eventually('it has recovered', () => !shipper.isStalled)
     })
 
     it('continues after a failure to read the log', async () => {
