@@ -357,7 +357,7 @@ describe('the roles of users', function () {
     })
     assert.ifError((await buildx.build({}, { type: 'moby', attrs: { name: 'shop-solved' } })).error)
     const images = await run(users.deployer, 'docker images --format {{.Repository}}')
-    assert.deepEqual(images.split('\n').sort(), ['busybox', 'shop-built', 'shop-solved'])
+    assert.deepEqual(images.split('\n').sort(), ['busybox', 'shop-app', 'shop-built', 'shop-solved'])
     for (const [path, role] of Object.entries(buildKitAccess)) {
       assert.equal((await callAs(users.viewer, follower, path)).status, permissionDenied, path)
       if (role === 'admin') assert.equal((await callAs(users.deployer, follower, path)).status, permissionDenied, path)
