@@ -1,6 +1,5 @@
 import { kindOf, messageOf } from '#base/errors.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { RolloutJson } from '#model/services/rollout-record.js'
+import type { RolloutJson, SwarmService } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
 import { DependencyWatch } from './dependency-watch.js'

@@ -3,13 +3,21 @@
  * Clients that do not know them see no difference.
  */
 import type { RestartsJson } from '../monitoring/problem-json.js'
-import type { RolloutJson } from '../services/rollout-record.js'
+import type { RevisionOutcome } from '../stacks/stack-history.js'
 import type { Service, Task } from './swarm.js'
 
 export type SwarmService = Omit<Service, 'UpdateStatus'> & {
   PreviousSpec?: Service['Spec']
   UpdateStatus?: { State?: string; StartedAt?: string; CompletedAt?: string; Message?: string }
   Skep?: ServiceExtensions
+}
+
+/** A change of a service, with the leader's verdict on it. */
+export interface RolloutJson {
+  ID: number
+  Outcome: RevisionOutcome
+  Message?: string
+  TaskID?: string
 }
 
 /** The leader's data about a service, outside its spec. */

@@ -1,3 +1,4 @@
+import type { RolloutJson } from '../engine-api/extensions.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
 
 /** A change of a service, with the leader's verdict on it. Its outcome changes once, from `running`. */
@@ -14,14 +15,6 @@ export interface RolloutRecord {
 export interface Rollouts {
   /** Oldest first, and at least one. Only the last one can be `running`. An automatic rollback has a record of its own. */
   recent: RolloutRecord[]
-}
-
-/** A `RolloutRecord` in the API's JSON. */
-export interface RolloutJson {
-  ID: number
-  Outcome: RevisionOutcome
-  Message?: string
-  TaskID?: string
 }
 
 export const verdictLengthMax = 500
