@@ -108,6 +108,7 @@ describe('faults of backups with restic', function () {
 
   it('keeps the newer backups of a host that has returned from a snapshot, until that is confirmed', async () => {
     const other = new BackupHost(join(root, 'other'), { engineId: 'two', hostname: 'two' }, host.environment)
+    other.hostId = 'two'
     await (await other.start()).write('notes', 'old')
     const [notes, saved] = [{ ...call, volume: 'notes', isScheduled: true, keep: 1 }, new MortalStore()]
     await other.backups.backUp(notes)
@@ -122,6 +123,13 @@ describe('faults of backups with restic', function () {
     assert.equal((await other.backups.forget(notes)).length, 1)
     await other.volumes.confirmLoss('notes', false)
     assert.deepEqual(await other.backups.forget(notes), [newer])
+
+    const clone = new BackupHost(join(root, 'clone'), { engineId: 'two', hostname: 'clone' }, host.environment)
+    clone.hostId = other.hostId
+    await (await clone.start()).write('notes', 'of the clone')
+    await clone.backups.backUp(notes)
+    await other.backups.forget(notes)
+    assert.equal((await other.volumes.confirmLoss('notes', true)).WentBack, undefined)
   })
 
   it('finds a changed byte by reading the repository back, until it is repaired', async () => {

@@ -386,14 +386,17 @@ export class HostBackups implements VolumeBackups {
   /** Lists the backups, and notices if one of their volumes has gone back in time. */
   private async listAndCompare(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
     const stored = await this.listStored(repository, volume)
-    const stamped = stored
-      .filter(isComplete)
-      .flatMap(({ backup: { Volumes, Stamp } }) => Volumes.map((one) => ({ ...one, Stamp })))
+    const { hostname, swarm } = await this.deps.identity()
+    const stamped = stored.filter(isComplete).flatMap(({ backup: { Volumes, Stamp, Hostname, NodeID } }) => {
+      // Hosts that were cloned from one image take each other's stamps for their own.
+      const isMadeHere = swarm && NodeID !== '' ? NodeID === swarm.nodeId : Hostname === hostname
+      return Volumes.map((one) => ({ ...one, Stamp, isMadeHere }))
+    })
     for (const [name, ofName] of groupBy(stamped, ({ Name }) => Name)) {
       const series = this.labelsOf(name)[backupSeriesLabel]
       await this.deps.volumes.stamps.check(
         name,
-        ofName.flatMap(({ Stamp }) => Stamp ?? []),
+        ofName.flatMap(({ Stamp, Series, isMadeHere }) => ((isMadeHere || Series === series) && Stamp) || []),
         ofName.flatMap(({ Stamp, Series }) => (Series === series && Stamp) || []),
       )
     }

@@ -124,14 +124,19 @@ export class VolumeStamps {
       if (!record || !this.deps.recordOf(name)) return undefined
       const spans = await this.readSpans(name, record)
       const last = spans.at(-1)
-      if (last && this.isUnbroken(name) && last[1] === this.open.get(name)?.toMs) last[1] = Math.max(last[1], ms)
+      // A backup and a standby copy may stamp their volumes at once, so stamps arrive in any order.
+      if (last && this.isUnbroken(name) && last[1] === this.open.get(name)?.toMs)
+        spans.splice(-1, 1, [Math.min(last[0], ms), Math.max(last[1], ms)])
       else spans.push([ms, ms])
       const [first, second] = spans
       if (first && second && spans.length > spansMax) spans.splice(0, 2, [first[0], second[1]])
       // The file is synced before anybody hears of the stamp, so a power cut cannot leave it behind a copy.
       await writeFileAtomic(this.pathOf(name), JSON.stringify(spans))
       this.open.set(name, { toMs: spans.at(-1)?.[1] ?? ms, offsetMs: this.readOffsetMs() })
-      return { ...record, stamps: { floorMs: ms - 1, ...record.stamps, lastMs: ms } }
+      return {
+        ...record,
+        stamps: { floorMs: ms - 1, ...record.stamps, lastMs: Math.max(ms, record.stamps?.lastMs ?? 0) },
+      }
     })
   }
 

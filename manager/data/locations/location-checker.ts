@@ -119,7 +119,7 @@ function askForReports(
   signal: AbortSignal,
 ): Promise<VolumeReport[]> {
   const queries = records.map(({ volume, data }) => {
-    const stamps = listCopyStamps(deps.store.view(), [volume]).map(({ stamp }) => stamp)
+    const stamps = listCopyStamps(deps.store.view(), nodeId, [volume]).map(({ stamp }) => stamp)
     return { name: volume, createdMs: data?.createdMs ?? 0, ...(stamps.length > 0 && { stamps }) }
   })
   return ask(deps, nodeId, questions.volumeContents, queries, signal)

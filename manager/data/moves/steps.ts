@@ -106,7 +106,7 @@ export class MoveSteps {
     if (takeover) {
       await this.adoptStandbyCopy(takeover.standbyId)
     } else if (phase === 'checking') {
-      const stamps = listCopyStamps(this.deps.store.view(), this.move.volumes)
+      const stamps = listCopyStamps(this.deps.store.view(), sourceId, this.move.volumes)
       const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure', stamps })
       const totalBytes = byteCount(measured)
       await this.noteProgress({ totalBytes })

@@ -146,7 +146,7 @@ export class StandbyRound {
 
   /** The store may have gone back together with the primary, and a node of an older release keeps no stamps. */
   private addKnownStamps(held: readonly CopyStamp[] = []): CopyStamp[] {
-    return [...held, ...listCopyStamps(this.deps.store.view(), this.record.volumes)]
+    return [...held, ...listCopyStamps(this.deps.store.view(), this.record.primaryId, this.record.volumes)]
   }
 
   /** The freezes begin anew with another target, as after a promotion. */

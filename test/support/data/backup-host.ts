@@ -18,6 +18,8 @@ export class BackupHost {
   readonly running = new Map<string, string[]>()
   /** The volumes of its task. Empty while it has no container. */
   mounted = ['data', 'wal']
+  /** What its stamps are made of. By default, its folder. */
+  hostId: string | undefined
   volumes!: VolumeStore
   backups!: HostBackups
 
@@ -32,7 +34,8 @@ export class BackupHost {
     const { store, environment } = this
     const ids = idSource(systemRng)
     store.momentsLeft = Infinity
-    const volumes = new VolumeStore(join(this.folder, 'volumes'), store, ids, clock, { users: () => new Map() })
+    const [root, users] = [join(this.folder, 'volumes'), { users: () => new Map() }]
+    const volumes = new VolumeStore(root, store, ids, clock, users, undefined, undefined, this.hostId)
     await volumes.recover()
     const engine: ConstructorParameters<typeof VolumeMoments>[0]['engine'] = {
       findVolumesBeside: (name) => [name, ...this.mounted.filter((other) => other !== name && volumes.has(other))],

@@ -104,6 +104,14 @@ describe("a volume's stamps", () => {
     assert.equal(await hasGoneBack([later], [later]), true)
   })
 
+  it('raise no alarm when two copies stamp the same volumes at once after a restart', async () => {
+    await volumes.ensure({ name: 'wal' })
+    await stamp()
+    boot()
+    const stamps = await Promise.all([volumes.stamps.issue(['wal', name]), volumes.stamps.issue([name, 'wal'])])
+    assert.equal(await hasGoneBack(stamps.map((one) => must(one, 'the disk takes it'))), false)
+  })
+
   it('raise no alarm after restarts, a wrong clock, lost records, a new volume or an arrival', async () => {
     const stamps = [await stamp()]
     const goBack = await takeSnapshot()

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { standbyMetrics } from '#daemon/metrics/standby-metrics.js'
+import { listCopyStamps } from '#manager/data/rules/copy-stamps.js'
 import { mismatchFaults } from '#manager/monitoring/problems/round-faults.js'
 import { describeStandbyFault, standbyStatusOf } from '#model/data/standby-status.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
@@ -29,6 +30,17 @@ describe('the loop for standby copies', () => {
     await standby.pass(180_000)
     assert.deepEqual([standby.writeCount, countOf('n1 capture'), countOf('n2 image')], [3, 3, 3])
     assert.deepEqual([standby.holders, standby.events, standby.node('n1').moments.size], [['n2'], [], 0])
+  })
+
+  it("gives a copy's stamp to its volume's node, and not to one with another volume of that name", async () => {
+    await standby.deploy()
+    const stamp = `${'0'.repeat(12)}-1`
+    await swarm.manager.store.update((tx) => {
+      const { last, ...record } = standby.record
+      tx.update('volumeStandby', { ...record, ...(last && { last: { ...last, stamp } }) })
+    })
+    const stampsFor = (nodeId: string) => listCopyStamps(swarm.manager.store.view(), nodeId, ['data'])
+    assert.deepEqual([stampsFor('n1'), stampsFor('n3')], [[{ volume: 'data', stamp }], []])
   })
 
   it('chooses a node that meets the constraints, and says so if there is none', async () => {
