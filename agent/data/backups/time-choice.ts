@@ -18,6 +18,13 @@ export function listUpTo<Stored extends { backup: VolumeBackup }>(
   }
   const own = relativesOf(ownSeries)
   const last = earlier.at(-1)
+  const hasEnded = (one: Stored): boolean => {
+    const series = seriesIn(one.backup, volume)
+    return series !== ownSeries && one.backup === backups.findLast((backup) => seriesIn(backup, volume) === series)
+  }
+  // Between two of its series, the volume may have been promoted to another node, and have had a third one there.
+  const ownLast = own.at(-1)
+  if (ownLast && ownLast !== last && hasEnded(ownLast)) return { found: earlier, isOneVolume: false }
   if (own.length > 0 || !last) return { found: own, isOneVolume: true }
   return { found: earlier, isOneVolume: relativesOf(seriesIn(last.backup, volume)).length === earlier.length }
 }

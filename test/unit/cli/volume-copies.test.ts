@@ -49,6 +49,12 @@ describe('a command that would take older data than is in reach', () => {
       assert.equal((await run(`volume restore data ${flags}`, [...copies], { terminal: true })).changes.length, 1)
   })
 
+  it('finds the backup of a time in another repository', async () => {
+    const repositoryAt = async (hour: number) =>
+      (await run(`volume restore data --at ${at(hour)}`, [elsewhere, ...lost])).changes[0]?.['repository']
+    assert.deepEqual([await repositoryAt(4), await repositoryAt(3)], ['/other', undefined])
+  })
+
   it('names a newer backup in another repository, which its id then finds', async () => {
     for (const line of ['volume restore data', 'volume promote --plan data'])
       assert.match((await run(line, [elsewhere, ...lost])).stderr, /newer data in backup bb in \/other.*--id bb/)

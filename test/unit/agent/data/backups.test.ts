@@ -117,6 +117,14 @@ describe('the backup that a restore takes', () => {
     assert.throws(() => among([stored('f0', 10, 'f', true), ...all.slice(1)], 11, 'a'), /--allow-foreign/)
   })
 
+  it('has to be named if the volume may have been on another node at that time', () => {
+    const promoted = stored('p1', 11, 'p')
+    promoted.backup.NodeID = 'other'
+    const list = [stored('a1', 10, 'a'), promoted, stored('b1', 13, 'b')]
+    const atMs = Date.parse('2026-03-01T12:00Z')
+    assert.throws(() => chooseBackup(list, { volume: 'data', atMs }, 'b', Infinity), /2 different volumes .* --id/)
+  })
+
   it('has to be named if the last is dated in the future', () => {
     assert.throws(() => choose({}, 'a', '11:00Z'), /backup a2 is dated .* in the future/)
     assert.deepEqual([choose({ id: 'a2' }, 'a', '11:00Z'), choose({}, 'a', '11:59Z')], ['a2', 'a2'])
