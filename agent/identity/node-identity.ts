@@ -28,6 +28,8 @@ export interface NodeIdentityDeps {
   log: Logger
   /** Called with a new manager's identity before its key is written, so that encryption can be set up first. */
   beforeManager?: (identity: TlsIdentity) => Promise<void>
+  /** Called before a worker's certificate replaces a manager's on disk. */
+  beforeDemotion?: () => Promise<void>
 }
 
 /**
@@ -165,6 +167,7 @@ export class NodeIdentity implements IdentitySource {
     const { certPem, keyPem, rootsPem } = issued
     if (issued.role === NodeRole.manager)
       await this.deps.beforeManager?.({ certPem, keyPem, rootsPem, clusterId: this.clusterId, nodeId: this.nodeId })
+    else if (this.role === NodeRole.manager) await this.deps.beforeDemotion?.()
     await this.deps.files.save({ certPem, keyPem, rootsPem })
     this.held = { certPem, keyPem, rootsPem }
     this.identity = readNodeCertificate(certPem)

@@ -22,6 +22,8 @@ export interface FormerState {
 /** The states of the swarm that this node has given up on another's word, in `<data-root>/swarm/set-aside/TIME`. */
 export class FormerStates {
   private readonly root: string
+  /** The manager's certificates, from a demotion until the log is gone. */
+  private readonly held: string
 
   /** `folder` is `<data-root>/swarm`. */
   constructor(
@@ -29,6 +31,19 @@ export class FormerStates {
     private readonly clock: Clock,
   ) {
     this.root = join(folder, 'set-aside')
+    this.held = join(folder, 'manager-certificates')
+  }
+
+  /** Call it before a demotion replaces the certificate, because only a manager's opens a state. */
+  async holdCertificates(): Promise<void> {
+    const partial = `${this.held}.partial`
+    await this.releaseCertificates()
+    await cp(join(this.folder, 'certificates'), partial, { recursive: true })
+    await rename(partial, this.held)
+  }
+
+  async releaseCertificates(): Promise<void> {
+    for (const path of [this.held, `${this.held}.partial`]) await remove(path)
   }
 
   /** Moves the Raft log here, if there is one. May be repeated after a crash. */
@@ -41,6 +56,7 @@ export class FormerStates {
     await mkdir(target, { recursive: true, mode: 0o700 })
     for (const name of companions.filter((one) => existsSync(join(this.folder, one))))
       await cp(join(this.folder, name), join(target, name), { recursive: true })
+    if (existsSync(this.held)) await cp(this.held, join(target, 'certificates'), { recursive: true })
     if (isDropped) await writeFileAtomic(join(target, droppedMark), '')
     await syncFileSystem(target)
     // The directory may be a mount point, or in a lower layer of an overlay. The caller then removes the original.

@@ -63,6 +63,7 @@ export class ManagerDisk {
    */
   async forgetAll(): Promise<void> {
     await this.forgetLog()
+    await this.formerStates.releaseCertificates()
     await this.lock.end()
   }
 }

@@ -140,6 +140,11 @@ export class Participation {
     const { clock, rng, log } = this.deps
     const knownManagers = () => this.current?.managers.bestFirst ?? managers ?? []
     const beforeManager = (identity: TlsIdentity) => this.disk.seal(identity, knownManagers())
-    return { files: this.identityFiles, clock, rng, log: log.child({ part: 'identity' }), beforeManager }
+    const beforeDemotion = () =>
+      this.disk.formerStates
+        .holdCertificates()
+        .catch((err: unknown) => log.warn("cannot keep the manager's certificate with its state", { err }))
+    const hooks = { beforeManager, beforeDemotion }
+    return { files: this.identityFiles, clock, rng, log: log.child({ part: 'identity' }), ...hooks }
   }
 }

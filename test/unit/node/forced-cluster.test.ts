@@ -37,7 +37,11 @@ describe('managers that others have dropped', function () {
       .map(({ Code }) => Code)
       .join()
   const labelsOf = (node: SwarmNode) => managerOf(node).store.view().list('cluster')[0]?.spec.labels
-  const waitForVoters = (node: SwarmNode, count: number) =>
+  const countVoters = (node: SwarmNode): number =>
+    managerOf(node)
+      .raft.members()
+      .filter(({ learner }) => !learner).length
+  const waitForReachable = (node: SwarmNode, count: number) =>
     eventually(
       `${count} managers are reachable`,
       async () =>
@@ -59,7 +63,7 @@ describe('managers that others have dropped', function () {
     const joinToken = (await nodes[0].control().getCluster()).rootCa.joinTokens.manager
     for (const at of [1, 2] as const)
       await nodes[at].join({ ...optionsOf(at), remoteAddrs: [optionsOf(0).advertiseAddr], joinToken })
-    for (const node of nodes) await waitForVoters(node, 3)
+    for (const node of nodes) await waitForReachable(node, 3)
     return [...nodes]
   }
 
@@ -75,7 +79,7 @@ describe('managers that others have dropped', function () {
   it('go on as a majority that has newer changes, and keep those if the user chooses the other swarm', async () => {
     const [first, second, third] = await startThree()
     await third[Symbol.asyncDispose]()
-    await waitForVoters(first, 2)
+    await waitForReachable(first, 2)
     await managerOf(first).store.update((tx) => {
       const cluster = must(tx.list('cluster')[0], 'there is a swarm')
       tx.update('cluster', { ...cluster, spec: { ...cluster.spec, labels: { made: 'meanwhile' } } })
@@ -95,7 +99,7 @@ describe('managers that others have dropped', function () {
     const toForced = { remoteAddrs: [optionsOf(2).advertiseAddr], joinToken: '' }
     await reporter.join({ ...optionsOf(reporter === first ? 0 : 1), ...toForced })
     // The last one has no majority any more, and believes the first.
-    await waitForVoters(forced, 3)
+    await waitForReachable(forced, 3)
     assert.equal(await listCodes(reporter), 'swarm-state-set-aside')
 
     const [state] = await reporter.formerStates.sweep()
@@ -106,21 +110,21 @@ describe('managers that others have dropped', function () {
 
   it('find their way back after they were lost, and report no rival after a demotion', async () => {
     const [first, second, third] = await startThree()
-    await Promise.all([first, second, third].map((node) => node[Symbol.asyncDispose]()))
+    // The first two never run without the third, or they would go on as a majority.
+    for (const node of [second, first, third]) await node[Symbol.asyncDispose]()
     const forced = await force('h2', optionsOf(2))
     // The forced manager may be missing from what a node remembers.
     const statePath = join(root, 'h0', 'swarm', 'state.json')
     const state = JSON.parse(readFileSync(statePath, 'utf8')) as SwarmState
     const managers = state.managers.filter(({ nodeId }) => nodeId !== idOf(forced))
     writeFileSync(statePath, JSON.stringify({ ...state, managers }))
-    const returned = [await boot(0), await boot(1)] as const
-    for (const node of returned)
+    const bringBack = async (at: number): Promise<SwarmNode> => {
+      const node = await boot(at)
       await eventually('it is back', async () => (await listCodes(node)) === 'swarm-state-set-aside', patiently)
-    const haveVotes = (): boolean =>
-      managerOf(forced)
-        .raft.members()
-        .filter(({ learner }) => !learner).length === 3
-    await eventually('all three vote', haveVotes, patiently)
+      return node
+    }
+    const returned = [await bringBack(0), await bringBack(1)] as const
+    await eventually('all three vote', () => countVoters(forced) === 3, patiently)
 
     const awayId = idOf(returned[0])
     await returned[0][Symbol.asyncDispose]()
@@ -132,7 +136,7 @@ describe('managers that others have dropped', function () {
     await demote(awayId)
     await eventually('it is no member', () => managerOf(forced).raft.members().length === 2, patiently)
     await demote(idOf(returned[1]))
-    const demoted = [await boot(0), returned[1]]
+    const demoted = [await boot(0), returned[1]] as const
     const listMarks = () =>
       Promise.all(demoted.map(async (node) => (await node.formerStates.sweep()).map(({ isDropped }) => isDropped)))
     // Only the manager whose own log has its demotion deletes that log.
@@ -144,6 +148,10 @@ describe('managers that others have dropped', function () {
       },
       patiently,
     )
+
+    const [kept] = await demoted[0].formerStates.sweep()
+    cpSync(must(kept, 'it is kept').path, join(root, 'opened', 'swarm'), { recursive: true })
+    assert.equal(idOf(await force('opened', await loopbackOptions())), awayId)
   })
 
   it('keep three states, the marked ones first, and an unmarked one for a week', async () => {
