@@ -4,7 +4,7 @@ import { nextTurn } from '#base/time-slice.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { Applier } from './applier.js'
-import { ConfChangeKind, type ConfChange } from './core/confchange.js'
+import { ConfChangeKind, decodeConfChange, type ConfChange } from './core/confchange.js'
 import { noPeer, EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
 import { LostEntriesError } from './core/raft-log.js'
 import { Raft, type Refusal } from './core/raft.js'
@@ -50,6 +50,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private readonly settings: () => RaftSettings
   private readonly turns = new Turns()
   private readonly memberListeners = new Set<() => void>()
+  /** The index at which the log on disk removes each member. Until that is applied, the member gets no answer. */
+  private readonly storedRemovals: ReadonlyMap<PeerId, number>
   private ticks = 0
   /** The members that this one disputes its removal with. */
   readonly deniers = new Rivals(
@@ -83,6 +85,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     const self: Member = { raftId: loaded.raftId, nodeId, address }
     this.raft = raft
     this.membership = membership
+    this.storedRemovals = listRemovals(loaded)
     this.settings = settings
     this.reads = new Reads(rng.below(2 ** 32) * 2 ** 16, (context) => raft.readIndex(context))
     this.lateAppends = new LateAppends(raft, clock, (index) => this.callCore(() => raft.sendHeldBack(index)))
@@ -334,6 +337,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       for (const message of messages) {
         // Peers may still send messages to an address that belonged to another member.
         if (message.to !== this.raft.id || this.membership.isRemoved(message.from)) continue
+        // After a forced new cluster, an answer would tell the former leader that this member is back.
+        if (this.raft.applied < (this.storedRemovals.get(message.from) ?? 0)) continue
         this.reachability.recordContact(message.from)
         this.raft.step(message)
       }
@@ -540,6 +545,16 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop()
   }
+}
+
+function listRemovals({ stored: { entries, hardState } }: Loaded): Map<PeerId, number> {
+  const removals = new Map<PeerId, number>()
+  for (const { kind, index, data } of entries) {
+    if (kind !== EntryKind.confChange || index > (hardState?.commit ?? 0)) continue
+    const change = decodeConfChange(data)
+    if (change.kind === ConfChangeKind.remove) removals.set(change.peer, index)
+  }
+  return removals
 }
 
 /** Lets the streams write first, because other members wait for that, and encrypting or applying may take long. */
