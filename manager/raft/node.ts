@@ -29,6 +29,9 @@ import { Transport } from './transport/transport.js'
 import type { JoinResult, RaftReceiver } from './transport/service.js'
 import { Turns } from './turns.js'
 
+/** For this many election timeouts after its return, a member's word of a removal does not count. */
+const returnDoubtElections = 10
+
 /**
  * One manager's part in the Raft group: the core, its log on disk, the connections to the others, and the state
  * machine. It survives a crash at any moment, because nothing is sent to others or returned to callers before it is on
@@ -52,6 +55,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private readonly memberListeners = new Set<() => void>()
   /** The index at which the log on disk removes each member. Until that is applied, the member gets no answer. */
   private readonly storedRemovals: ReadonlyMap<PeerId, number>
+  /** By the id of the node, the tick at which a member that the group had outrun was last heard again. */
+  private readonly returnTicks = new Map<string, number>()
   private ticks = 0
   /** The members that this one disputes its removal with. */
   readonly deniers = new Rivals(
@@ -333,6 +338,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (this.ending) throw this.endedError()
     if (sender && this.membership.isRemoved(sender.raftId)) return false
     if (sender) this.recordPeerAddress(sender)
+    const isReturn = sender && this.isLeader && !this.reachability.isReachable(sender.raftId)
+    if (isReturn && this.options.hasOutrun?.(sender.nodeId)) this.returnTicks.set(sender.nodeId, this.ticks)
     this.callCore(() => {
       for (const message of messages) {
         // Peers may still send messages to an address that belonged to another member.
@@ -398,7 +405,10 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 
   /** Another member says that this one was removed, which its own log does not show. */
   private hearOfRemoval(by: Member): void {
-    if (this.options.hasOutrun?.(by.nodeId)) this.deniers.recordDispute(by)
+    // When a link returns, it may deliver messages from before the force, and the member seems back for a moment.
+    const backForTicks = this.ticks - (this.returnTicks.get(by.nodeId) ?? -Infinity)
+    const mayBeAway = backForTicks <= returnDoubtElections * this.settings().electionTicks
+    if (mayBeAway || this.options.hasOutrun?.(by.nodeId)) this.deniers.recordDispute(by)
     else this.end({ reason: 'removed', by })
   }
 

@@ -168,10 +168,14 @@ export const steps = {
     for (const { name } of others) assert.match(warning, new RegExp(`drops the managers .*${name} \\(`))
     manager.heal()
     // Only the leader meets the forced manager. Once it has given way, the last one follows.
-    const leader = await leaderOf(lab, lab.host(2))
-    const readAdvice = async (): Promise<string | undefined> =>
-      /Two swarms claim this node.*?"skep (swarm join \S+)"/s.exec((await leader.trySkep('doctor')).stdout)?.[1]
-    await shop.run(await eventually('the majority names the choice', readAdvice, patiently), leader)
+    const findAdvice = async () => {
+      const leader = await leaderOf(lab, lab.host(2))
+      const { stdout } = await leader.trySkep('doctor')
+      const command = /Two swarms claim this node.*?"skep (swarm join \S+)"/s.exec(stdout)?.[1]
+      return { leader, command: must(command, `${leader.name} names the choice in: ${stdout}`) }
+    }
+    const { leader, command } = await eventually('the majority names the choice', findAdvice, patiently)
+    await shop.run(command, leader)
     await waitForManagers(shop)
     for (const { dataRoot } of others) assert.ok(readdirSync(join(dataRoot, 'swarm', 'set-aside')).length > 0)
     await shop.run(`node demote ${names}`)

@@ -320,6 +320,22 @@ describe('a Raft member', () => {
     await eventually('m4 votes', () => survivor.node.members().filter((m) => !m.learner).length === 2)
   })
 
+  it('goes on as the leader if a forced member seems back by a late message', async function () {
+    this.timeout(90_000)
+    let isRecordedAway = true
+    const { group, members } = await startGroup(3, { hasOutrun: () => isRecordedAway })
+    await using _ = group
+    const leader = await leaderOf(group)
+    const [cutOff] = members.filter((m) => m !== leader) as [LoopbackMember]
+    const { raftId } = cutOff.node
+    await group.stop(cutOff.name)
+    await eventually('it is missed', () => leader.node.members().some((m) => m.raftId === raftId && !m.reachable))
+    const { address } = await group.start(cutOff.name, undefined, { forceNewCluster: true })
+    leader.node.receive([], { raftId, nodeId: cutOff.name, address })
+    isRecordedAway = false
+    await eventually('the leader disputes its removal', () => leader.node.deniers.list().length === 1)
+  })
+
   it('encrypts its log, and starts only with the key', async () => {
     const dataKeys = [{ id: 1, key: new Uint8Array(32).fill(5) }]
     const group = await LoopbackGroup.create({
