@@ -405,11 +405,14 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 
   /** Another member says that this one was removed, which its own log does not show. */
   private hearOfRemoval(by: Member): void {
+    const { leader, id } = this.raft
+    // A leader sends nothing to a member that it has removed, so a follower that hears from its leader is still one.
+    const followsAnother = ![noPeer, id, by.raftId].includes(leader) && this.reachability.isReachable(leader)
     // When a link returns, it may deliver messages from before the force, and the member seems back for a moment.
     const backForTicks = this.ticks - (this.returnTicks.get(by.nodeId) ?? -Infinity)
     const mayBeAway = backForTicks <= returnDoubtElections * this.settings().electionTicks
     if (mayBeAway || this.options.hasOutrun?.(by.nodeId)) this.deniers.recordDispute(by)
-    else this.end({ reason: 'removed', by })
+    else if (!followsAnother) this.end({ reason: 'removed', by })
   }
 
   /** A voter that missed its removal learns of it when it campaigns. A learner never does, and would wait for ever. */
