@@ -9,7 +9,7 @@ import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
-import { fitsSameTasks, matchesPlacement } from './placement.js'
+import { fitsSameTasks, matchesPlacement } from './rules/placement.js'
 import { byCreation } from './slots.js'
 
 /** The most nodes and tasks to look at without a pause. A new leader may have to look at all of them. */

@@ -14,7 +14,7 @@ import { TaskState, isFailure } from '#model/task-state.js'
 import { pendingScheduling, type Task } from '#model/task.js'
 import { findFallback } from '../specs/worked.js'
 import type { ReadTx } from '../store/store.js'
-import { matchesPlacement } from './placement.js'
+import { matchesPlacement } from './rules/placement.js'
 import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
 import { isGlobal, isJob, runState } from './slots.js'
 

@@ -52,6 +52,8 @@ export interface ReadTx {
    * case), or one that gives this name an own certificate.
    */
   servicesWithRoute(by: 'any' | 'address' | 'secret' | 'certificate', key: string, limit?: number): Service[]
+  /** The services whose `clusterOf` has this key. */
+  servicesInCluster(key: string): Service[]
   /** The services that have this name in `replaces`. */
   servicesReplacing(name: string): Service[]
   /** Tasks with a slot whose spec names this local volume. Templates are not filled in. */

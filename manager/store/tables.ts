@@ -23,6 +23,7 @@ import type { Problem, ServiceRestarts } from '#model/monitoring/problem.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import type { Stack, StackEntry } from '#model/stacks/stack-record.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
 import type { User } from '#model/access/user.js'
@@ -123,6 +124,10 @@ const tables = {
           ]
         },
         isUnchanged: (old, next) => old.spec === next.spec && old.canary === next.canary,
+      },
+      cluster: {
+        keysOf: ({ spec }) => [clusterOf(spec)?.key ?? []].flat(),
+        isUnchanged: (old, next) => old.spec === next.spec,
       },
       replaces: {
         keysOf: ({ replaces }) => replaces?.names ?? [],

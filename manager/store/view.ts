@@ -80,6 +80,10 @@ export class View implements ReadTx {
     )
   }
 
+  servicesInCluster(key: string): Service[] {
+    return idsIn(this.state, 'service', 'cluster', key).flatMap((id) => this.get('service', id) ?? [])
+  }
+
   servicesReplacing(name: string): Service[] {
     return idsIn(this.state, 'service', 'replaces', name).flatMap((id) => this.get('service', id) ?? [])
   }

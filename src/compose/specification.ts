@@ -297,6 +297,18 @@ export const container = mapping(containerKeys)
 const preStart = mapping({ ...containerKeys, per_replica: flag })
 export type PreStart = Read<typeof preStart>
 
+const clusterMapping = mapping({ name: text, max_away: whole })
+
+/** The text of the label, which a file may also write as a mapping. */
+const cluster: Shape<string> = {
+  ...text,
+  read(node, at) {
+    if (!(node.value instanceof Map)) return text.read(node, at)
+    const { name = 'true', max_away: maxAway } = clusterMapping.read(node, at) ?? {}
+    return maxAway === undefined ? name : `${name},max-away=${maxAway}`
+  },
+}
+
 export const service = mapping({
   ...serviceKeys,
   pre_start: list(preStart),
@@ -304,6 +316,7 @@ export const service = mapping({
   pre_stop: list(mapping(hook, { required: ['command'] })),
   // The keys of skep's own settings.
   ...(Object.fromEntries(settings.flatMap(({ composeKey: key }) => (key ? [[key, text]] : []))) as object),
+  'x-cluster': cluster,
   // A later file replaces the route with the same name and path.
   'x-http': list(text, { single: true, keyOf: (route) => route.split('=', 1)[0] ?? route }),
 })

@@ -1,6 +1,6 @@
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
-import { matchesPlacement } from '#manager/orchestrator/placement.js'
+import { matchesPlacement } from '#manager/orchestrator/rules/placement.js'
 import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
 import { buildFor, type PinnedImage } from '#model/images/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'

@@ -16,6 +16,7 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.backup.secret': backupSecret,
   'skep.backup.to': backupRepository,
   'skep.canary': open,
+  'skep.cluster': open,
   'skep.copies': checkedAbove,
   'skep.copy-every': open,
   'skep.dns.starting-tasks': open,

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
 import { atLargestScale, autoscaleLabel, autoscaleOf, parseAutoscale } from '../services/autoscale.js'
 import { canaryLabel, parseCanary, type CanarySettings } from '../services/canary.js'
+import { clusterLabel, clusterOf, parseCluster } from '../services/service-cluster.js'
 import { httpLabel, httpRoutesOf, parseHttpRoutes } from '../http/http-route.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../networks/network-table.js'
 import type { ServiceSpec } from '../service.js'
@@ -91,6 +92,27 @@ export const serviceSettings = {
     isRemovedBy: (text) => text === 'none',
     isNotInherited: true,
     lost: (old, next) => (old && !next ? ['autoscaling, so its replicas no longer follow the load'] : []),
+  }),
+
+  cluster: declareSetting({
+    label: clusterLabel,
+    on: 'service',
+    since: '0.4.0',
+    help: 'its replicas are members of a [cluster](services.md#clusters)',
+    parse: parseCluster,
+    flag: {
+      name: 'cluster',
+      help: 'Treat the replicas as members of a cluster ("true", NAME[,max-away=2] to join services, or "false")',
+    },
+    composeKey: 'x-cluster',
+    isRemovedBy: (text) => /^false$/i.test(text),
+    isNotInherited: true,
+    warn(_, spec) {
+      if (!clusterOf(spec)) return 'has no effect on a job: leave it out'
+      const startsFirst = [spec.update, spec.rollback].some((config) => config?.order === 'start-first')
+      return startsFirst ? 'makes each member stop before its replacement starts: leave out start-first' : undefined
+    },
+    lost: (old, next) => (old && !next ? ['its place in a cluster, so several members may be stopped at once'] : []),
   }),
 
   volumePolicy: declareSetting({

@@ -1,4 +1,4 @@
-import { matchesPlacement } from '#manager/orchestrator/placement.js'
+import { matchesPlacement } from '#manager/orchestrator/rules/placement.js'
 import { slotKey } from '#manager/orchestrator/slots.js'
 import type { ReadTx, StoreEvent } from '#manager/store/store.js'
 import { isCanaryTask } from '#model/services/canary.js'
