@@ -10,7 +10,7 @@ type CopiedTask = Lists<
   Task,
   'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace' | 'rejection' | 'attempts' | 'confinement'
 >
-type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts'>
+type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim'>
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
 const noItems = Object.freeze([]) as never[]
@@ -46,7 +46,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
 function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
-  if (status.restarts !== undefined) return { ...status, ports }
+  if (status.restarts !== undefined || status.traffic) return { ...status, ports }
   if (appliedAtMs === undefined)
     return { state, timestampMs, message, err, ports, appliedBy, ...(container && { container }) }
   return container

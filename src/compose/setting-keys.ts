@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import { guessSetting, labelInFile } from '#model/settings/advice.js'
-import type { Setting } from '#model/settings/setting.js'
+import type { Carrier, Setting } from '#model/settings/setting.js'
 import { labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
 import { limited } from '#model/settings/warnings.js'
 import type { ComposeFile, Service } from './specification.js'
@@ -16,14 +16,15 @@ export function settingKeysOf(service: Service): { setting: Setting; key: string
   })
 }
 
-/** The labels of a service after its keys with single values, in their stored spelling. */
+/** The labels of a service, or of its containers, after its keys with single values, in their stored spelling. */
 export function withSettingKeys(
+  on: Carrier,
   labels: Readonly<Record<string, string>> | undefined,
   service: Service,
 ): Record<string, string> {
-  const edited = respellLabels('service', labels ?? {})
+  const edited = respellLabels(on, labels ?? {})
   for (const { setting, value } of settingKeysOf(service)) {
-    if (Array.isArray(value)) continue
+    if (setting.on !== on || Array.isArray(value)) continue
     const text = labelTextFor(setting, String(value))
     if (text === undefined) delete edited[setting.label]
     else edited[setting.label] = text
@@ -53,7 +54,8 @@ export function ignoredSettingKeys({ services = {}, volumes = {} }: ComposeFile)
     ...Object.entries(services).flatMap(([name, service]) => [
       ...strayKeys(`services.${name}`, service, true),
       ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
-      ...overriddenLabels(`services.${name}`, service),
+      ...overriddenLabels(`services.${name}.deploy.labels`, 'service', service.deploy?.labels, service),
+      ...overriddenLabels(`services.${name}.labels`, 'container', service.labels, service),
     ]),
     ...Object.entries(volumes).flatMap(([name, volume]) => strayKeys(`volumes.${name}`, volume ?? {}, false)),
   ]
@@ -79,12 +81,12 @@ function strayKeysBelow(path: string, value: unknown): string[] {
   return [...strayKeys(path, value, false), ...inner.flatMap(([key, one]) => strayKeysBelow(`${path}.${key}`, one))]
 }
 
-function overriddenLabels(path: string, service: Service): string[] {
-  const written = respellLabels('service', service.deploy?.labels ?? {})
-  const deployed = withSettingKeys(written, service)
+function overriddenLabels(path: string, on: Carrier, labels: Service['labels'], service: Service): string[] {
+  const written = respellLabels(on, labels ?? {})
+  const deployed = withSettingKeys(on, written, service)
   return settingKeysOf(service).flatMap(({ setting: { label }, key }) =>
     label in written && written[label] !== deployed[label]
-      ? `${path}.deploy.labels: ${label} has no effect, because ${key} has another value: keep one of them`
+      ? `${path}: ${label} has no effect, because ${key} has another value: keep one of them`
       : [],
   )
 }

@@ -34,6 +34,7 @@ import {
   loggingOfOneDriver,
   options,
   pullPolicy,
+  trafficCheck,
 } from './values.js'
 
 /**
@@ -317,6 +318,7 @@ export const service = mapping({
   // The keys of skep's own settings.
   ...(Object.fromEntries(settings.flatMap(({ composeKey: key }) => (key ? [[key, text]] : []))) as object),
   'x-cluster': cluster,
+  'x-traffic-check': trafficCheck,
   // A later file replaces the route with the same name and path.
   'x-http': list(text, { single: true, keyOf: (route) => route.split('=', 1)[0] ?? route }),
 })

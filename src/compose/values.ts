@@ -1,6 +1,18 @@
 import { splitWords } from '#base/words.js'
 import { messageOf } from '#base/errors.js'
-import { bytes, labels, list, mapping, namedMapping, text, texts, whole, type Read, type Shape } from './shapes.js'
+import {
+  bytes,
+  flag,
+  labels,
+  list,
+  mapping,
+  namedMapping,
+  text,
+  texts,
+  whole,
+  type Read,
+  type Shape,
+} from './shapes.js'
 
 /** The keys that Docker's drivers know are texts and numbers. */
 export const options = labels
@@ -31,6 +43,30 @@ export const healthTest: Shape<string[]> = {
     if (Array.isArray(node.value)) return words.read(node, at)
     const line = text.read(node, at)
     return line === undefined ? undefined : ['CMD-SHELL', line]
+  },
+}
+
+/** The label's text ends with `test`, which takes the rest of it. */
+const trafficCheckOptions = mapping({
+  http: text,
+  tcp: text,
+  interval: text,
+  timeout: text,
+  retries: text,
+  primary: flag,
+  test: healthTest,
+})
+
+/** `x-traffic-check`: the text of its label, or a mapping of the options in it. */
+export const trafficCheck: Shape<string> = {
+  ...text,
+  read(node, at) {
+    if (!(node.value instanceof Map)) return text.read(node, at)
+    const { test, ...options } = trafficCheckOptions.merge(undefined, trafficCheckOptions.read(node, at) ?? {})
+    const pairs = Object.entries(options).filter(([key]) => !key.startsWith('x-'))
+    if (test)
+      pairs.push(['test', test[0] === 'CMD-SHELL' && test.length === 2 ? (test[1] ?? '') : JSON.stringify(test)])
+    return pairs.map(([key, value]) => `${key}=${String(value)}`).join(',')
   },
 }
 

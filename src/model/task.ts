@@ -57,9 +57,23 @@ export interface TaskStatus {
   ports: PortConfig[]
   /** The attempts that its node has used by restarting the container without a manager, if the policy limits them. */
   restarts?: number
+  /** Absent without a traffic check, and until its first result. A task that was shut down keeps its last one. */
+  traffic?: TrafficStatus
+  /**
+   * Set by the leader while the task's check says that it is the primary: a number above those of the service's other
+   * tasks at that moment. The highest counts.
+   */
+  primaryClaim?: number
   /** The manager or node that wrote this. */
   appliedBy: string
   appliedAtMs?: number
+}
+
+/** The verdict of a task's traffic check. */
+export interface TrafficStatus {
+  passes: boolean
+  /** Why it fails, such as `HTTP status 503`. Empty if it passes. */
+  reason: string
 }
 
 /** The message of a pending task without a node. */

@@ -34,6 +34,8 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.schedule.zone': open,
   'skep.shares-volumes': open,
   'skep.stop-on-disconnect': open,
+  // It runs inside the task's own container or network namespace, as a health check does.
+  'skep.traffic-check': open,
   'skep.volume-policy': open,
   'skep.vulnerability-limit': open,
 }

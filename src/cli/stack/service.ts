@@ -47,7 +47,7 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
   return {
     Name: scopedName(scope.stack, key),
     Labels: stackLabels(scope.stack, {
-      ...withSettingKeys(deploy.labels, service),
+      ...withSettingKeys('service', deploy.labels, service),
       ...portLabels(service),
       ...routeLabel(service, scope.secrets),
       [imageLabel]: image,
@@ -102,7 +102,7 @@ function containerSpec(key: string, service: Service, image: string, scope: Serv
   const extension = containerExtension(service, scope.file.folder)
   return {
     Image: image,
-    Labels: stackLabels(scope.stack, service.labels),
+    Labels: stackLabels(scope.stack, withSettingKeys('container', service.labels, service)),
     ...defined({
       Command: service.entrypoint ?? undefined,
       Args: service.command ?? undefined,

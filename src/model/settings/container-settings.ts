@@ -1,6 +1,9 @@
 import { parseDuration } from '#base/values.js'
 import { parseSeverity, severities, vulnerabilityLimitLabel } from '../engine-api/image-scan.js'
+import { isOneOff } from '../jobs/one-off.js'
+import type { ServiceSpec } from '../service.js'
 import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
+import { parseTrafficCheck, trafficCheckLabel, type TrafficCheck } from '../services/traffic-check.js'
 import { declareSetting } from './setting.js'
 import { lowerCase, respellDuration } from './spelling.js'
 
@@ -25,6 +28,26 @@ export const containerSettings = {
       old && !next ? ['stop-on-disconnect, so a task on a node that is cut off keeps running'] : [],
   }),
 
+  trafficCheck: declareSetting({
+    label: trafficCheckLabel,
+    on: 'container',
+    since: '0.4.0',
+    help: 'a task gets traffic only while it passes this [check](services.md#traffic-checks)',
+    parse: parseTrafficCheck,
+    flag: {
+      name: 'traffic-check',
+      help: 'Send traffic only to tasks that pass a check (http=8080/ready, tcp=5432 or test=COMMAND; primary=true), or "none"',
+    },
+    composeKey: 'x-traffic-check',
+    isRemovedBy: (text) => text === 'none',
+    isForAgents: true,
+    warn: explainWeakTrafficCheck,
+    lost(old, next) {
+      if (old && !next) return ['its traffic check, so every running task gets traffic']
+      return old?.selectsPrimary && !next?.selectsPrimary ? ['the choice of one primary by its traffic check'] : []
+    },
+  }),
+
   vulnerabilityLimit: declareSetting({
     label: vulnerabilityLimitLabel,
     on: 'container',
@@ -36,4 +59,15 @@ export const containerSettings = {
     lost: (old, next) =>
       old && (!next || severities.indexOf(next) > severities.indexOf(old)) ? [`the vulnerability limit ${old}`] : [],
   }),
+}
+
+function explainWeakTrafficCheck({ selectsPrimary }: TrafficCheck, spec: ServiceSpec): string | undefined {
+  const { mode, endpoint } = spec
+  if (mode.kind !== 'replicated' && mode.kind !== 'global')
+    return isOneOff(spec) ? undefined : 'has no effect on a job: leave it out'
+  if (endpoint?.ports.some(({ publishMode }) => publishMode === 'host'))
+    return 'does not guard ports in host mode, which always lead to the task on their node: use the mode ingress'
+  if (selectsPrimary && endpoint?.mode === 'dnsrr')
+    return 'cannot close connections to a former primary with the endpoint mode dnsrr: use vip'
+  return undefined
 }

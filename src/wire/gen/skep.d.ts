@@ -11082,6 +11082,12 @@ export namespace skep {
             /** TaskStatus restarts. */
             restarts?: (number|null);
 
+            /** TaskStatus traffic. */
+            traffic?: (skep.v1.TrafficStatus.$Properties|null);
+
+            /** TaskStatus primaryClaim. */
+            primaryClaim?: (number|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -11141,12 +11147,89 @@ export namespace skep {
                 /** TaskStatus restarts */
                 restarts?: (number|null);
 
+                /** TaskStatus traffic */
+                traffic?: (skep.v1.TrafficStatus.$Properties|null);
+
+                /** TaskStatus primaryClaim */
+                primaryClaim?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a TaskStatus. */
             type $Shape = skep.v1.TaskStatus.$Properties;
+        }
+
+        /**
+         * Properties of a TrafficStatus.
+         * @deprecated Use skep.v1.TrafficStatus.$Properties instead.
+         */
+        interface ITrafficStatus extends skep.v1.TrafficStatus.$Properties {
+        }
+
+        /** Represents a TrafficStatus. */
+        class TrafficStatus {
+
+            /**
+             * Constructs a new TrafficStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TrafficStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TrafficStatus passes. */
+            passes: boolean;
+
+            /** TrafficStatus reason. */
+            reason: string;
+
+            /**
+             * Creates a new TrafficStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TrafficStatus instance
+             */
+            static create(properties: skep.v1.TrafficStatus.$Shape): skep.v1.TrafficStatus & skep.v1.TrafficStatus.$Shape;
+            static create(properties?: skep.v1.TrafficStatus.$Properties): skep.v1.TrafficStatus;
+
+            /**
+             * Encodes the specified TrafficStatus message. Does not implicitly {@link skep.v1.TrafficStatus.verify|verify} messages.
+             * @param message TrafficStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TrafficStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TrafficStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TrafficStatus & skep.v1.TrafficStatus.$Shape} TrafficStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TrafficStatus & skep.v1.TrafficStatus.$Shape;
+        }
+
+        namespace TrafficStatus {
+
+            /** Properties of a TrafficStatus. */
+            interface $Properties {
+
+                /** TrafficStatus passes */
+                passes?: (boolean|null);
+
+                /** TrafficStatus reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TrafficStatus. */
+            type $Shape = skep.v1.TrafficStatus.$Properties;
         }
 
         /**

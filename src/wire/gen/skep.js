@@ -17021,6 +17021,8 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.appliedBy = "";
             TaskStatus.prototype.appliedAtMs = null;
             TaskStatus.prototype.restarts = null;
+            TaskStatus.prototype.traffic = null;
+            TaskStatus.prototype.primaryClaim = null;
 
             let $oneOfFields;
 
@@ -17033,6 +17035,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TaskStatus.prototype, "_restarts", {
                 get: $util.oneOfGetter($oneOfFields = ["restarts"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskStatus.prototype, "_primaryClaim", {
+                get: $util.oneOfGetter($oneOfFields = ["primaryClaim"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -17066,6 +17074,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(65).double(message.appliedAtMs);
                 if (message.restarts != null)
                     writer.uint32(72).uint64(message.restarts);
+                if (message.traffic != null)
+                    $root.skep.v1.TrafficStatus.encode(message.traffic, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.primaryClaim != null)
+                    writer.uint32(88).uint64(message.primaryClaim);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17172,6 +17184,19 @@ export const skep = $root.skep = (() => {
                             message._restarts = "restarts";
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.traffic = $root.skep.v1.TrafficStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.traffic);
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.primaryClaim = reader.uint64();
+                            message._primaryClaim = "primaryClaim";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17190,6 +17215,104 @@ export const skep = $root.skep = (() => {
             };
 
             return TaskStatus;
+        })();
+
+        v1.TrafficStatus = (function() {
+
+            const TrafficStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TrafficStatus.prototype.passes = false;
+            TrafficStatus.prototype.reason = "";
+
+            TrafficStatus.create = function(properties) {
+                return new TrafficStatus(properties);
+            };
+
+            TrafficStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.passes != null && message.passes !== false)
+                    writer.uint32(8).bool(message.passes);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(18).string(message.reason);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TrafficStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.TrafficStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.passes = value;
+                            else
+                                delete message.passes;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TrafficStatus;
         })();
 
         v1.NodeSpec = (function() {

@@ -165,6 +165,7 @@ services:
     x-canary: 1
     x-http: [a.test=80]
     x-rebalance: auto
+    x-traffic-check: {http: 8008/primary, primary: true}
   other:
     image: x
     cgroupns_mode: host

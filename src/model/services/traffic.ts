@@ -1,0 +1,51 @@
+import { containerSettings } from '../settings/container-settings.js'
+import { valueOf } from '../settings/setting.js'
+import { TaskState } from '../task-state.js'
+import type { Task } from '../task.js'
+import type { TrafficCheck } from './traffic-check.js'
+
+/* What a task's traffic check means for the swarm. None of these functions knows whether the task's node is down. */
+
+type Checked = Pick<Task, 'spec' | 'status' | 'desiredState' | 'jobIteration'>
+
+/** Undefined without a check. Jobs have none, although `pre_start` and `service run` copy the labels of a service. */
+export function trafficCheckOf({ spec, jobIteration }: Pick<Task, 'spec' | 'jobIteration'>): TrafficCheck | undefined {
+  return jobIteration === undefined ? valueOf(containerSettings.trafficCheck, spec.container?.labels) : undefined
+}
+
+/** Whether the task has no check, or has passed the last one. A node that does not run the check never reports a pass. */
+export function passesTrafficCheck(task: Checked): boolean {
+  return task.status.traffic?.passes ?? trafficCheckOf(task) === undefined
+}
+
+/** Whether the task runs, is not to stop, and passes its check. Of several primaries, only `newestPrimary` gets any. */
+export function getsTraffic(task: Checked): boolean {
+  return isUp(task) && passesTrafficCheck(task)
+}
+
+/** Whether the task runs, and its check says that it is the primary. */
+export function isPrimary(task: Checked): boolean {
+  const { state, traffic } = task.status
+  return state === TaskState.running && traffic?.passes === true && trafficCheckOf(task)?.selectsPrimary === true
+}
+
+/**
+ * Whether the task does its part, so that another one may stop: it gets traffic, or it is a replica beside the primary.
+ * A replica counts from its first result, because until then it may be the primary.
+ */
+export function isBack(task: Checked): boolean {
+  if (!isUp(task)) return false
+  return (
+    passesTrafficCheck(task) || (task.status.traffic !== undefined && trafficCheckOf(task)?.selectsPrimary === true)
+  )
+}
+
+/** The one of a service's tasks that counts as its primary: the last to have claimed it, and rather one that stays. */
+export function newestPrimary<T extends Checked>(tasks: readonly T[]): T | undefined {
+  const claimOf = ({ status }: T): number => status.primaryClaim ?? 0
+  return tasks.filter(isPrimary).sort((a, b) => Number(isUp(b)) - Number(isUp(a)) || claimOf(b) - claimOf(a))[0]
+}
+
+function isUp({ status, desiredState }: Checked): boolean {
+  return status.state === TaskState.running && desiredState < TaskState.shutdown
+}
