@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -79,6 +79,7 @@ describe('restic with a server that misbehaves', function () {
       stdio: 'ignore',
     })
     scope.defer(() => void s3.kill())
+    await eventually('rclone listens', () => existsSync(socketPath), { timeoutMs: 60_000 })
     let mayDelete = true
     const denial = '<Error><Code>AccessDenied</Code><Message>Access Denied.</Message></Error>'
     const cancel = new AbortController()
