@@ -126,7 +126,12 @@ describe("a swarm beside Docker's, which has two of three hosts", function () {
       await host.restart()
       await eventually('skepd has its own ports', async () => (await portsOf(host)) === '2378 7947')
     }
-    for (const engine of engines) await engine.start()
+    for (const engine of engines) {
+      await engine.start()
+      // A worker of Docker that finds no gossip at its manager waits a minute before it tries again.
+      const isGossiping = async (): Promise<boolean> => (await h1.runOk('ss', ['-Hltn'])).includes(':7946 ')
+      await eventually("Docker's manager has its gossip port", isGossiping, waiting)
+    }
     await waitForBothOverlays()
   })
 })
