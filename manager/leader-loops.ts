@@ -3,6 +3,7 @@ import type { HttpSigner } from '#pki/http-authority.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { autoscaleLoop } from './activities/autoscale/autoscale-loop.js'
 import { balanceLoop } from './activities/balance/balance-loop.js'
+import { stopWaitLoop } from './activities/clusters/wait-loop.js'
 import { oneOffLoop } from './activities/one-offs/loop.js'
 import { scheduleLoop } from './activities/schedules/schedule-loop.js'
 import { sleepLoop } from './activities/sleep/sleep-loop.js'
@@ -149,6 +150,7 @@ export function leaderLoops({
     sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
+    stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),

@@ -4,12 +4,13 @@ import { outdatedPlan, type AppliedChange, type ApplyResult, type ChangeRequest 
 import { deepEqual } from '#model/schema/equality.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import { findImageChange } from '#model/images/image-change.js'
+import { ClusterWarnings } from '../activities/clusters/warnings.js'
 import type { ControlDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
+import type { WriteTx } from '../store/store.js'
 import { prepareDeployment } from './deployment.js'
 import { planDeployment } from './plan.js'
 import { forecastTasks, isIdle, type TaskChanges } from './task-forecast.js'
@@ -55,9 +56,9 @@ export async function applyChanges(
   }
 }
 
-/** Tells which updates of services change nothing, and adds their new images and the warnings about their volumes. */
+/** Tells which updates of services change nothing, and adds their new images and the warnings about their volumes and clusters. */
 function* withEffects(
-  tx: ReadTx,
+  tx: WriteTx,
   changes: AppliedChange[],
   bases: Outcome['bases'],
   deps: ControlDeps,
@@ -65,9 +66,11 @@ function* withEffects(
 ): Steps<AppliedChange[]> {
   let forecast: Map<string, TaskChanges> | undefined
   const told: AppliedChange[] = []
+  const clusters = new ClusterWarnings(tx.base, tx)
   for (const change of changes) {
     if (change.kind !== 'service' || change.action === 'remove') {
-      told.push(change)
+      const removed = change.kind === 'service' ? tx.base.get('service', change.id) : undefined
+      told.push(removed ? { ...change, warnings: [...change.warnings, ...clusters.of(removed)] } : change)
       continue
     }
     const service = must(tx.get('service', change.id), 'a written service is there')
@@ -85,6 +88,7 @@ function* withEffects(
         ...change.warnings,
         ...(isSame ? [] : volumeRisksOf(tx, service)),
         ...volumeWaitsOf(tx, service),
+        ...clusters.of(service),
       ],
     })
     yield

@@ -9,6 +9,7 @@ import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { AddressForecast } from './address-forecast.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
+import { ClusterWarnings } from '../activities/clusters/warnings.js'
 import { volumeRisksOf } from '../control/volume-warnings.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
@@ -29,6 +30,7 @@ export class Forecast {
   private readonly nodes = new NodeSet()
   private readonly addresses: AddressForecast
   private readonly homes: VolumeHomes
+  private readonly clusters: ClusterWarnings
 
   constructor(
     private readonly before: ReadTx,
@@ -37,6 +39,7 @@ export class Forecast {
     private readonly isRollback = false,
   ) {
     this.homes = new VolumeHomes(after)
+    this.clusters = new ClusterWarnings(before, after)
     this.addresses = new AddressForecast(before, after, deps.clock)
   }
 
@@ -180,6 +183,7 @@ export class Forecast {
     const { name } = service.spec
     const { parallelism, order } = rolloutConfigOf(service)
     const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
+    const isSame = deepEqual(this.before.get('service', service.id)?.spec, service.spec)
     const users = [volumeUserOf(service, 1), ...this.before.tasksByService(service.id).filter(isLive)]
     return {
       kind: 'service',
@@ -191,7 +195,10 @@ export class Forecast {
       stopped,
       problem,
       waitsFor,
-      warnings: action === 'remove' ? [] : volumeRisksOf(this.after, service),
+      warnings: [
+        ...(action === 'remove' || isSame ? [] : volumeRisksOf(this.after, service)),
+        ...this.clusters.of(service),
+      ],
       parallelism,
       startFirst: order === UpdateOrder.startFirst,
       hasVolumes: replaced + stopped > 0 && users.flatMap(dataOf).some(({ kind }) => kind !== 'path'),

@@ -36,6 +36,7 @@ import { rightsOf } from '../users/rules/rights.js'
 import type { Deployment } from './deployment.js'
 import { createFirstTasks, keepImportedRuns } from './first-tasks.js'
 import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
+import { refuseRemovedMembers } from './removed-members.js'
 import { planRollback } from './rollback.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
@@ -103,8 +104,13 @@ class ChangeWriter {
   *write(): Steps<Outcome> {
     const { tx, request } = this
     this.attempt('builds', () => checkBuilds(tx, this.origin.actor, request))
-    for (const ref of new Set([...request.removedServices, ...servicesToPrune(tx, request)])) {
-      this.attempt(`service ${ref}`, () => this.removeService(ref))
+    const removed = new Set([...request.removedServices, ...servicesToPrune(tx, request)])
+    const leaving: Service[] = []
+    for (const ref of removed)
+      this.attempt(`service ${ref}`, () => leaving.push(resolveOwn(tx, this.origin.actor, 'service', ref)))
+    this.outcome.errors.push(...refuseRemovedMembers(tx, leaving))
+    for (const old of leaving) {
+      this.attempt(`service ${old.spec.name}`, () => this.removeService(old.id))
       yield
     }
     yield* this.putFiles()

@@ -58,6 +58,7 @@ export function createControl(deps: ControlDeps): Control {
     getService: async (ref) => services.get(ref),
     createService: async (...request) => services.create(...request),
     updateService: async (...request) => services.update(...request),
+    proceedService: (ref, actor) => services.proceed(ref, actor),
     promoteService: (ref, actor) => services.promote(ref, actor),
     runService: (ref, actor) => services.run(ref, actor),
     removeService: async (ref, actor) => services.remove(ref, actor),

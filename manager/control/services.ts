@@ -6,6 +6,8 @@ import { TaskState } from '#model/task-state.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
+import { proceedWithoutMembers } from '../activities/clusters/proceed.js'
+import { ClusterWarnings } from '../activities/clusters/warnings.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
 import { resolveOwn } from '../specs/access/refusal.js'
@@ -40,7 +42,7 @@ export class ServiceControl {
     const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
       const created = createService(tx, id, spec, { ...origin, file: fileOfDeployed(spec, deployed) })
       recordPresentVolumes(tx, survey.presentVolumes)
-      return created
+      return withClusterWarnings(tx, created)
     })
     return answerOf(written, survey)
   }
@@ -62,9 +64,10 @@ export class ServiceControl {
         // A write that is under way has no version yet, so wait for its result.
         if (seen && stored.meta.version < 0 && tries < settlingTriesMax) return undefined
         const service = seen && version < stored.meta.version ? stored : madeFrom(stored, version)
-        return rollback
+        const changed = rollback
           ? rollBackService(tx, service, origin)
           : updateService(tx, service, spec, { ...origin, file: fileOfDeployed(spec, deployed) })
+        return withClusterWarnings(tx, changed)
       })
       if (written) return answerOf(written, survey)
     }
@@ -77,6 +80,11 @@ export class ServiceControl {
   async promote(ref: string, actor: Actor = unknownActor): Promise<void> {
     const { store, clock } = this.deps
     await store.update((tx) => promoteCanary(tx, resolveToRun(tx, actor, ref), clock.nowMs(), 'a user asked for it'))
+  }
+
+  async proceed(ref: string, actor: Actor = unknownActor): Promise<void> {
+    const { store, clock } = this.deps
+    await store.update((tx) => proceedWithoutMembers(tx, resolveToRun(tx, actor, ref), clock.nowMs()))
   }
 
   async remove(ref: string, actor: Actor = unknownActor): Promise<void> {
@@ -106,6 +114,10 @@ function resolveToRun(tx: WriteTx, actor: Actor, ref: string): Service {
   checkServiceAccess(tx, actor, service.spec, service)
   tx.actor = actor
   return service
+}
+
+function withClusterWarnings(tx: WriteTx, { service, warnings }: Written): Written {
+  return { service, warnings: [...warnings, ...new ClusterWarnings(tx.base, tx).of(service)] }
 }
 
 function answerOf({ service, warnings: ofSpec }: Written, { emptyVolumes }: VolumeSurvey): WrittenService {

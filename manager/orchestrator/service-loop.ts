@@ -11,8 +11,10 @@ import { isGivenUpEarly, SpareRoom } from './restart/early-replacement.js'
 import { RestartSupervisor } from './restart/supervisor.js'
 import { wantedBeside } from './rules/slot-tasks.js'
 import { isJob, isOver, isWanted, statusTimeMs } from './slots.js'
+import { StopGate } from './stop-gate.js'
 import { neighbouringIds, type TaskFactory } from './task-factory.js'
 import { UpdateSupervisor } from './update/supervisor.js'
+import { reasonToLeave } from './wanted-stops.js'
 import { staysForMove, stopsForMove } from '../data/rules/moving-volumes.js'
 import { isAtDirectoryHome } from '../data/rules/directory-homes.js'
 import { ownLocation } from '../data/rules/volume-homes.js'
@@ -85,6 +87,7 @@ export class ServiceLoop implements LoopHandler {
   private readonly services = new Set<ServiceId>()
   /** Plans that take several transactions. Each of these need not compare the service with all of its tasks again. */
   private readonly filling = new Map<ServiceId, Filling>()
+  private readonly gate = new StopGate()
   private readonly factory: TaskFactory
   private budget = stepsMax
   /** Whether the last round waits behind a deployment. One more would be decided before this one's failure is known. */
@@ -99,7 +102,7 @@ export class ServiceLoop implements LoopHandler {
     this.name = `${deps.kind.name} orchestrator`
     this.factory = { ids: deps.ids, nowMs: () => deps.clock.nowMs() }
     this.restarts = new RestartSupervisor(deps.clock, this.factory, loop)
-    this.updates = new UpdateSupervisor(deps.clock, this.factory, this.restarts, deps.log, loop)
+    this.updates = new UpdateSupervisor(deps.clock, this.factory, this.restarts, deps.log, loop, this.gate)
   }
 
   reset(): void {
@@ -112,6 +115,7 @@ export class ServiceLoop implements LoopHandler {
     this.unreachableNodes.clear()
     this.services.clear()
     this.filling.clear()
+    this.gate.clear()
   }
 
   *read(tx: ReadTx): Steps {
@@ -137,7 +141,12 @@ export class ServiceLoop implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
-    this.restarts.observe(this.deps.store.view(), change)
+    const view = this.deps.store.view()
+    this.restarts.observe(view, change)
+    for (const id of this.gate.release(view, change)) {
+      this.dirty.add(id)
+      for (const task of view.tasksByService(id)) if (isWanted(task)) this.changedTasks.add(task.id)
+    }
     if (change.table === 'service') this.observeService(change.object, change.action === 'remove')
     else if (change.table === 'task') this.observeTask(change.object, change.old, change.action === 'remove')
     else if (change.table === 'node') this.observeNode(change.object, change.old)
@@ -273,16 +282,40 @@ export class ServiceLoop implements LoopHandler {
       const view = this.viewOf(tx, service)
       checkedCount += view.tasks.length
       const plan = this.kind.reconcile(view)
-      for (const step of plan.steps.slice(0, left)) this.act(tx, step, context)
-      if (plan.steps.length > left) {
+      const taken = this.takeSteps(tx, plan.steps, left, context)
+      if (taken.hasMore) {
         this.dirty.add(serviceId)
         const { steps } = plan
         if (steps.every(fillsSlot)) this.filling.set(serviceId, { version: service.meta.version, steps, at: left })
       }
-      left -= plan.steps.length
+      left -= taken.count
       if (this.kind.updates) this.updates.update(tx, service, plan.update)
     }
     if (left > 0) this.updates.step(tx, cluster, left)
+  }
+
+  /** Takes up to `limit` steps. It leaves out the stops that have to wait for members of a cluster. */
+  private takeSteps(
+    tx: WriteTx,
+    steps: readonly Step[],
+    limit: number,
+    context: ActContext,
+  ): { count: number; hasMore: boolean } {
+    let count = 0
+    for (const step of steps) {
+      if (count >= limit) return { count, hasMore: true }
+      if (step.kind === 'remove' && !this.gate.allows(tx, step.task, 'scaling')) continue
+      if (step.kind === 'shutdown' && !this.mayLeave(tx, context.service, step.task)) continue
+      this.act(tx, step, context)
+      count++
+    }
+    return { count, hasMore: false }
+  }
+
+  /** False if the task only has to leave its node, and its budget does not allow that yet. */
+  private mayLeave(tx: ReadTx, service: Service, task: Task): boolean {
+    const cause = task.status.state === TaskState.running ? reasonToLeave(tx, service, task) : undefined
+    return cause === undefined || this.gate.allows(tx, task, cause)
   }
 
   private *servicesInTurn(): Generator<ServiceId> {
@@ -313,7 +346,10 @@ export class ServiceLoop implements LoopHandler {
     if (!task || !isWanted(task) || task.serviceId === '') return 0
     const service = tx.get('service', task.serviceId)
     if (!service || !this.orchestrates(service) || isMoveTarget(service, task)) return 0
-    switch (room.claim(task) ? 'restart' : this.verdict(tx, service, task)) {
+    const isLost = room.claim(task)
+    const verdict = isLost ? 'restart' : this.verdict(tx, service, task)
+    if (!isLost && (verdict === 'restart' || verdict === 'shutdown') && !this.mayLeave(tx, service, task)) return 0
+    switch (verdict) {
       case 'keep':
         return 0
       case 'restart':

@@ -8,7 +8,8 @@ import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { TaskId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
-import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
+import { UpdateState, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { routeLabelsOf } from '#model/http/task-routes.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { pendingScheduling, type Task } from '#model/task.js'
@@ -104,7 +105,11 @@ function needsAllocation({ spec, endpoint }: Service): boolean {
  * node that restarts must not spread it. Only a task that fails goes back to the version that worked.
  */
 export function serviceForReplacement(tx: ReadTx, service: Service, task: Task): Service {
-  if (!obstacleTo('update', service)) return service
+  if (!obstacleTo('update', service)) {
+    // A member gets a new version only in its turn. If that version fails, it has not taken two.
+    const isInTurns = service.updateStatus?.state === UpdateState.updating && clusterOf(service.spec) !== undefined
+    return isInTurns ? serviceInVersionOf(service, task) : service
+  }
   // The older program may not understand what the newer one has written. Whether to risk that is for a rollback to say.
   const hasData = dataOf(task).some(({ kind, source, readOnly }) => kind === 'cluster' || (source !== '' && !readOnly))
   const fallback =

@@ -8,6 +8,7 @@ import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { TaskState } from '#model/task-state.js'
 import { waitsForPreStart } from '#model/task.js'
 import { findUnmet } from '../orchestrator/start-order/conditions.js'
+import { hasSurplusMembers } from '../orchestrator/wanted-stops.js'
 import type { ReadTx } from '../store/store.js'
 import { completed, judgeTasks, type Verdict } from './task-verdict.js'
 import type { Watch } from './watch.js'
@@ -32,6 +33,8 @@ export function judgeService(tx: ReadTx, service: Service, watch: Watch, waiters
   if (service.canary) return waitsAtCanary
   // The rollout decides whether its tasks have failed, by the service's failure action.
   if (hasActivity(service, 'update')) return { outcome: 'running', message: 'is being updated' }
+  // Members that are away hold up the change, but are not its failure.
+  if (hasSurplusMembers(tx, service)) return { outcome: 'running', message: 'is being scaled down' }
   const verdict = judgeTasks(tx, service, watch)
   // A node that has yet to report to this leader gets its task only then.
   if (verdict.outcome === 'completed' && spec.mode.kind.startsWith('global'))

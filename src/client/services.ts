@@ -80,6 +80,11 @@ export class ServicesClient {
     return this.client.json('POST', `/skep/v1${at(ref)}/promote`)
   }
 
+  /** Not in Docker's API: lets an update, drain or move go on without the members of a cluster that it waits for. */
+  proceed(ref: string): Promise<void> {
+    return this.client.json('POST', `/skep/v1${at(ref)}/proceed`)
+  }
+
   remove(ref: string): Promise<void> {
     return this.client.json('DELETE', at(ref))
   }

@@ -63,6 +63,8 @@ export interface Control {
   renewOneOff(id: string, start: boolean, actor?: Actor): Promise<void>
   /** Lets an update go on from its canary. */
   promoteService(ref: string, actor?: Actor): Promise<void>
+  /** Lets the stops that wait for members of the service's cluster go on without them. */
+  proceedService(ref: string, actor?: Actor): Promise<void>
   removeService(ref: string, actor?: Actor): Promise<void>
   /** Running and desired tasks of each service, for `service ls`. */
   serviceStatuses(ids: string[]): Promise<Record<string, ServiceTaskCounts>>

@@ -350,6 +350,10 @@ export interface Service {
   sleep?: SleepPhase
   /** The services whose place on their data this one takes, as after a rename. It never runs beside one of them. */
   replaces?: { names: string[] }
+  /** Present while an update, a drain or the like cannot stop a task, because too many members are away. */
+  stopWait?: { message: string; members: string[]; sinceMs: number }
+  /** The members of its cluster, by name, that a user has told skep not to wait for. */
+  excused?: { members: string[] }
 }
 
 /**

@@ -17,6 +17,8 @@ export interface SleepInput {
   fallback?: ServiceVersion | undefined
   /** The name of a service that depends on this one and has tasks. */
   neededBy?: string | undefined
+  /** Why the budget of its cluster does not let its tasks stop. */
+  keptBy?: string | undefined
   /** For how long this leader has seen the service in its phase, with its spec and its serving tasks. */
   steadyMs: number
   /** The last answer of the tasks' nodes within that time. */
@@ -78,6 +80,7 @@ export function decideSleep(input: SleepInput): SleepStep {
       `sleep would delete the data in its image's volume at ${volumePath}: mount a named volume there, or an anonymous one if the data may go`,
     )
   if (neededBy !== undefined) return holdSleep(service, `${neededBy} depends on it`)
+  if (input.keptBy !== undefined) return holdSleep(service, input.keptBy)
   if (!sleep) return watchIdleness(input, idleMs)
   if (sleep.kind !== 'dozing' || sleep.specVersion !== specVersion) return endPhase
   if (!measurement) return { kind: 'measure' }

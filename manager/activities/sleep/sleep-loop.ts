@@ -7,6 +7,8 @@ import type { Task } from '#model/task.js'
 import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
 import { Dependents } from './dependents.js'
 import { failTrial } from './fail-trial.js'
+import { describeBudget, findStopWait } from '../../orchestrator/rules/stop-budget.js'
+import { StopGate } from '../../orchestrator/stop-gate.js'
 import { scaleService } from '../../specs/scale-service.js'
 import { setSleepPhase, wakeService } from '../../specs/sleep-phase.js'
 import { findFallback, recordWorked } from '../../specs/worked.js'
@@ -47,6 +49,7 @@ class Sleep implements LoopHandler {
   private readonly watches = new Map<string, Watch>()
   private readonly dirty = new Set<string>()
   private readonly dependents = new Dependents()
+  private readonly gate = new StopGate()
   private readonly questions = new Semaphore(questionsAtOnce)
   private readonly measurements: Jobs<Measuring>
 
@@ -65,6 +68,7 @@ class Sleep implements LoopHandler {
   reset(tx: ReadTx): void {
     for (const id of this.watches.keys()) this.forget(id)
     this.dependents.reset(tx)
+    this.gate.clear()
     for (const service of tx.list('service')) {
       if (!usesSleep(service)) continue
       this.dirty.add(service.id)
@@ -76,6 +80,7 @@ class Sleep implements LoopHandler {
 
   observe(change: StoreChange): void {
     const view = this.deps.store.view()
+    for (const id of this.gate.release(view, change)) this.dirty.add(id)
     for (const name of this.dependents.observe(view, change)) {
       const needed = view.byName('service', name)
       if (needed && usesSleep(needed)) this.dirty.add(needed.id)
@@ -124,7 +129,10 @@ class Sleep implements LoopHandler {
     const steadyMs = clock.monotonicMs() - watch.sinceMs
     const neededBy = this.dependents.findUser(tx, service)
     const fallback = findFallback(tx, service)
-    const step = decideSleep({ service, tasks, fallback, neededBy, steadyMs, measurement: watch.measurement })
+    const wait = findStopWait(tx, tasks, 'sleep')
+    if (wait) this.gate.hold(service.id)
+    const keptBy = wait && describeBudget(wait.budget)
+    const step = decideSleep({ service, tasks, fallback, neededBy, keptBy, steadyMs, measurement: watch.measurement })
     switch (step.kind) {
       case 'wait':
         return this.loop.wakeAfter(id, Math.ceil(step.forMs), () => this.dirty.add(id))

@@ -1,3 +1,4 @@
+import { listSome } from '#base/list-some.js'
 import { asSentence, capitalize } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
 import { timedOutRunError } from '#model/jobs/job-runs.js'
@@ -15,6 +16,8 @@ import { isWanted, logsRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, typ
 
 /** The earlier version serves after an automatic rollback, so nothing but time would end that problem. */
 const rollbackShownMs = 3600_000
+/** A member that restarts or catches up is back by then. */
+const stopWaitMaxMs = 5 * 60_000
 
 /** The faults of a service, whose tasks are given with their history. Empty if it runs as it should. */
 export function serviceFaults(facts: ServiceFacts, tasks: readonly Task[]): Fault[] {
@@ -27,10 +30,12 @@ export function serviceFaults(facts: ServiceFacts, tasks: readonly Task[]): Faul
   const hasWaitingTask = tasks.some((task) => isWanted(task) && task.status.message === waitsForStartOrder)
   const ofHold = hasWaitingTask && ofTasks.length > 0 ? [] : holdFaults(facts)
   const subject = serviceSubject(service)
-  return [...updateFaults(facts), ...ofHold, ...ofTasks, ...labelFaults(service)].map((fault) => ({
-    ...fault,
-    subject,
-  }))
+  return [...updateFaults(facts), ...ofHold, ...stopWaitFaults(facts), ...ofTasks, ...labelFaults(service)].map(
+    (fault) => ({
+      ...fault,
+      subject,
+    }),
+  )
 }
 
 export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
@@ -66,6 +71,15 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
   const message = `The new version of ${spec.name} ${startOrder?.waitsFor || 'waits for its turn'}.`
   const remedy = `Fix what it waits for, or cancel the update with "skep service rollback ${spec.name}".`
   return [{ code: 'update-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message, remedy }]
+}
+
+function stopWaitFaults({ service: { spec, stopWait }, nowMs }: ServiceFacts): ServiceFault[] {
+  if (!stopWait || stopWait.members.length === 0) return []
+  const isPassing = nowMs - stopWait.sinceMs < stopWaitMaxMs
+  const remedy = `Bring ${listSome(stopWait.members)} back, or risk the quorum with "skep service proceed ${spec.name}".`
+  return [
+    { code: 'stop-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message: stopWait.message, remedy },
+  ]
 }
 
 /** The answer to a change has named these once, or an older release has stored them without a word. */

@@ -2,7 +2,9 @@ import { autoscaleOf } from '#model/services/autoscale.js'
 import { canarySettingsOf, isCanaryTask } from '#model/services/canary.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { isBack, isPrimary } from '#model/services/traffic.js'
+import { isPlaced, type Task } from '#model/task.js'
 import type { Plan } from '../plan.js'
 import { isWanted, slotKey } from '../slots.js'
 
@@ -38,9 +40,13 @@ export function chooseCanarySlots(
   const kept = slots.filter((slot) => taken.has(slot.key) && slot.tasks.some(isCanary))
   const missing = count - taken.size
   if (missing <= 0) return { kept, added: [] }
-  // A slot whose task does not run may have no node for the canary either.
-  const rank = (slot: Slots[number]): number =>
-    Number(slot.tasks.some(({ status }) => status.state === TaskState.running))
+  const rank = ({ tasks: own }: Slots[number]): number => {
+    // The canary of a cluster could stop no other member while this one is away.
+    if (clusterOf(service.spec) && own.some(isPlaced) && !own.some(isBack)) return 3
+    // A slot whose task does not run may have no node for the canary either.
+    if (!own.some(({ status }) => status.state === TaskState.running)) return 0
+    return own.some(isPrimary) ? 1 : 2
+  }
   const free = slots.filter((slot) => !taken.has(slot.key) && slot.tasks.some(isDirty))
   return { kept, added: free.sort((a, b) => rank(b) - rank(a)).slice(0, missing) }
 }

@@ -4,12 +4,15 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { UpdateOrder, type Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { isPrimary } from '#model/services/traffic.js'
 import { labelOf } from '#model/services/spread-preference.js'
 import { TaskState } from '#model/task-state.js'
 import { endOverlap } from '../overlap.js'
 import type { Plan, ServiceView, Step } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'
 import { groupBySlot, isDraining, isOver, type Slot } from '../slots.js'
+import { takesOverFrom } from '../update/order.js'
 
 /** An occupied slot: it has tasks that should run, or one that ended for good. `all` includes its history. */
 interface LiveSlot {
@@ -20,7 +23,7 @@ interface LiveSlot {
 
 /** Whether the service starts a replacement before it stops the old task. */
 export function startsFirst(service: Pick<Service, 'spec'>): boolean {
-  return service.spec.update?.order === UpdateOrder.startFirst
+  return service.spec.update?.order === UpdateOrder.startFirst && !clusterOf(service.spec)
 }
 
 /**
@@ -41,8 +44,13 @@ export function reconcileReplicated(view: ServiceView): Plan {
   live.sort((a, b) => a.slot - b.slot)
 
   const steps: Step[] = []
-  const kept = live.length > replicas ? keepDataFirst(view, live) : live
-  for (const { all } of kept.slice(replicas)) remove(all, `scaled down to ${replicas}`, steps)
+  const isCluster = clusterOf(service.spec) !== undefined
+  // Members know each other by their slots, so the lowest stay.
+  const kept = live.length > replicas && !isCluster ? keepDataFirst(view, live) : live
+  const surplus = kept.slice(replicas)
+  // They stop in turns: the highest first, and the primary last.
+  if (isCluster) surplus.reverse().sort((a, b) => Number(a.tasks.some(isPrimary)) - Number(b.tasks.some(isPrimary)))
+  for (const { all } of surplus) remove(all, `scaled down to ${replicas}`, steps)
   const filled = new Set<number>()
   if (live.length < replicas) {
     const taken = new Set(live.map(({ slot }) => slot))
@@ -88,7 +96,7 @@ function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): 
     })
     return []
   }
-  if (others.some((task) => task.status.state === TaskState.running)) {
+  if (others.some((task) => task.status.state === TaskState.running && takesOverFrom(task, leaving))) {
     for (const task of leaving) steps.push({ kind: 'shutdown', task, cause: 'node drained: the replacement runs' })
   }
   return others
@@ -96,15 +104,16 @@ function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): 
 
 /**
  * The slots, those to keep first. With a volume for each slot, the lowest stay, so that scaling up again finds the same
- * volumes. The replica that had a volume or directory to itself before the service was scaled up stays with it. So does a canary.
+ * volumes. The replica that had a volume or directory to itself before the service was scaled up stays with it. So do a primary and a canary.
  */
 function keepDataFirst(view: ServiceView, slots: LiveSlot[]): LiveSlot[] {
   const volumes = volumePolicyOf(view.service.spec) === 'fresh' ? [] : dataOf(volumeUserOf(view.service, 1))
   if (volumes.some(({ isPerSlot }) => isPerSlot)) return slots
   const withData = new Set(volumes.map(({ source }) => view.slotWithVolume(source)))
   const rank = ({ slot, tasks }: LiveSlot): number => {
-    if (withData.has(slot)) return 3
-    if (tasks.some((task) => view.hasDirectory?.(task))) return 2
+    if (withData.has(slot)) return 4
+    if (tasks.some((task) => view.hasDirectory?.(task))) return 3
+    if (tasks.some(isPrimary)) return 2
     return Number(tasks.some((task) => isCanaryTask(view.service, task)))
   }
   return keepFirst(view, slots).sort((a, b) => rank(b) - rank(a))

@@ -1,7 +1,9 @@
 import { groupBy } from '#base/group.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { isRebooting } from '#model/hosts/reboot.js'
 import type { Service } from '#model/service.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
+import { isBack } from '#model/services/traffic.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { matchesPlacement } from './placement.js'
@@ -10,12 +12,17 @@ import type { ReadTx } from '../../store/store.js'
 
 /**
  * - `back`: its task runs, is healthy, and nobody has decided to stop it.
- * - `unheard`: it seems to be back, but its node does not report, as after a change of the leader. It counts as away,
- *   yet stopping it may cost as much as stopping one that is back.
+ * - `unheard`: it may be back, but nobody can count on that. Its node does not report, as after a change of the leader, or
+ *   is about to reboot, or its traffic check has no result yet. It counts as away, yet stopping it is not free.
+ * - `failing`: it runs, and fails its traffic check. It counts as away too, and stopping it is not free either, because
+ *   all members fail together for a moment while they elect a leader.
  * - `leaving`: its task still runs, and has to stop.
  * - `away`: any other.
  */
-export type MemberState = 'back' | 'unheard' | 'leaving' | 'away'
+export type MemberState = 'back' | 'unheard' | 'failing' | 'leaving' | 'away'
+
+/** Whether stopping a member in this state may cost its cluster something. */
+export const mayBeAtWork = (state: MemberState): boolean => state !== 'leaving' && state !== 'away'
 
 /** A slot of a service, as a member of a cluster. */
 export interface Member {
@@ -80,7 +87,7 @@ function isMemberNode({ spec }: Service, node: Node, tasks: readonly Task[]): bo
 const isStopping = (tx: ReadTx, task: Task): boolean =>
   isPlaced(task) && (tx.get('node', task.nodeId)?.status.state ?? NodeState.down) !== NodeState.down
 
-const bestFirst: readonly MemberState[] = ['back', 'unheard', 'leaving', 'away']
+const bestFirst: readonly MemberState[] = ['back', 'unheard', 'failing', 'leaving', 'away']
 
 function describeSlot(tx: ReadTx, tasks: readonly Task[]): Pick<Member, 'state' | 'task' | 'nodeId'> {
   const states = new Set(tasks.map((task) => stateOfTask(tx, task)))
@@ -96,8 +103,10 @@ function describeSlot(tx: ReadTx, tasks: readonly Task[]): Pick<Member, 'state' 
 /** A task with a health check is `running` only while it is healthy. */
 export function stateOfTask(tx: ReadTx, task: Task): MemberState {
   if (task.status.state !== TaskState.running) return 'away'
-  const nodeState = tx.get('node', task.nodeId)?.status.state ?? NodeState.down
-  if (nodeState === NodeState.down) return 'away'
-  if (task.desiredState > TaskState.running || task.rejection || stopsForMove(tx, task)) return 'leaving'
-  return nodeState === NodeState.ready ? 'back' : 'unheard'
+  const node = tx.get('node', task.nodeId)
+  if (!node || node.status.state === NodeState.down) return 'away'
+  if (task.desiredState > TaskState.running || stopsForMove(tx, task)) return 'leaving'
+  if (!isBack(task)) return task.status.traffic ? 'failing' : 'unheard'
+  const awaitsReboot = node.spec.availability === Availability.pause && isRebooting(node)
+  return node.status.state === NodeState.ready && !awaitsReboot ? 'back' : 'unheard'
 }

@@ -5,7 +5,8 @@ import { defaultUpdateConfig } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
-import { memberKeyOf, membersOf, stateOfTask, type Member } from './members.js'
+import { mayBeAtWork, memberKeyOf, membersOf, stateOfTask, type Member } from './members.js'
+import { othersInSlot } from './slot-tasks.js'
 import type { ReadTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 
@@ -26,6 +27,8 @@ export interface Budget {
 
 export interface StopWait {
   budget: Budget
+  /** The members of the tasks. */
+  stopped: Member[]
   /** The members that have to come back first. Empty if the tasks alone are more than the budget allows. */
   waitsFor: Member[]
   /** Such as `waits for db.3, because only 1 member of db may be away`. */
@@ -35,35 +38,62 @@ export interface StopWait {
 /**
  * Every stop that skep chooses asks this function. It returns why the tasks may not stop now, all at once, or undefined
  * if they may. Stops that any loop has chosen count, so ask in the transaction that stops the tasks. Stopping a member that
- * is away costs nothing: a broken cluster can always be mended.
+ * is away costs nothing: a broken cluster can always be mended. `isAway` says which of the other members count.
  */
-export function findStopWait(tx: ReadTx, tasks: readonly Task[], cause: StopCause): StopWait | undefined {
+export function findStopWait(
+  tx: ReadTx,
+  tasks: readonly Task[],
+  cause: StopCause,
+  isAway = ({ state }: Member): boolean => state !== 'back',
+): StopWait | undefined {
   const asked = new Set<string>()
   for (const { serviceId } of tasks) {
     const service = asked.has(serviceId) ? undefined : tx.get('service', serviceId)
-    const budget = service && budgetOf(tx, service)
-    if (!budget || !(budget.isDeclared || limitedByDefault.includes(cause))) continue
+    const isLimited = service && (limitedByDefault.includes(cause) || clusterOf(service.spec))
+    const budget = isLimited ? budgetOf(tx, service) : undefined
+    if (!budget) continue
     for (const { id } of budget.services) asked.add(id)
-    const wait = checkBudget(tx, budget, tasks)
+    if (cause === 'scaling' && budget.services.every(isScaledToZero)) continue
+    const wait = checkBudget(tx, budget, tasks, isAway)
     if (wait) return wait
   }
   return undefined
 }
 
-function checkBudget(tx: ReadTx, budget: Budget, tasks: readonly Task[]): StopWait | undefined {
-  const costly = tasks.filter((task) => ['back', 'unheard'].includes(stateOfTask(tx, task)))
+/** A cluster that is turned off as a whole has no quorum to keep. */
+const isScaledToZero = ({ spec: { mode } }: Service): boolean => mode.kind === 'replicated' && mode.replicas === 0
+
+/** Whether the task's member may be doing its part, and would not be without the task. */
+function isCostly(tx: ReadTx, task: Task, stopped: readonly Task[]): boolean {
+  const takesOver = (other: Task): boolean =>
+    !stopped.some(({ id }) => id === other.id) && stateOfTask(tx, other) === 'back'
+  return mayBeAtWork(stateOfTask(tx, task)) && !othersInSlot(tx, task).some(takesOver)
+}
+
+function checkBudget(
+  tx: ReadTx,
+  budget: Budget,
+  tasks: readonly Task[],
+  isAway: (member: Member) => boolean,
+): StopWait | undefined {
+  const costly = tasks.filter((task) => isCostly(tx, task, tasks))
+  if (costly.length === 0) return undefined
+  const excused = budget.services.flatMap((service) => service.excused?.members ?? [])
+  // A member that skep is stopping has been back, so an override no longer covers it.
+  const counts = ({ state, name }: Member): boolean => state === 'leaving' || !excused.includes(name)
   const isStopped = ({ service, key }: Member): boolean =>
     costly.some((task) => task.serviceId === service.id && memberKeyOf(task) === key)
   const members = membersIn(tx, budget)
-  const stoppedCount = members.filter(isStopped).length
-  const away = members.filter((member) => member.state !== 'back' && !isStopped(member))
-  if (stoppedCount === 0 || stoppedCount + away.length <= budget.maxAway) return undefined
+  const stopped = members.filter(isStopped)
+  const stoppedCount = Math.max(1, stopped.filter(counts).length)
+  const away = members.filter((member) => isAway(member) && counts(member) && !isStopped(member))
+  if (stopped.length === 0 || stoppedCount + away.length <= budget.maxAway) return undefined
   const waitsFor = stoppedCount > budget.maxAway ? [] : away
   const what =
     waitsFor.length > 0
       ? `waits for ${listSome(waitsFor.map(({ name }) => name))}`
       : `cannot stop ${stoppedCount} at once`
-  return { budget, waitsFor, reason: `${what}, because ${describeBudget(budget)}` }
+  return { budget, stopped, waitsFor, reason: `${what}, because ${describeBudget(budget)}` }
 }
 
 export function describeBudget({ name, isDeclared, maxAway }: Budget): string {

@@ -1,11 +1,18 @@
 import { defaultUpdateConfig } from '#model/defaults.js'
 import { UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { isBack } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
 import { noFreeAddressIn, waitsForPredecessor, type Task } from '#model/task.js'
+import { byCreation, isWanted, type Slot } from '../slots.js'
 
-/** The settings by which the service's tasks are replaced now. */
+/** The settings by which the service's tasks are replaced now. Members of a cluster stop first, and within their budget. */
 export function rolloutConfigOf({ spec, updateStatus }: Pick<Service, 'spec' | 'updateStatus'>): UpdateConfig {
-  return (updateStatus?.state === UpdateState.rollbackStarted ? spec.rollback : spec.update) ?? defaultUpdateConfig
+  const config =
+    (updateStatus?.state === UpdateState.rollbackStarted ? spec.rollback : spec.update) ?? defaultUpdateConfig
+  const maxAway = clusterOf(spec)?.maxAway
+  if (maxAway === undefined) return config
+  return { ...config, order: UpdateOrder.stopFirst, parallelism: Math.min(config.parallelism || maxAway, maxAway) }
 }
 
 /** Whether a new task may start while the old one runs. Until it has a node, nobody knows if there is room for both. */
@@ -18,6 +25,19 @@ export function isOnItsWay({ status: { state, err, message } }: Task): boolean {
   return state < TaskState.ready && err === '' && message !== waitsForPredecessor
 }
 
+/** Whether a task that runs can stand in for the old ones: it passes its traffic check, or none of them does. */
+export function takesOverFrom(task: Task, olds: readonly Task[]): boolean {
+  return isBack(task) || !olds.some(isBack)
+}
+
+/** Whether the task that a new one replaces in the slot has done its part. A stopped task keeps the result of its check. */
+export function hadTraffic(slot: Slot, newTaskId: string): boolean {
+  const others = slot.filter(({ id }) => id !== newTaskId).sort(byCreation)
+  const old = others.find((task) => isWanted(task)) ?? others.findLast(({ status }) => status.container !== undefined)
+  if (old?.status.state !== TaskState.running && old?.status.state !== TaskState.shutdown) return false
+  return isBack({ ...old, desiredState: TaskState.running, status: { ...old.status, state: TaskState.running } })
+}
+
 /**
  * Why the old tasks of a slot have to stop now. Undefined while they run on: they stop only when the new task has come as
  * far as it can beside them.
@@ -25,7 +45,7 @@ export function isOnItsWay({ status: { state, err, message } }: Task): boolean {
 export function reasonToStopOld(task: Task, olds: readonly Task[], config: UpdateConfig): string | undefined {
   const { state, message } = task.status
   if (state > TaskState.running) return undefined
-  if (state === TaskState.running) return 'its replacement runs'
+  if (state === TaskState.running) return takesOverFrom(task, olds) ? 'its replacement runs' : undefined
   if (state >= TaskState.ready)
     return startsBesideOld(task, config) ? undefined : 'its replacement has its node and its image'
   const needsAddress = config.order === UpdateOrder.stopFirst && olds.some((old) => needsAddressOf(old, task))

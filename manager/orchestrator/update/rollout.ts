@@ -2,11 +2,14 @@ import { must } from '#base/assert.js'
 import { defaults } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { waitingMaxMs } from '#model/services/start-limits.js'
+import { isBack, trafficCheckOf } from '#model/services/traffic.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
-import { isOnItsWay, reasonToStopOld, rolloutConfigOf } from './order.js'
+import { chooseNextSlot, hasOwnOrder, type ClusterView } from './next-slot.js'
+import { hadTraffic, isOnItsWay, reasonToStopOld, rolloutConfigOf } from './order.js'
 
 /** The newest state of the service's tasks, as a rollout sees it. */
 export interface RolloutView {
@@ -24,6 +27,8 @@ export interface RolloutView {
   mustWait(): boolean
   /** Creates a task of the new spec for the slot, with desired state `ready`. */
   make(key: SlotKey, like: Task): NewTask
+  /** Absent unless the service is part of a cluster. */
+  cluster?: ClusterView
 }
 
 /** The changes that a rollout asks for, in order. */
@@ -40,7 +45,18 @@ export type RolloutAction =
   | { kind: 'rollback'; message: string }
 
 /** The progress of one slot. */
-type SlotWork = { phase: 'starting'; taskId: TaskId } | { phase: 'resting'; untilMs: number }
+type SlotWork = Starting | { phase: 'resting'; untilMs: number }
+
+interface Starting {
+  phase: 'starting'
+  taskId: TaskId
+  /** The slot is done only when the new task passes its traffic check, as the old one did. */
+  needsTraffic: boolean
+  /** When the task, which runs, has failed unless it passes that check. */
+  trafficDueMs?: number
+  /** The new task has come as far as it can, and the cluster's budget does not let the old one stop. */
+  isHeld?: boolean
+}
 
 /** A task of the rollout, with times of the clock given to `step`. */
 interface MadeTask {
@@ -69,6 +85,7 @@ export class Rollout {
   private readonly config: UpdateConfig
   private readonly rollingBack: boolean
   private readonly isOver: boolean
+  private readonly hasOwnOrder: boolean
   private readonly all: Set<SlotKey>
   private readonly waiting: Set<SlotKey>
   private readonly active = new Map<SlotKey, SlotWork>()
@@ -86,6 +103,7 @@ export class Rollout {
   private monitorUntilMs: number | undefined
   /** How many of the service's slots had no node when the rollout began. Undefined before. */
   private withoutNode: number | undefined
+  private hasBegun = false
   private ended = false
   private unfinished = false
 
@@ -106,6 +124,7 @@ export class Rollout {
     // of a node that was paused. Their failures must not undo the update.
     this.isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
     this.config = this.isOver ? { ...config, failureAction: FailureAction.continue } : config
+    this.hasOwnOrder = hasOwnOrder(service)
     this.waiting = new Set(slots)
     this.failedSlots = new Set(this.inProgress() ? service.updateStatus?.tolerated?.slots : [])
     this.all = new Set([...slots, ...passed])
@@ -128,6 +147,7 @@ export class Rollout {
     for (const key of this.watched) {
       const work = this.active.get(key)
       if (work?.phase === 'resting') atMs = Math.min(atMs, work.untilMs)
+      else atMs = Math.min(atMs, work?.trafficDueMs ?? Infinity)
       for (const { unplacedSinceMs = Infinity } of this.made.get(key) ?? [])
         atMs = Math.min(atMs, unplacedSinceMs + unplacedMaxMs)
     }
@@ -179,17 +199,25 @@ export class Rollout {
 
     this.advance(view, nowMs, actions, actionsMax)
     const parallelism = this.config.parallelism > 0 ? this.config.parallelism : this.all.size
-    while (this.active.size < parallelism) {
+    // Members that are away may become healthy only together. Later, one that is away may just be restarting, and must
+    // not get a version that has yet to prove itself.
+    const mendsAll = view.cluster !== undefined && (this.rollingBack || (!this.hasBegun && !this.inProgress()))
+    this.hasBegun = true
+    while (this.active.size < parallelism || mendsAll) {
       if (actions.length >= actionsMax && this.waiting.size > 0) {
         this.unfinished = true
         break
       }
-      const [key] = this.waiting
+      const [first] = this.waiting
+      const state = { hasRoom: this.active.size < parallelism, isIdle: this.active.size === 0 }
+      const key = this.hasOwnOrder
+        ? chooseNextSlot(this.waiting, view, state, (olds) => this.mayStop(olds, view, actions))
+        : first
       if (key === undefined) break
       this.waiting.delete(key)
       this.enter(key, view, nowMs, actions)
     }
-    if (this.unheard.size > 0 || this.active.size > 0) this.monitorUntilMs = undefined
+    if (this.unheard.size > 0 || this.active.size > 0 || this.waiting.size > 0) this.monitorUntilMs = undefined
     else {
       this.monitorUntilMs ??= nowMs + this.monitorMs
       if (nowMs >= this.monitorUntilMs && !this.unfinished) return this.end([...actions, this.lastAction()])
@@ -243,6 +271,8 @@ export class Rollout {
       }
       if (task.status.state === TaskState.running) {
         this.noteRunning(task, made, view, nowMs)
+        const failure = this.watchTraffic(task, made, nowMs)
+        if (failure) return failure
         continue
       }
       // A task that was stopped on purpose has not failed, and neither has one whose node was removed.
@@ -296,10 +326,29 @@ export class Rollout {
     this.enter(key, view, nowMs, actions)
   }
 
+  /** Counts a new task as failed if it runs, but does not pass its traffic check for too long. */
+  private watchTraffic(task: Task, { slot }: MadeTask, nowMs: number): RolloutAction | undefined {
+    const work = this.active.get(slot)
+    if (work?.phase !== 'starting' || work.taskId !== task.id || !work.needsTraffic) return undefined
+    if (isBack(task) || !isWanted(task)) {
+      delete work.trafficDueMs
+      return undefined
+    }
+    work.trafficDueMs ??= nowMs + Math.max(waitingMaxMs, this.monitorMs)
+    if (nowMs < work.trafficDueMs) return undefined
+    const reason = oneLine(task.status.traffic?.reason ?? '')
+    return this.countFailure(
+      task.id,
+      slot,
+      `because task ${task.id} does not pass its traffic check${reason && `: ${reason}`}`,
+    )
+  }
+
   /** Counts a new task as failed if there was no node for it for too long. */
   private watchPlacement(task: Task, made: MadeTask, view: RolloutView, nowMs: number): RolloutAction | undefined {
     const work = this.active.get(made.slot)
-    const waits = work?.phase === 'starting' && work.taskId === task.id && this.lacksNode(task, made.slot, view)
+    const waits =
+      work?.phase === 'starting' && work.taskId === task.id && !work.isHeld && this.lacksNode(task, made.slot, view)
     if (!waits) {
       delete made.unplacedSinceMs
       return undefined
@@ -321,12 +370,13 @@ export class Rollout {
   /**
    * Whether the rollout has to wait because there is no node for the task: the old task still runs beside it, or more
    * slots lack a node than before. If not, the service is as well off as it was: one of its replicas never had a node,
-   * or one that had none took the room of this one.
+   * or one that had none took the room of this one. A member of a cluster that has lost its node is merely away, and the
+   * budget decides whether the rollout goes on.
    */
   private lacksNode(task: Task, slot: SlotKey, view: RolloutView): boolean {
     if (!isUnplaced(task)) return false
     const besideOld = view.slot(slot).some((other) => isWanted(other) && !isUnplaced(other))
-    return besideOld || view.withoutNode() > (this.withoutNode ?? 0)
+    return besideOld || (!view.cluster && view.withoutNode() > (this.withoutNode ?? 0))
   }
 
   /** Returns what to do if there are too many failures now. */
@@ -351,8 +401,8 @@ export class Rollout {
     for (const key of this.all) {
       const wanted = view.slot(key).filter(isWanted)
       const running = wanted.filter((task) => task.status.state === TaskState.running)
-      const keep =
-        running.find((task) => !view.isDirty(task)) ?? running[0] ?? wanted.find((task) => view.isDirty(task))
+      const best = running.some(isBack) ? running.filter(isBack) : running
+      const keep = best.find((task) => !view.isDirty(task)) ?? best[0] ?? wanted.find((task) => view.isDirty(task))
       if (!keep) continue
       for (const task of wanted)
         if (task !== keep)
@@ -372,7 +422,9 @@ export class Rollout {
         const task = view.task(taskId)
         return task !== undefined && isUnplaced(task)
       }
-      if (this.active.get(key)?.phase !== 'resting' && !this.made.get(key)?.some(lacksNode)) this.watched.delete(key)
+      const work = this.active.get(key)
+      const awaitsOthers = work?.phase === 'resting' || work?.isHeld || work?.trafficDueMs !== undefined
+      if (!awaitsOthers && !this.made.get(key)?.some(lacksNode)) this.watched.delete(key)
     }
   }
 
@@ -387,7 +439,8 @@ export class Rollout {
     if (task && isWanted(task) && !this.failed.has(task.id)) {
       if (isOnItsWay(task)) return
       const olds = view.slot(key).filter((other) => other.id !== task.id && isWanted(other))
-      this.stopOlds(task, olds, actions)
+      work.isHeld = this.stopOlds(task, olds, view, actions) === 'held'
+      if (work.isHeld || (task.status.state === TaskState.running && work.needsTraffic && !isBack(task))) return
       if (task.status.state < TaskState.running && (!isUnplaced(task) || this.lacksNode(task, key, view))) return
     }
     const delayMs = this.config.delayNs / 1e6
@@ -429,28 +482,41 @@ export class Rollout {
     // No event tells of what has happened to the task already.
     else if (existing && this.retried.has(key)) this.unfinished = true
     // No event would end the wait for a task that runs alone in its slot already.
-    if (existing?.status.state === TaskState.running && wanted.length === 1) return
-    this.active.set(key, { phase: 'starting', taskId })
+    if (existing && isBack(existing) && wanted.length === 1) return
+    const others = wanted.filter(({ id }) => id !== taskId)
+    const hasCheck = trafficCheckOf({ spec: this.service.spec.task }) !== undefined
+    const work: Starting = { phase: 'starting', taskId, needsTraffic: hasCheck && hadTraffic(slot, taskId) }
+    this.active.set(key, work)
+    if (existing?.status.state === TaskState.running && !isBack(existing)) this.unfinished = true
 
     // A task that does not run has nothing to lose, and the tasks of earlier attempts must not pile up.
-    const others = wanted.filter(({ id }) => id !== taskId)
     const olds = others.filter((task) => task.status.state === TaskState.running)
     const stoppedAtOnce = others.filter((task) => !olds.includes(task))
     for (const task of stoppedAtOnce) actions.push({ kind: 'shutdown', task, cause: 'out of date' })
     // The scheduler or the node may have reported long ago, and will not do it again.
-    const stopped = existing && this.stopOlds(existing, olds, actions) ? olds : []
+    const outcome = existing && this.stopOlds(existing, olds, view, actions)
+    work.isHeld = outcome === 'held'
+    const stopped = outcome === 'stopped' ? olds : []
     // A task that has ended is restarted after its delay.
     if (existing && (existing.desiredState >= TaskState.running || existing.status.state > TaskState.running)) return
     const old = [...stoppedAtOnce, ...stopped].at(-1)
     actions.push({ kind: 'start', taskId, ...(old && { old }), cause })
   }
 
-  /** Stops the old tasks if their replacement has come far enough. Returns whether it has. */
-  private stopOlds(task: Task, olds: Slot, actions: RolloutAction[]): boolean {
+  /** Stops the old tasks if their replacement has come far enough, and the budget of their cluster allows it. */
+  private stopOlds(task: Task, olds: Slot, view: RolloutView, actions: RolloutAction[]): 'early' | 'held' | 'stopped' {
     const cause = reasonToStopOld(task, olds, this.config)
-    if (cause === undefined) return false
+    if (cause === undefined) return 'early'
+    if (olds.length > 0 && !this.mayStop(olds, view, actions)) return 'held'
     for (const old of olds) actions.push({ kind: 'shutdown', task: old, cause })
-    return true
+    return 'stopped'
+  }
+
+  /** The view does not have the stops of this step yet, so they are asked for together. */
+  private mayStop(olds: Slot, { cluster }: RolloutView, actions: readonly RolloutAction[]): boolean {
+    return (
+      !cluster || cluster.mayStop([...olds, ...actions.flatMap((one) => (one.kind === 'shutdown' ? one.task : []))])
+    )
   }
 }
 

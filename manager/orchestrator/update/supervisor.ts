@@ -7,6 +7,7 @@ import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
 import { FailureAction, isUpdateOver, mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { recordWorked } from '../../specs/worked.js'
@@ -14,6 +15,10 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { awaitDecision, resumeCanary } from '../rules/canary-phases.js'
 import { othersInSlot } from '../rules/slot-tasks.js'
 import { deepEqual } from '#model/schema/equality.js'
+import type { ClusterView } from './next-slot.js'
+import { findUpdateWait } from './turns.js'
+import { mayBeAtWork, stateOfTask } from '../rules/members.js'
+import type { StopGate } from '../stop-gate.js'
 import { findProgress } from './progress.js'
 import { rolloutConfigOf } from './order.js'
 import { rollBack, rollbackCompletedMessage } from './roll-back.js'
@@ -50,6 +55,7 @@ export class UpdateSupervisor {
     private readonly restarts: RestartSupervisor,
     private readonly log: Logger,
     private readonly loop: Loop,
+    private readonly gate: StopGate,
   ) {}
 
   reset(): void {
@@ -248,6 +254,20 @@ export class UpdateSupervisor {
           global ? { nodeId: like.nodeId } : { slot: like.slot },
           TaskState.ready,
         ),
+      ...(clusterOf(service.spec) && { cluster: this.clusterView(tx, service.id) }),
+    }
+  }
+
+  private clusterView(tx: WriteTx, serviceId: ServiceId): ClusterView {
+    return {
+      isAway: (task) => !mayBeAtWork(stateOfTask(tx, task)),
+      mayStop: (tasks) => {
+        const wait = findUpdateWait(tx, tasks, this.clock.nowMs())
+        if (!wait) return true
+        this.gate.hold(serviceId)
+        this.loop.wakeWithin(`turn ${serviceId}`, wait.retryInMs, () => this.ready.add(serviceId))
+        return false
+      },
     }
   }
 

@@ -79,6 +79,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /services/:id/update': { role: 'deployer', check: 'service' },
   'DELETE /services/:id': { role: 'deployer', check: 'service' },
   'POST /skep/v1/services/:id/run': { role: 'deployer', check: 'service' },
+  'POST /skep/v1/services/:id/proceed': { role: 'deployer', check: 'service' },
   'POST /skep/v1/services/:id/promote': { role: 'deployer', check: 'service' },
   'POST /skep/v1/services/:id/one-off': { role: 'deployer', check: 'service' },
   'POST /skep/v1/one-offs/:id/renew': { role: 'deployer', check: 'service' },

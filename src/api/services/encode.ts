@@ -63,8 +63,11 @@ export function encodeOwnRollout({ rollouts }: Service): OwnRollout {
   return id === undefined ? {} : { Skep: { Rollout: id } }
 }
 
-function encodeExtensions({ decisions, runs, rollouts }: Service): ServiceExtensions {
+function encodeExtensions({ decisions, runs, rollouts, stopWait }: Service): ServiceExtensions {
   return {
+    ...(stopWait && {
+      StopWait: { Message: stopWait.message, Members: stopWait.members, Since: rfc3339(stopWait.sinceMs) },
+    }),
     ...(rollouts && { Rollouts: rollouts.recent.map(encodeRollout) }),
     ...(decisions && {
       Decisions: decisions.recent.map(({ timeMs, kind, reason }) => ({

@@ -37,6 +37,7 @@ export function serviceRoutes(deps: Deps, loggedTasks: LoggedTasks): Route[] {
     { method: 'GET', path: '/services/:id/logs', handle: logs.ofService },
     { method: 'GET', path: '/tasks/:id/logs', handle: logs.ofTask },
     { method: 'POST', path: '/skep/v1/services/:id/run', handle: handlers.run },
+    { method: 'POST', path: '/skep/v1/services/:id/proceed', handle: handlers.proceed },
     { method: 'POST', path: '/skep/v1/services/:id/promote', handle: handlers.promote },
     { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps, loggedTasks) },
     ...oneOffRoutes(deps),
@@ -164,7 +165,12 @@ function serviceHandlers(deps: Deps) {
     exchange.empty(200)
   }
 
-  return { list, inspect, create, update, remove, run, promote }
+  const proceed: Handler = async (exchange) => {
+    await swarm.control().proceedService(exchange.param('id'), exchange.actor)
+    exchange.empty(200)
+  }
+
+  return { list, inspect, create, update, remove, run, promote, proceed }
 }
 
 function passes(service: Service, filters: Filters): boolean {

@@ -1,3 +1,4 @@
+import { listSome } from '#base/list-some.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { failureText, isWaiting, latestFailure } from './failed-attempts.js'
 import { ProgressLines, type Progress } from './lines.js'
@@ -51,7 +52,9 @@ export class ServiceProgress {
     if (state === 'rollback_completed' && this.convergedAtMs === undefined) this.atEnd = message
     this.updater ??= updaterFor(service, details)
     const isConverged = (isJob(service) && this.convergedAtMs !== undefined) || this.updater.update(snapshot)
+    const awaited = service.Skep?.StopWait?.Members ?? []
     this.reasons.show(tasks, nowMs)
+    this.reasons.showStopWait(service, nowMs)
     if (!isConverged && this.convergedAtMs !== undefined) details.show({ id: 'verify', text: 'Detected task failure' })
     // A task may have been replaced between two rounds.
     const ids = tasks.filter(isWanted).map(({ ID }) => ID)
@@ -62,7 +65,8 @@ export class ServiceProgress {
     const seconds = Math.ceil((monitorMsOf(service) - (stableForMs ?? Infinity)) / 1000)
     if (seconds > 0 && !isJob(service))
       details.show({ id: 'verify', text: `Waiting ${seconds} seconds to verify that tasks are stable...` })
-    this.showSummary(service, isConverged ? (isJob(service) ? '' : 'verifying that they are stable') : waitOf(tasks))
+    const step = isConverged ? (isJob(service) ? '' : 'verifying that they are stable') : waitOf(tasks)
+    this.showSummary(service, awaited.length > 0 ? `waits for ${listSome(awaited)}` : step)
     return stableForMs
   }
 

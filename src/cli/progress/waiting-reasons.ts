@@ -1,4 +1,4 @@
-import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { isWaiting } from './failed-attempts.js'
 import type { ProgressLines } from './lines.js'
 import { barsMax, errorLengthMax } from './task-states.js'
@@ -6,10 +6,21 @@ import { barsMax, errorLengthMax } from './task-states.js'
 /** Shorter waits are part of an ordinary update. */
 const waitedMinMs = 3_000
 
+/** The members of a cluster wait for each other in every update, each for its start and its monitoring period. */
+const stopWaitedMinMs = 20_000
+
+/** For whom the service's stops wait, and the override. */
+export function describeStopWait({ Spec: spec, Skep: extensions }: SwarmService): string | undefined {
+  const wait = extensions?.StopWait
+  if (!wait || wait.Members.length === 0) return wait?.Message
+  return `${wait.Message} To risk the quorum, run "skep service proceed ${spec?.Name ?? ''}".`
+}
+
 /** Prints once why a task waits, if the line of the task cannot hold the reason: its end often says what to do. */
 export class WaitingReasons {
   private readonly printed = new Set<string>()
   private waiting: { reason: string; sinceMs: number } | undefined
+  private stopWait: { text: string | undefined; sinceMs: number } | undefined
 
   constructor(private readonly lines: ProgressLines) {}
 
@@ -20,5 +31,14 @@ export class WaitingReasons {
     if (reason === '' || isShown || this.printed.has(reason) || nowMs - this.waiting.sinceMs < waitedMinMs) return
     this.printed.add(reason)
     this.lines.show({ text: `A task is waiting: ${reason}` })
+  }
+
+  /** Prints once for whom the service waits, if that lasts. */
+  showStopWait(service: SwarmService, nowMs: number): void {
+    const text = describeStopWait(service)
+    if (!this.stopWait || this.stopWait.text !== text) this.stopWait = { text, sinceMs: nowMs }
+    if (text === undefined || this.printed.has(text) || nowMs - this.stopWait.sinceMs < stopWaitedMinMs) return
+    this.printed.add(text)
+    this.lines.show({ text })
   }
 }

@@ -26,6 +26,8 @@ export interface ServiceExtensions {
   Rollouts?: RolloutJson[]
   /** The latest steps that the leader took by itself, oldest first. */
   Decisions?: { Time: string; Kind: string; Reason: string }[]
+  /** While an update, drain or the like waits for these members of a cluster. `Message` is a sentence for users. */
+  StopWait?: { Message: string; Members: string[]; Since: string }
   /** From an update with a canary until its promotion or rollback. `Watched` is in nanoseconds. */
   Canary?: {
     State: 'starting' | 'waiting' | 'failed'

@@ -132,6 +132,12 @@ export const problemCodes = {
     meaning: 'An update waits at its canary, or for another service.',
     remedy: 'See "skep service inspect --pretty SERVICE".',
   },
+  'stop-waiting': {
+    section: 'services',
+    check: 'update',
+    meaning: 'An update, scaling, drain, move or reboot has waited five minutes for a member of a cluster.',
+    remedy: 'Bring the member back, or run "skep service proceed SERVICE".',
+  },
   'deployment-failed': {
     section: 'services',
     check: 'deployment',

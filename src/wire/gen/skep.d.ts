@@ -602,6 +602,12 @@ export namespace skep {
             /** Service rollouts. */
             rollouts?: (skep.v1.Rollouts.$Properties|null);
 
+            /** Service stopWait. */
+            stopWait?: (skep.v1.StopWait.$Properties|null);
+
+            /** Service excused. */
+            excused?: (skep.v1.ExcusedMembers.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -700,12 +706,160 @@ export namespace skep {
                 /** Service rollouts */
                 rollouts?: (skep.v1.Rollouts.$Properties|null);
 
+                /** Service stopWait */
+                stopWait?: (skep.v1.StopWait.$Properties|null);
+
+                /** Service excused */
+                excused?: (skep.v1.ExcusedMembers.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Service. */
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        /**
+         * Properties of a StopWait.
+         * @deprecated Use skep.v1.StopWait.$Properties instead.
+         */
+        interface IStopWait extends skep.v1.StopWait.$Properties {
+        }
+
+        /** Represents a StopWait. */
+        class StopWait {
+
+            /**
+             * Constructs a new StopWait.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StopWait.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StopWait message. */
+            message: string;
+
+            /** StopWait members. */
+            members: string[];
+
+            /** StopWait sinceMs. */
+            sinceMs: number;
+
+            /**
+             * Creates a new StopWait instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StopWait instance
+             */
+            static create(properties: skep.v1.StopWait.$Shape): skep.v1.StopWait & skep.v1.StopWait.$Shape;
+            static create(properties?: skep.v1.StopWait.$Properties): skep.v1.StopWait;
+
+            /**
+             * Encodes the specified StopWait message. Does not implicitly {@link skep.v1.StopWait.verify|verify} messages.
+             * @param message StopWait message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StopWait.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StopWait message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StopWait & skep.v1.StopWait.$Shape} StopWait
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StopWait & skep.v1.StopWait.$Shape;
+        }
+
+        namespace StopWait {
+
+            /** Properties of a StopWait. */
+            interface $Properties {
+
+                /** StopWait message */
+                message?: (string|null);
+
+                /** StopWait members */
+                members?: (string[]|null);
+
+                /** StopWait sinceMs */
+                sinceMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StopWait. */
+            type $Shape = skep.v1.StopWait.$Properties;
+        }
+
+        /**
+         * Properties of an ExcusedMembers.
+         * @deprecated Use skep.v1.ExcusedMembers.$Properties instead.
+         */
+        interface IExcusedMembers extends skep.v1.ExcusedMembers.$Properties {
+        }
+
+        /** Represents an ExcusedMembers. */
+        class ExcusedMembers {
+
+            /**
+             * Constructs a new ExcusedMembers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ExcusedMembers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExcusedMembers members. */
+            members: string[];
+
+            /**
+             * Creates a new ExcusedMembers instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ExcusedMembers instance
+             */
+            static create(properties: skep.v1.ExcusedMembers.$Shape): skep.v1.ExcusedMembers & skep.v1.ExcusedMembers.$Shape;
+            static create(properties?: skep.v1.ExcusedMembers.$Properties): skep.v1.ExcusedMembers;
+
+            /**
+             * Encodes the specified ExcusedMembers message. Does not implicitly {@link skep.v1.ExcusedMembers.verify|verify} messages.
+             * @param message ExcusedMembers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ExcusedMembers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExcusedMembers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ExcusedMembers & skep.v1.ExcusedMembers.$Shape} ExcusedMembers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ExcusedMembers & skep.v1.ExcusedMembers.$Shape;
+        }
+
+        namespace ExcusedMembers {
+
+            /** Properties of an ExcusedMembers. */
+            interface $Properties {
+
+                /** ExcusedMembers members */
+                members?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExcusedMembers. */
+            type $Shape = skep.v1.ExcusedMembers.$Properties;
         }
 
         /**

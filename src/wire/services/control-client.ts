@@ -24,6 +24,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     runService: (ref, actor) => client.runService({ ref }, { actor }),
     createOneOff: (request, actor) => client.createOneOff(request, { actor }),
     renewOneOff: (id, start, actor) => done(client.renewOneOff({ id, start }, { actor })),
+    proceedService: (ref, actor) => done(client.proceedService({ ref }, { actor })),
     promoteService: (ref, actor) => done(client.promoteService({ ref }, { actor })),
     removeService: (ref, actor) => done(client.removeService({ ref }, { actor })),
     serviceStatuses: async (ids) => {

@@ -123,6 +123,7 @@ export const controlService = service('Control', {
   createOneOff: unary(codec<OneOffRequest>(skep.v1.OneOffRequest), codec<OneOff>(skep.v1.OneOff), managers),
   renewOneOff: unary(codec<{ id: string; start: boolean }>(skep.v1.RenewOneOffRequest), emptyCodec, managers),
   promoteService: actOnRef,
+  proceedService: actOnRef,
   removeService: actOnRef,
   serviceStatuses: serverStream(
     codec<{ ids: string[] }>(skep.v1.IdsRequest),
@@ -273,6 +274,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     runService: ({ ref }, { actor }) => control.runService(ref, actor),
     createOneOff: (request, { actor }) => control.createOneOff(request, actor),
     renewOneOff: ({ id, start }, { actor }) => done(control.renewOneOff(id, start, actor)),
+    proceedService: ({ ref }, { actor }) => done(control.proceedService(ref, actor)),
     promoteService: ({ ref }, { actor }) => done(control.promoteService(ref, actor)),
     removeService: ({ ref }, { actor }) => done(control.removeService(ref, actor)),
     serviceStatuses: async function* ({ ids }) {

@@ -140,6 +140,9 @@ export class FakeControl implements Control {
   async renewOneOff(id: string): Promise<never> {
     throw new StatusError('notFound', `one-off ${id} not found`)
   }
+  async proceedService(ref: string): Promise<never> {
+    throw new StatusError('invalid', `service ${ref} does not wait for a member`)
+  }
   async promoteService(ref: string): Promise<never> {
     throw new StatusError('invalid', `service ${ref} has no canary to promote`)
   }

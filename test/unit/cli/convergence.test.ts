@@ -13,6 +13,7 @@ interface Step {
     | { id?: string; slot?: number; state: string; desired?: string; err?: string; node?: string; iteration?: number }
   )[]
   update?: { State: string; Message?: string }
+  stopWait?: { Message: string; Members: string[] }
 }
 
 /** It has a terminal, so its log has no frames. */
@@ -44,7 +45,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
     [`GET /tasks/${failedTask.ID}/logs`]: 'no database',
     'GET /services/svc1': () => {
       inspected++
-      const { update } = step()
+      const { update, stopWait } = step()
       return {
         ID: 'svc1',
         Spec: {
@@ -55,6 +56,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
         },
         JobStatus: { JobIteration: { Index: 2 } },
         ...(update && { UpdateStatus: update }),
+        ...(stopWait && { Skep: { StopWait: stopWait } }),
       }
     },
     'GET /tasks': () =>
@@ -111,6 +113,18 @@ describe('convergence of a service', () => {
       ...[5, 4, 3, 2, 1].map((seconds) => `verify: Waiting ${seconds} seconds to verify that tasks are stable...`),
       'verify: Service svc1 converged',
     ])
+  })
+
+  it('says once for whom a cluster waits, if that lasts', async () => {
+    const waiting = (member: string): Step => ({
+      tasks: [],
+      update: { State: 'updating' },
+      stopWait: { Message: `It waits for ${member}.`, Members: [member] },
+    })
+    const steps = [waiting('web.1'), ...Array<Step>(110).fill(waiting('web.2')), { tasks: ['running'] }]
+    const { code, lines } = await follow(replicated(1), steps)
+    const said = lines.filter((line) => line.includes('waits for'))
+    assert.deepEqual([code, said], [0, ['It waits for web.2. To risk the quorum, run "skep service proceed web".']])
   })
 
   it('restarts the monitoring time when a task fails', async () => {

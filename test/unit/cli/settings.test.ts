@@ -56,6 +56,36 @@ describe('settings on the command line', () => {
     )
   })
 
+  it('declares a cluster by a word or a mapping', async () => {
+    for (const [value, label] of [
+      ['true', 'true'],
+      ['etcd', 'etcd'],
+      ['{name: etcd, max_away: 2}', 'etcd,max-away=2'],
+      ['{max_away: 2}', 'true,max-away=2'],
+      ['false', undefined],
+    ]) {
+      await succeed(deploy, fileWith(`x-cluster: ${value}`))
+      assert.equal((await specOf('shop_web')).labels['skep.cluster'], label)
+    }
+    assert.match((await run(deploy, fileWith('x-cluster: {max-away: 2}'))).stderr, /did you mean max_away\?/)
+  })
+
+  it('shows for whom a cluster waits, and overrides that', async () => {
+    const { manager } = daemon
+    manager.agent.behave = ({ slot }) => (slot === 1 ? 'hang' : 'run')
+    await succeed(`${create} --cluster true --replicas 3 x:1`)
+    const wait = 'Scaling down web waits for web.1, because only 1 member of web may be away.'
+    assert.ok((await succeed('service scale -d web=2')).includes(wait))
+    await manager.pass(1_000, 1_000)
+    assert.ok((await succeed('service ps web')).includes(`${wait} To risk the quorum, run "skep service proceed web".`))
+    await succeed('service proceed web')
+    assert.deepEqual(
+      manager.running((await daemon.control.getService('web')).id).map(({ slot }) => slot),
+      [2],
+    )
+    assert.match((await run('service proceed web')).stderr, /service web does not wait for a member/)
+  })
+
   it('names each protection that is off by a wrong label, in the plan and in the answers', async () => {
     const meant = {
       'skep.backup.schedule=@daily': /skep.backup.schedule has no effect. It belongs on a volume/,

@@ -205,6 +205,8 @@ export const anyService = record<Service>(
       { readyVersion: count, waitsFor: text, followed: map(count) },
       'readyVersion',
     ),
+    stopWait: record<NonNullable<Service['stopWait']>>({ message: text, members: list(text), sinceMs: timeMs }),
+    excused: record<NonNullable<Service['excused']>>({ members: list(text) }),
     rollouts: record<NonNullable<Service['rollouts']>>({
       recent: list(
         record<RolloutRecord>(
@@ -233,6 +235,8 @@ export const anyService = record<Service>(
     sleep: record<SleepPhase>({ kind: fc.constantFrom('dozing', 'waking', 'failed'), specVersion: count }),
   },
   'confinement',
+  'stopWait',
+  'excused',
   'rollouts',
   'worked',
   'rollbackVersion',

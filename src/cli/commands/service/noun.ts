@@ -7,6 +7,7 @@ import { exec } from './exec.js'
 import { inspect } from './inspect.js'
 import { logs } from './logs.js'
 import { ls } from './ls.js'
+import { proceed } from './proceed.js'
 import { promote } from './promote.js'
 import { restart } from './restart.js'
 import { run } from './run.js'
@@ -17,6 +18,7 @@ import { noun, verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
+import { describeStopWait } from '../../progress/waiting-reasons.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { usageVerb } from '../../usage/usage-verb.js'
 
@@ -41,6 +43,7 @@ const ps = verb({
     if (found.length > 0) await listTasks(context, flags, { service: found.map(({ ID = '' }) => ID) })
     if (!flags.quiet) {
       printDecisions(context, found)
+      for (const wait of found.flatMap((one) => describeStopWait(one) ?? [])) context.stderr.write(`${wait}\n`)
       await printMoves(context, found)
     }
     if (missing.length > 0) throw new ExitError(1, missing.join('\n'))
@@ -89,6 +92,7 @@ export const service = noun('service', 'Manage Swarm services', [
   inspect,
   logs,
   ls,
+  proceed,
   promote,
   ps,
   restart,

@@ -64,6 +64,7 @@ describe('the objects of stacks', () => {
       control.removeService(taken.name, ci),
       control.runService(taken.name, ci),
       control.promoteService(taken.name, ci),
+      control.proceedService(taken.name, ci),
       control.createOneOff(oneOff(taken.name), ci),
       control.renewOneOff(serviceId, true, ci),
       control.getTask(taskId).then((task) => checkMayEnter(store.view(), ci, task)),

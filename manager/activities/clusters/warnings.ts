@@ -1,0 +1,118 @@
+import { listSome } from '#base/list-some.js'
+import { Availability, NodeState } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { countSleepingSlots, maySleep } from '#model/services/sleep.js'
+import { findWait } from './waits.js'
+import { membersOf } from '../../orchestrator/rules/members.js'
+import { matchesPlacement } from '../../orchestrator/rules/placement.js'
+import { budgetOf, hasVolumeEach, type Budget } from '../../orchestrator/rules/stop-budget.js'
+import { outdatedMembersOf } from '../../orchestrator/update/turns.js'
+import { wantedStopsOf } from '../../orchestrator/wanted-stops.js'
+import type { ReadTx } from '../../store/store.js'
+
+/**
+ * The warnings about clusters for one change of services. A flaw of a cluster is named once, with the change that causes it.
+ * `after` has all writes of the change.
+ */
+export class ClusterWarnings {
+  private readonly checked = new Set<string>()
+
+  constructor(
+    private readonly before: ReadTx,
+    private readonly after: ReadTx,
+  ) {}
+
+  /** For a service that the change has written or removed. */
+  of(service: Service): string[] {
+    const present = this.after.get('service', service.id)
+    const key = clusterOf(service.spec)?.key
+    if (key === undefined) return present ? warnOfSecondStop(this.after, present) : []
+    return [...this.findNewFlaws(key), ...(present ? warnOfWait(this.after, present) : [])]
+  }
+
+  private findNewFlaws(key: string): string[] {
+    if (this.checked.has(key)) return []
+    this.checked.add(key)
+    const known = flawsOf(this.before, key)
+    return flawsOf(this.after, key).filter((flaw) => !known.includes(flaw))
+  }
+}
+
+function warnOfWait(tx: ReadTx, service: Service): string[] {
+  const stops = wantedStopsOf(tx, service).filter(({ cause }) => cause === 'update' || cause === 'scaling')
+  const wait = findWait(tx, service, stops)
+  if (!wait) return []
+  return [`${wait.message} "skep service proceed ${service.spec.name}" overrides that`]
+}
+
+/** Replicas with a volume each often form a quorum, but only a declaration makes their update wait. */
+function warnOfSecondStop(tx: ReadTx, service: Service): string[] {
+  const { spec } = service
+  if (!hasVolumeEach(spec) || outdatedMembersOf(tx, service).length === 0) return []
+  const away = membersOf(tx, service).flatMap(({ state, task, name }) => (state === 'away' && task ? name : []))
+  if (away.length === 0) return []
+  return [
+    `${listSome(away)} ${away.length === 1 ? 'is' : 'are'} away, and the update stops more replicas of ${spec.name}. If they form a quorum, that may end it. With --cluster true, or "x-cluster: true" in a stack file, the update waits`,
+  ]
+}
+
+function flawsOf(tx: ReadTx, key: string): string[] {
+  const [service] = tx.servicesInCluster(key)
+  const budget = service && budgetOf(tx, service)
+  if (!budget) return []
+  const size = budget.services.reduce((sum, one) => sum + sizeOf(tx, one), 0)
+  const flaws = [
+    explainDisagreement(budget),
+    explainLostMajority(budget, size),
+    ...explainFewHosts(tx, budget, size),
+    explainSleep(budget, size),
+  ]
+  return flaws.flatMap((flaw) => flaw ?? [])
+}
+
+function sizeOf(tx: ReadTx, service: Service): number {
+  const { spec } = service
+  return spec.mode.kind === 'replicated' ? spec.mode.replicas + countSleepingSlots(spec) : membersOf(tx, service).length
+}
+
+function explainDisagreement({ name, maxAway, services }: Budget): string | undefined {
+  const wanted = services.map(({ spec }) => ({ service: spec.name, count: clusterOf(spec)?.maxAway }))
+  if (wanted.every(({ count }) => count === maxAway)) return undefined
+  const list = listSome(wanted.map(({ service, count }) => `${count} in ${service}`))
+  return `the services of cluster ${name} disagree on max-away (${list}), so ${maxAway} counts. Give all of them the same number`
+}
+
+function explainLostMajority({ name, maxAway }: Budget, size: number): string | undefined {
+  if (size === 2) return `cluster ${name} has 2 members, so it has no majority while one is away. Run 3`
+  const safeMax = Math.floor((size - 1) / 2)
+  if (size < 2 || maxAway <= safeMax) return undefined
+  return `cluster ${name} has ${size} members, so it has no majority while ${Math.min(maxAway, size)} are away. Set max-away to ${safeMax}`
+}
+
+function explainFewHosts(tx: ReadTx, { name, maxAway, services }: Budget, size: number): string[] {
+  const usable = tx
+    .list('node')
+    .filter(({ spec, status }) => spec.availability === Availability.active && status.state !== NodeState.down)
+  const hosts = new Set<string>()
+  let unplaced = 0
+  for (const service of services) {
+    const { placement } = service.spec.task
+    const own = usable.filter((node) => matchesPlacement(placement, node))
+    for (const { id } of own) hosts.add(id)
+    const room = own.length === 0 ? 0 : own.length * (placement?.maxReplicas || Infinity)
+    unplaced += Math.max(0, sizeOf(tx, service) - room)
+  }
+  if (unplaced >= maxAway)
+    return [
+      `no host can take ${unplaced} of the ${size} members of cluster ${name}, so its updates and drains would wait for ever. Add hosts, or check its placement`,
+    ]
+  if (size <= hosts.size) return []
+  const count = hosts.size === 1 ? '1 host' : `${hosts.size} hosts`
+  return [`cluster ${name} has ${size} members and only ${count}, so one failure can take several members. Add hosts`]
+}
+
+function explainSleep({ name, maxAway, services }: Budget, size: number): string | undefined {
+  if (size <= maxAway || !services.some(({ spec }) => maySleep(spec))) return undefined
+  return `cluster ${name} cannot scale to zero, because only ${maxAway} of its ${size} members may be away. Raise the minimum of its autoscaling`
+}

@@ -1,0 +1,28 @@
+import { listSome } from '#base/list-some.js'
+import type { Service } from '#model/service.js'
+import { budgetOf, findStopWait } from '../orchestrator/rules/stop-budget.js'
+import type { ReadTx } from '../store/store.js'
+
+/**
+ * Why a deployment may not remove these services: their tasks stop at once, so it cannot wait for the budget of a cluster
+ * that stays. Ask before any of them is removed.
+ */
+export function refuseRemovedMembers(tx: ReadTx, removed: readonly Service[]): string[] {
+  const isRemoved = ({ id }: Service): boolean => removed.some((one) => one.id === id)
+  const reasons = removed.flatMap((service) => {
+    const budget = budgetOf(tx, service)
+    if (!budget?.isDeclared || budget.services.every(isRemoved)) return []
+    const leaving = budget.services.filter(isRemoved)
+    const wait = findStopWait(
+      tx,
+      leaving.flatMap(({ id }) => tx.tasksByService(id)),
+      'scaling',
+    )
+    if (!wait) return []
+    const away =
+      wait.waitsFor.length > 0 ? ` while ${listSome(wait.waitsFor.map(({ name }) => name))} is away` : ' at once'
+    const names = leaving.map(({ spec }) => spec.name)
+    return `${listSome(names)} cannot be removed${away}, because only ${budget.maxAway} of the members of ${budget.name} may be away. Scale to 0 first, which waits for its turn, or use "skep service rm ${names.join(' ')}"`
+  })
+  return [...new Set(reasons)]
+}
