@@ -1,25 +1,14 @@
-import { messageOf } from '#base/errors.js'
 import { rfc3339, withTimeout, type Timer } from '#base/clock.js'
-import { goDuration } from '#base/human-duration.js'
-import type { AttachSession } from '#model/engine-api/attach.js'
 import type { HealthcheckResult, HealthConfig } from '#model/engine-api/container.js'
 import { awaitedLabel } from '#model/services/sleep.js'
 import type { Container, HealthChecks } from '../container.js'
 import type { HealthRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
-import { createExec, execProcess, killExec, startExec } from '../io/exec.js'
-import type { ExecSession } from '../io/exec-session.js'
-import { signalNumber } from '../signals.js'
-import { isFaultOfHost, startTimeoutText, unstartedPrefix } from './unstarted-checks.js'
+import { CheckCommand, type CommandResult } from './check-command.js'
+import { isFaultOfHost, unstartedPrefix } from './unstarted-checks.js'
 
 const resultsKept = 5
-const outputBytesMax = 4096
 const nsPerMs = 1e6
-/** How often to check whether the program of a health check has started, and how long that may take. */
-const startRecheckMs = 20
-const startTimeoutMs = 30_000
-/** While the containers use all CPU time, a check gets this many times its timeout. */
-const busyTimeoutFactor = 5
 
 /** The pause before an early check is this share of the time since the start, so a slow program is checked less often. */
 const earlyPauseShare = 0.2
@@ -94,9 +83,7 @@ const endChecksMax = 50
 class Checks implements HealthChecks {
   private timer: Timer | undefined
   private currentCheck: Promise<void> | undefined
-  private session: ExecSession | undefined
-  /** Kills the current check and stops reading its output. */
-  private giveUp: () => void = () => undefined
+  private command: CheckCommand | undefined
   private stopped = false
   private readonly frozenBeforeMs: number
 
@@ -118,13 +105,12 @@ class Checks implements HealthChecks {
     const { context } = this
     this.stop()
     for (let checks = 0; this.currentCheck && checks < endChecksMax; checks++) {
-      // Do not kill the runtime before it has started the program, which would continue and keep the pipes open.
-      if (this.session && execProcess(context, this.session)) killExec(context, this.session, signalNumber('KILL'))
+      this.command?.killIfStarted()
       await withTimeout(context.clock, endRecheckMs, this.currentCheck, () => new Error('not over')).catch(
         () => undefined,
       )
     }
-    this.giveUp()
+    this.command?.giveUp()
     await this.currentCheck
   }
 
@@ -192,56 +178,12 @@ class Checks implements HealthChecks {
     }
   }
 
-  private async run(): Promise<{ exitCode: number; output: string; hasStarted: boolean }> {
-    const { context, container, plan } = this
-    const session = createExec(context, container, { Cmd: plan.command, AttachStdout: true, AttachStderr: true })
-    let attached: AttachSession | undefined
-    this.session = session
-    this.giveUp = () => {
-      killExec(context, session, signalNumber('KILL'))
-      attached?.close()
-    }
-    let timeout = ''
-    let timer: Timer | undefined
-    const setTimeoutTimer = (delayMs: number, reason: string): void => {
-      timer = context.clock.setTimer(delayMs, () => {
-        timeout = reason
-        this.giveUp()
-      })
-    }
-    // The runtime's own start time, up to a second on a busy host, does not count as the program's.
-    const spawnedMs = context.clock.monotonicMs()
-    const awaitStart = (): void => {
-      if (execProcess(context, session)) {
-        const timeoutMs = plan.timeoutMs * (context.pressure.has('cpu') ? busyTimeoutFactor : 1)
-        setTimeoutTimer(timeoutMs, `Health check exceeded timeout (${goDuration(timeoutMs * nsPerMs)})`)
-      } else if (context.clock.monotonicMs() - spawnedMs > startTimeoutMs) {
-        setTimeoutTimer(0, `${startTimeoutText} for container ${container.id}`)
-      } else {
-        timer = context.clock.setTimer(startRecheckMs, awaitStart)
-      }
-    }
-    awaitStart()
-    const chunks: Uint8Array[] = []
-    let bytes = 0
+  private async run(): Promise<CommandResult> {
+    this.command = new CheckCommand(this.context, this.container, this.plan.command)
     try {
-      attached = await startExec(context, container, session, { detached: false })
-      for await (const { data } of attached.output) {
-        if (bytes < outputBytesMax) chunks.push(data.subarray(0, outputBytesMax - bytes))
-        bytes += data.length
-      }
-    } catch (thrown) {
-      return { exitCode: -1, output: messageOf(thrown).slice(0, outputBytesMax), hasStarted: false }
+      return await this.command.run(this.plan.timeoutMs)
     } finally {
-      timer?.cancel()
-      this.session = undefined
-      this.giveUp = () => undefined
-      container.execs.delete(session.id)
+      this.command = undefined
     }
-    const text = Buffer.concat(chunks).toString('utf8')
-    const output = bytes > outputBytesMax ? `${text}...` : text
-    const hasStarted = session.pid > 0
-    if (timeout !== '') return { exitCode: -1, output: output === '' ? timeout : `${timeout}: ${output}`, hasStarted }
-    return { exitCode: session.exitCode ?? -1, output, hasStarted }
   }
 }

@@ -1,0 +1,97 @@
+import { messageOf } from '#base/errors.js'
+import type { Timer } from '#base/clock.js'
+import { goDuration } from '#base/human-duration.js'
+import type { AttachSession } from '#model/engine-api/attach.js'
+import type { Container } from '../container.js'
+import type { EngineContext } from '../context.js'
+import { createExec, execProcess, killExec, startExec } from '../io/exec.js'
+import type { ExecSession } from '../io/exec-session.js'
+import { signalNumber } from '../signals.js'
+import { startTimeoutText } from './unstarted-checks.js'
+
+const outputBytesMax = 4096
+/** How often to check whether the program of a check has started, and how long that may take. */
+const startRecheckMs = 20
+const startTimeoutMs = 30_000
+/** While the containers use all CPU time, a check gets this many times its timeout. */
+const busyTimeoutFactor = 5
+
+export const allowedTimeMs = ({ pressure }: EngineContext, timeoutMs: number): number =>
+  timeoutMs * (pressure.has('cpu') ? busyTimeoutFactor : 1)
+
+export interface CommandResult {
+  /** -1 after a timeout, or if it could not start. */
+  exitCode: number
+  output: string
+  hasStarted: boolean
+}
+
+/** One run of the command of a check. */
+export class CheckCommand {
+  private readonly session: ExecSession
+  private attached: AttachSession | undefined
+
+  /** Throws `conflict` if the container does not run. */
+  constructor(
+    private readonly context: EngineContext,
+    private readonly container: Container,
+    command: string[],
+  ) {
+    this.session = createExec(context, container, { Cmd: command, AttachStdout: true, AttachStderr: true })
+  }
+
+  /** Does not kill the runtime before it has started the program, which would continue and keep the pipes open. */
+  killIfStarted(): void {
+    if (execProcess(this.context, this.session)) killExec(this.context, this.session, signalNumber('KILL'))
+  }
+
+  /** Kills the program and stops reading its output. */
+  giveUp(): void {
+    killExec(this.context, this.session, signalNumber('KILL'))
+    this.attached?.close()
+  }
+
+  async run(timeoutMs: number): Promise<CommandResult> {
+    const { context, container, session } = this
+    let timeout = ''
+    let timer: Timer | undefined
+    const setTimeoutTimer = (delayMs: number, reason: string): void => {
+      timer = context.clock.setTimer(delayMs, () => {
+        timeout = reason
+        this.giveUp()
+      })
+    }
+    // The runtime's own start time, up to a second on a busy host, does not count as the program's.
+    const spawnedMs = context.clock.monotonicMs()
+    const awaitStart = (): void => {
+      if (execProcess(context, session)) {
+        const allowedMs = allowedTimeMs(context, timeoutMs)
+        setTimeoutTimer(allowedMs, `Health check exceeded timeout (${goDuration(allowedMs * 1e6)})`)
+      } else if (context.clock.monotonicMs() - spawnedMs > startTimeoutMs) {
+        setTimeoutTimer(0, `${startTimeoutText} for container ${container.id}`)
+      } else {
+        timer = context.clock.setTimer(startRecheckMs, awaitStart)
+      }
+    }
+    awaitStart()
+    const chunks: Uint8Array[] = []
+    let bytes = 0
+    try {
+      this.attached = await startExec(context, container, session, { detached: false })
+      for await (const { data } of this.attached.output) {
+        if (bytes < outputBytesMax) chunks.push(data.subarray(0, outputBytesMax - bytes))
+        bytes += data.length
+      }
+    } catch (thrown) {
+      return { exitCode: -1, output: messageOf(thrown).slice(0, outputBytesMax), hasStarted: false }
+    } finally {
+      timer?.cancel()
+      container.execs.delete(session.id)
+    }
+    const text = Buffer.concat(chunks).toString('utf8')
+    const output = bytes > outputBytesMax ? `${text}...` : text
+    const hasStarted = session.pid > 0
+    if (timeout !== '') return { exitCode: -1, output: output === '' ? timeout : `${timeout}: ${output}`, hasStarted }
+    return { exitCode: session.exitCode ?? -1, output, hasStarted }
+  }
+}
