@@ -3,6 +3,7 @@
 #   npm run bench                                       every bench
 #   npm run bench -- run service memory network raft    only these
 #   npm run bench -- thousand programs                  1,000 containers on one host; the start of each program alone
+#   npm run bench -- traffic                            from a changed traffic check until all nodes follow it
 #   npm run bench -- any-node                           exec and logs of tasks on another node
 #   npm run bench -- users                              requests with a user's key against --tlsverify
 #   npm run bench -- dead-host                          from a pulled cable until the lost replica runs again

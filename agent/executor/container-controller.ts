@@ -32,6 +32,7 @@ import {
   type TaskImages,
   type TaskPorts,
 } from './task-engine.js'
+import type { TrafficDeps } from './traffic-checks.js'
 import { unhealthyText } from './unhealthy.js'
 
 /** Shared by all containers of tasks. */
@@ -59,6 +60,8 @@ export interface ContainerDeps extends LocalDataDeps {
   drain?: (taskId: string, signal: AbortSignal) => Promise<void>
   /** Without it, tasks with routes wait neither for their ports nor for their requests. */
   routedPorts?: TaskPorts
+  /** Without it, tasks with a traffic check get no traffic. */
+  traffic?: TrafficDeps
   /** Shared by all tasks of the node. */
   limit: Semaphore
   /** This node, for templates. */

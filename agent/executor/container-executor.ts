@@ -1,12 +1,14 @@
 import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Task } from '#model/task.js'
+import { trafficCheckOf } from '#model/services/traffic.js'
 import type { AttachedNetworks } from './attached-networks.js'
 import { AttachmentController } from './attachment-controller.js'
 import { ContainerController, type ContainerDeps } from './container-controller.js'
 import { TaskLabel } from './container-spec.js'
 import type { Controller, Executor } from './controller.js'
 import { withLabel } from './task-engine.js'
+import { TrafficChecks } from './traffic-checks.js'
 
 /** Runs tasks as containers of this node's engine. */
 export class ContainerExecutor implements Executor {
@@ -20,7 +22,8 @@ export class ContainerExecutor implements Executor {
   controller(task: Task): Controller {
     if (task.spec.attachment && this.attached)
       return new AttachmentController(task, { attached: this.attached, networks: this.deps.networks })
-    return new ContainerController(task, this.deps)
+    const [plain, check, { traffic }] = [new ContainerController(task, this.deps), trafficCheckOf(task), this.deps]
+    return check && traffic ? new TrafficChecks(task, check, plain, traffic) : plain
   }
 
   async removeStrays(isKnown: (taskId: string) => boolean): Promise<void> {

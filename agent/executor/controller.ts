@@ -23,7 +23,7 @@ export class TemporaryError extends Error {
 }
 
 /** The observed state of a task's container. */
-export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'message' | 'err'>
+export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'traffic' | 'message' | 'err'>
 
 /**
  * Carries out one task. Each method is one step. Repeating it, even after a restart of the daemon, continues where it

@@ -14,6 +14,7 @@ import { HttpDevice } from './http/http-device.js'
 import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
 import { PathProbe } from './path-probe.js'
+import { FormerPrimaries } from './primaries/former-primaries.js'
 import { listPaths } from './probed-paths.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
@@ -49,6 +50,7 @@ const refusedPortsKey = 'refused ports'
 export class ClusterNetworking implements Disposable {
   private readonly balancer: VipBalancer
   private readonly ingress: IngressRouter
+  private readonly formerPrimaries: FormerPrimaries
   private readonly httpDevice: HttpDevice
   private readonly closedPorts: ClosedPorts
   private readonly awaited = new Map<string, Set<() => void>>()
@@ -62,6 +64,7 @@ export class ClusterNetworking implements Disposable {
     const { controller, log, tables, wake = () => Promise.resolve() } = deps
     this.balancer = new VipBalancer(tables, () => controller.dataPath?.nodeId ?? '', log)
     this.ingress = new IngressRouter(controller, tables, { clock: deps.clock, rng: controller.rng, log, wake })
+    this.formerPrimaries = new FormerPrimaries({ tables, onHost: (act) => controller.kernel.run(act), proxyUid, log })
     this.httpDevice = new HttpDevice({ controller, tables, uid: proxyUid })
     this.repairs = new Repairs({
       clock: deps.clock,
@@ -81,6 +84,7 @@ export class ClusterNetworking implements Disposable {
     tables.refusedPorts = () => this.ingress.refusedPorts
     controller.watch(this.balancer)
     controller.watch(this.ingress)
+    controller.watch(this.formerPrimaries)
     controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })
   }
 
@@ -147,6 +151,16 @@ export class ClusterNetworking implements Disposable {
    */
   async setLostNodes(nodeIds: ReadonlySet<string>): Promise<void> {
     await this.work.run(() => this.updateBalancing(this.deps.tables.setLostNodes(nodeIds)))
+  }
+
+  /** Sets the tasks that get no new flows from this node, whatever the managers have said. */
+  async withhold(taskIds: ReadonlySet<string>): Promise<void> {
+    await this.work.run(() => this.updateBalancing(this.deps.tables.withhold(taskIds)))
+  }
+
+  /** Call it when the HTTP proxy follows the tables too, so that no client connects to the same task again. */
+  closeFormerPrimaries(areTablesNew: boolean): void {
+    void this.formerPrimaries.update(areTablesNew)
   }
 
   /** Resolves when this node balances new flows by the tables, or has failed to for so long that nobody should wait. */

@@ -3,6 +3,8 @@ import type { ServiceTaskCounts, WrittenService } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { isBack, lacksPrimary } from '#model/services/traffic.js'
+import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
@@ -146,6 +148,7 @@ export function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
   const isGlobal = mode.kind === 'global' || mode.kind === 'globalJob'
   const iteration = service.jobStatus?.jobIteration ?? 0
   const counts = { running: 0, desired: 0 }
+  const running: Task[] = []
   // A job's task may complete on a node that is down, and its replacement too.
   const completed = new Set<string | number>()
   for (const task of view.tasksByService(service.id)) {
@@ -154,11 +157,13 @@ export function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
     const wanted = task.desiredState <= (job ? TaskState.complete : TaskState.running)
     if (wanted && (countsWanted ? task.status.state !== TaskState.complete : mode.kind === 'global')) counts.desired++
     const down = task.nodeId !== '' && view.get('node', task.nodeId)?.status.state === 'down'
-    if (wanted && task.status.state === TaskState.running && !down) counts.running++
+    if (wanted && task.status.state === TaskState.running && !down) running.push(task)
   }
+  counts.running = running.length
+  const withoutTraffic = job ? 0 : (lacksPrimary(running) ? running : running.filter((task) => !isBack(task))).length
   if (mode.kind === 'replicated' && !job) counts.desired = mode.replicas
   // Swarm mode shows the number that may run at once, also when all are done.
   if (mode.kind === 'replicatedJob')
     counts.desired = Math.min(mode.maxConcurrent || mode.totalCompletions, mode.totalCompletions)
-  return { ...counts, completed: completed.size }
+  return { ...counts, completed: completed.size, ...(withoutTraffic > 0 && { withoutTraffic }) }
 }

@@ -19,9 +19,11 @@ import { ownPortsOf } from '#model/http/task-routes.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
+import { trafficCheckOf } from '#model/services/traffic.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import { HttpTable } from './http-table.js'
+import { applyTrafficCheck, listRivals } from './traffic-rows.js'
 
 /** One cluster network with its rows, by task and by service. */
 export interface NetworkTable {
@@ -91,6 +93,7 @@ export class NetworkTables {
   /** Applies a change of the store. Returns the resulting changes of the tables. */
   observe(tx: ReadTx, event: StoreEvent): TableChange[] {
     const changes = this.applyEvent(tx, event)
+    for (const task of listRivals(tx, event)) changes.push(...this.setTask(tx, task.id, task))
     const ofProxies = this.http.observe(tx, event)
     return ofProxies.length === 0 ? changes : [...changes, ...ofProxies]
   }
@@ -116,7 +119,7 @@ export class NetworkTables {
         // A node's address is part of its tasks' rows. While it is down, users' containers cannot be elsewhere.
         const tasks =
           changes.length > 0 || wentOrCame
-            ? tx.tasksByNode(id).filter(({ spec }) => changes.length > 0 || spec.attachment)
+            ? tx.tasksByNode(id).filter(({ spec }) => changes.length > 0 || spec.attachment || trafficCheckOf({ spec }))
             : []
         return [...changes, ...tasks.flatMap((task) => this.setTask(tx, task.id, task))]
       }
@@ -239,6 +242,7 @@ export class NetworkTables {
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
     const endpoints = task && !away ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
     if (task && isListedAsStarting(tx, task)) for (const row of endpoints) row.starting = true
+    if (task) applyTrafficCheck(tx, task, endpoints)
     if (task) addOwnPorts(tx, task, endpoints)
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),

@@ -1,7 +1,8 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { reportsEqual } from '#model/schema/equality.js'
-import type { TaskStatus } from '#model/task.js'
+import type { Task, TaskStatus } from '#model/task.js'
+import { isPrimary } from '#model/services/traffic.js'
 import { BatchWriter } from './batch-writer.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'
 import type { Store, WriteTx } from '../store/store.js'
@@ -60,8 +61,17 @@ export class StatusBatcher {
       appliedBy: this.managerId,
       appliedAtMs: Math.floor(this.clock.nowMs()),
     })
+    if (status.traffic) setPrimaryClaim(tx, task, status)
     tx.update('task', { ...task, status })
   }
+}
+
+/** Claims are ordered by their arrival, because the clocks of nodes differ. A node's own number does not count. */
+function setPrimaryClaim(tx: WriteTx, task: Task, status: TaskStatus): void {
+  delete status.primaryClaim
+  if (!isPrimary({ ...task, status })) return
+  const claims = tx.tasksByService(task.serviceId).map((other) => other.status.primaryClaim ?? 0)
+  status.primaryClaim = task.status.primaryClaim ?? claims.reduce((a, b) => Math.max(a, b), 0) + 1
 }
 
 /** A task only moves forward: a late report of an earlier state changes nothing. */

@@ -7,6 +7,7 @@ import { isAsleep, maySleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { fallbackOf, workedOf, type ServiceVersion } from '#model/services/worked.js'
+import { isBack, passesTrafficCheck } from '#model/services/traffic.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { missingReferences } from './service-conflicts.js'
 
@@ -100,10 +101,11 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
   // One that has lasted for the usual monitor time is better than one that is not known to have run.
   const doubtMs = workedOf(service).previous ? steadyAfterMs : defaults.monitorNs / 1e6
   const lastingMs = isSuspect && !wasMonitored ? Math.max(monitorMs, doubtMs) : trialMs
-  const works = ({ jobIteration, status }: Task): boolean =>
-    jobIteration === undefined
-      ? status.state === TaskState.running && nowMs - (status.appliedAtMs ?? status.timestampMs) >= lastingMs
-      : status.state === TaskState.complete
+  const works = (task: Task): boolean => {
+    const { state, timestampMs, appliedAtMs = timestampMs } = task.status
+    if (task.jobIteration !== undefined) return state === TaskState.complete
+    return state === TaskState.running && (passesTrafficCheck(task) || isBack(task)) && nowMs - appliedAtMs >= lastingMs
+  }
   // Older tasks count unless they are being replaced or removed, as for a constraint that no node may meet.
   const isReplaced = (task: Task): boolean =>
     isRollingOut || (state === UpdateState.rollbackStarted && !deepEqual(task.spec.placement, spec.task.placement))

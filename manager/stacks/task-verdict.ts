@@ -6,6 +6,7 @@ import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
+import { isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
 import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted } from '../orchestrator/slots.js'
 import { isTaskDirty } from '../orchestrator/task-factory.js'
 import type { ReadTx } from '../store/store.js'
@@ -47,12 +48,13 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   let obstacle: string | undefined
   for (const [key, { current, hasOld }] of slots) {
     const isDone = mayEnd && current.some(({ status }) => status.state === TaskState.complete)
-    const up = job ? undefined : current.find((task) => isWanted(task) && task.status.state === TaskState.running)
+    const up = job ? undefined : current.find((task) => isWanted(task) && isBack(task))
     const failed = current.filter(hasFailed).sort(byStatusTime)
     if (!hasOld && (isDone || up)) counts.up++
     if (!hasOld && (isDone || (up && hasLasted(tx, up, trialMsOf(up, failed, monitorMs), watch)))) counts.proven++
     else if (!isDone) failure ??= findFailure(service, { key, current, failed, hasOld }, watch)
     obstacle ??= current.find((task) => isWanted(task) && task.status.err !== '')?.status.err
+    obstacle ??= findWithheld(current)?.message
   }
   if (slots.size === 0 && isGlobal(service)) {
     const hasNoNode = watch.hasHeld(`${service.id} no task`, limits.missingMaxMs)
@@ -65,12 +67,22 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
       return { outcome: 'running', message: obstacle ?? `${counts.up} of ${needed} tasks are ready` }
     return { outcome: 'running', message: 'its tasks have just started', isUp: true }
   }
+  if (lacksPrimary(tx.tasksByService(service.id))) {
+    const isOver = watch.hasHeld(`${service.id} no primary`, limits.waitingMaxMs)
+    return { outcome: isOver ? 'failed' : 'running', message: startFailures.noPrimary }
+  }
   // Nodes need a moment for a change that starts no task, such as a new route or fewer replicas.
   const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
   const leftMs = job ? 0 : Math.min(monitorMs, monitorDefaultMs) - watch.ageMs(changedAtMs)
   if (leftMs <= 0) return { ...completed, message: describePausedNodes(tx, service) }
   watch.lookAgainIn(leftMs)
   return { outcome: 'running', message: 'it has just changed', isUp: true }
+}
+
+/** A task that runs, and that only its traffic check keeps from counting. */
+function findWithheld(tasks: readonly Task[]): { task: Task; message: string } | undefined {
+  const task = tasks.find((one) => whyNoTraffic(one) !== undefined && !isBack(one))
+  return task && { task, message: startFailures.noTraffic(whyNoTraffic(task) ?? '') }
 }
 
 /** Names the nodes on which a global service still runs an older version. Empty if there are none. */
@@ -179,6 +191,9 @@ function findFailure(
     if (watch.hasHeld(`${slot} waiting`, limits.waitingMaxMs + (startPeriodNs ?? 0) / 1e6))
       return failure(state === TaskState.pending ? startFailures.unscheduled : startFailures.blocked, waiting)
   }
+  const withheld = findWithheld(wanted)
+  if (withheld && watch.hasHeld(`${slot} withheld`, limits.waitingMaxMs))
+    return failure(withheld.message, withheld.task)
   // A job with a limit of attempts comes to an end by itself.
   const { maxAttempts = 0, windowNs = 0 } = service.spec.task.restart ?? {}
   if (isJob(service) && maxAttempts > 0 && windowNs === 0) return undefined

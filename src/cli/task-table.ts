@@ -85,7 +85,10 @@ async function printTasks(
     const status = task.Status ?? {}
     // The first words of why a task waits are always the same, and the last say what to do.
     const isWhole = options.noTrunc || isWaiting(task)
-    const error = status.Err ? `"${isWhole ? status.Err : ellipsis(status.Err, 30)}"` : ''
+    const { State: traffic, Reason: reason } = task.Skep?.Traffic ?? {}
+    const trouble = status.Err || (traffic === 'off' ? reason : undefined)
+    const error = trouble ? `"${isWhole ? trouble : ellipsis(trouble, 30)}"` : ''
+    const note = traffic === undefined || traffic === 'on' ? '' : ` (${traffic === 'off' ? 'no traffic' : traffic})`
     rows.push({
       id: options.noTrunc || options.quiet ? (task.ID ?? '') : shortId(task.ID ?? ''),
       name: slot === previous && inTable ? ` \\_ ${name}` : name,
@@ -94,7 +97,7 @@ async function printTasks(
         : (task.Spec?.ContainerSpec?.Image ?? '').replace(/@sha256:.*/, ''),
       node: await names.node(task.NodeID ?? ''),
       desired: capitalize(task.DesiredState ?? ''),
-      current: `${capitalize(status.State ?? '')} ${ago(status.Timestamp, context.clock.nowMs()).replace(/^./, (letter) => letter.toLowerCase())}`,
+      current: `${capitalize(status.State ?? '')} ${ago(status.Timestamp, context.clock.nowMs()).replace(/^./, (letter) => letter.toLowerCase())}${note}`,
       error,
       ports: (status.PortStatus?.Ports ?? [])
         .map((port) => `*:${port.PublishedPort ?? 0}->${port.TargetPort ?? 0}/${port.Protocol ?? 'tcp'}`)

@@ -222,6 +222,8 @@ export interface ServiceTaskCounts {
   running: number
   desired: number
   completed: number
+  /** The running tasks that fail their traffic check, except the replicas beside a primary. Absent if there are none. */
+  withoutTraffic?: number
 }
 
 /** A change of one object. Tasks are included only if `listTasks` asks for them. */

@@ -14,6 +14,7 @@ import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { logBounds } from '#agent/logs/retention.js'
 import { ManagerContact } from '#agent/manager-contact.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
+import { WithheldTasks } from '#agent/network/primaries/withheld-tasks.js'
 import { RoutedPorts } from '#agent/network/routed-ports.js'
 import { readIdleMs } from '#agent/network/task-idleness.js'
 import { Reporter } from '#agent/reporter.js'
@@ -102,6 +103,7 @@ export class LocalAgent implements AgentSide, Disposable {
   readonly proxy: NodeProxy
   private readonly challenges: ChallengeServer
   private readonly cluster: ClusterNetworking
+  private readonly withheld: WithheldTasks
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch
   private readonly space: SpaceWatch
@@ -156,6 +158,12 @@ export class LocalAgent implements AgentSide, Disposable {
       clock: deps.clock,
       log: deps.log.child({ part: 'network' }),
       announce: () => this.swarm?.describeAgain(),
+    })
+    this.withheld = new WithheldTasks({
+      tables: deps.parts.networkTables,
+      isCutOff: () => this.contact.isCutOffFor(0),
+      apply: (taskIds) => this.withhold(taskIds),
+      clock: deps.clock,
     })
     this.proxy = new NodeProxy({
       wake,
@@ -232,6 +240,8 @@ export class LocalAgent implements AgentSide, Disposable {
           deps.parts.networkTables.nodeCount = nodeCount
           await this.cluster.apply(kind, changes, dataPathPort)
           await this.proxy.update()
+          this.cluster.closeFormerPrimaries(kind === 'complete')
+          this.withheld.review()
           if (this.worker) await this.challenges.update(this.nodeId, deps.parts.networkTables.http?.httpRows ?? [])
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return
@@ -306,6 +316,7 @@ export class LocalAgent implements AgentSide, Disposable {
 
   /** Ends the timers and sockets of the cluster's networks, before the host's networks close. The rules stay. */
   [Symbol.dispose](): void {
+    this.withheld[Symbol.dispose]()
     this.cluster[Symbol.dispose]()
     this.keptLogs[Symbol.dispose]()
     this.data[Symbol.dispose]()
@@ -463,8 +474,24 @@ export class LocalAgent implements AgentSide, Disposable {
       { nodes: [...nodeIds] },
     )
     this.applying
-      .run(() => this.cluster.setLostNodes(nodeIds).then(() => this.proxy.update()))
+      .run(async () => {
+        await this.cluster.setLostNodes(nodeIds)
+        this.withheld.review()
+        await this.proxy.update()
+      })
       .catch((err: unknown) => log.error('new connections may go to nodes that do not answer', { err }))
+  }
+
+  private withhold(taskIds: ReadonlySet<string>): void {
+    this.applying
+      .run(async () => {
+        // Until a manager has sent the tables, the rules of the last daemon stay as they are.
+        if (!this.deps.parts.networkTables.isComplete) return void this.deps.parts.networkTables.withhold(taskIds)
+        await this.cluster.withhold(taskIds)
+        await this.proxy.update()
+        this.cluster.closeFormerPrimaries(false)
+      })
+      .catch((err: unknown) => this.deps.log.error('cannot take tasks out of traffic on this node', { err }))
   }
 
   private createWorker(): Worker {
@@ -485,6 +512,12 @@ export class LocalAgent implements AgentSide, Disposable {
         },
         drain: (taskId, signal) => this.drain(taskId, signal),
         routedPorts: new RoutedPorts({ tables: parts.networkTables, clock }),
+        traffic: {
+          probe: (...request) => parts.engine.probeTraffic(...request),
+          setFailing: (taskId, isFailing) => this.withheld.setFailing(taskId, isFailing),
+          clock,
+          log: log.child({ part: 'executor' }),
+        },
         volumes: parts.clusterVolumes,
         spaceProblem: () => this.space.check(),
         ...this.data.forExecutor,

@@ -60,6 +60,7 @@ import { benchStandby } from './standby.js'
 import { benchStats } from './stats.js'
 import { benchNodeUsage, benchUsage } from './usage.js'
 import { benchSwarmPull } from './swarm-pull.js'
+import { benchTraffic } from './traffic.js'
 import { benchUsers } from './users.js'
 import { benchWake } from './wake.js'
 import { benchWrites } from './writes.js'
@@ -99,6 +100,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   'http-cpu': (context) => benchHttpCpu(context, resolve(values.daemon)),
   'http-routes': (context) => benchHttpRoutes(context, resolve(values.daemon)),
+  traffic: (context) => benchTraffic(context, resolve(values.daemon)),
   'http-changes': (context) => benchHttpChanges(context, resolve(values.daemon)),
   move: (context) => benchMove(context, resolve(values.daemon)),
   migrate: (context) => benchMigrate(context, resolve(values.daemon)),

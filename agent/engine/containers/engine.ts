@@ -17,6 +17,8 @@ import type {
 } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
+import type { TrafficCheck } from '#model/services/traffic-check.js'
+import type { TrafficStatus } from '#model/task.js'
 import { Background } from './background.js'
 import { CdiRegistry } from './cdi/registry.js'
 import type { Container } from './container.js'
@@ -50,6 +52,7 @@ import { startContainer } from './life/start.js'
 import { startRestarting } from './life/start-restarting.js'
 import { killContainer, pauseContainer, stopContainer, unpauseContainer, type StopOptions } from './life/stop.js'
 import { superviseContainers } from './life/supervision.js'
+import { probeTraffic } from './life/traffic-probe.js'
 import { updateContainer } from './life/update.js'
 import { findVolumesBeside, whileWritersFrozen } from './life/volume-writers.js'
 import { waitContainer, waitForEnd } from './life/wait.js'
@@ -519,6 +522,15 @@ export class Engine implements AsyncDisposable {
     signal: AbortSignal,
   ): AsyncIterable<ContainerStatsResponse> {
     return readStats(this.context, this.find(ref), options, signal)
+  }
+
+  async probeTraffic(
+    ref: string,
+    check: TrafficCheck,
+    address: string,
+    signal: AbortSignal,
+  ): Promise<TrafficStatus | undefined> {
+    return probeTraffic(this.context, this.find(ref), check, address, signal)
   }
 
   /** The states of a running container's processes. */

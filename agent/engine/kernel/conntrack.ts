@@ -48,6 +48,12 @@ export class TrackedFlows implements Disposable {
     this.socket = hasNoFlows() ? undefined : NetlinkSocket.open(NetlinkProtocol.netfilter)
   }
 
+  /** One call at a time. */
+  async list(isMeant: (flow: Flow) => boolean): Promise<Flow[]> {
+    const messages = (await this.socket?.dumpElsewhere(allFlows)) ?? []
+    return messages.flatMap(({ payload }) => decodeFlow(decodeAttributes(payload, 4)) ?? []).filter(isMeant)
+  }
+
   /** Deletes those that `isStale` selects. Returns their number. One call at a time. */
   async delete(isStale: (flow: Flow) => boolean): Promise<number> {
     return this.socket ? deleteOf(this.socket, await this.socket.dumpElsewhere(allFlows), isStale) : 0
@@ -70,9 +76,8 @@ function deleteOf(socket: NetlinkSocket, flows: readonly NetlinkMessage[], isSta
   let deleted = 0
   for (const message of flows) {
     const attributes = decodeAttributes(message.payload, 4)
-    const original = attributes.get(1)
-    const reply = attributes.get(2)
-    if (!original || !reply || !isStale({ original: decodeTuple(original), reply: decodeTuple(reply) })) continue
+    const [original, flow] = [attributes.get(1), decodeFlow(attributes)]
+    if (!original || !flow || !isStale(flow)) continue
     const zone = attributes.get(18)
     try {
       socket.request({
@@ -97,6 +102,11 @@ function deleteOf(socket: NetlinkSocket, flows: readonly NetlinkMessage[], isSta
 
 function header(family: number): (writer: NetlinkWriter) => void {
   return (writer) => writer.u8(family).u8(0).u16(0)
+}
+
+function decodeFlow(attributes: ReadonlyMap<number, Uint8Array>): Flow | undefined {
+  const [original, reply] = [attributes.get(1), attributes.get(2)]
+  return original && reply && { original: decodeTuple(original), reply: decodeTuple(reply) }
 }
 
 function decodeTuple(bytes: Uint8Array): FlowTuple {

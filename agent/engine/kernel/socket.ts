@@ -56,6 +56,8 @@ const servingBacklog = 511
 const solIpv6 = 41
 const ipv6Only = 26
 const closeOnExec = 0o2000000
+/** SOCK_RAW | SOCK_NONBLOCK */
+const rawNonBlocking = 3 | 0o4000
 const kinds = {
   tcp: { type: 1, protocol: 6 },
   udp: { type: 2, protocol: 17 },
@@ -92,6 +94,19 @@ export function openSocket(request: SocketRequest): number {
       withDetail(`${address}:${port}/${request.protocol}`, () => bind(fd, where, where.length))
     }
     if (request.backlog !== undefined) listen(fd, request.backlog)
+    return fd
+  } catch (thrown) {
+    closeSync(fd)
+    throw thrown
+  }
+}
+
+/** Opens a socket that sends TCP segments of the caller's making from this address (raw(7)). It never blocks. */
+export function openRawTcpSocket(address: string): number {
+  const fd = socket(familyOf(address) === 6 ? inet6 : inet, rawNonBlocking | closeOnExec, kinds.tcp.protocol)
+  try {
+    const where = socketAddress(parseAddress(address), 0)
+    bind(fd, where, where.length)
     return fd
   } catch (thrown) {
     closeSync(fd)

@@ -10,7 +10,15 @@ import { inNetns } from './netns.js'
 import { openSocket } from './socket.js'
 
 /** States of TCP sockets (include/net/tcp_states.h). */
-export const TcpState = { established: 1, synReceived: 3, finWait1: 4, closeWait: 8, listen: 10 } as const
+export const TcpState = {
+  established: 1,
+  synSent: 2,
+  synReceived: 3,
+  finWait1: 4,
+  finWait2: 5,
+  closeWait: 8,
+  listen: 10,
+} as const
 
 /** IPv4 addresses of IPv6 sockets are given as IPv4 addresses. */
 export interface TcpSocket {

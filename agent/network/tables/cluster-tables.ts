@@ -88,6 +88,11 @@ export class ClusterTables {
   /** Called after each change. */
   onChange: () => void = () => undefined
   private readonly lostNodes = new Set<string>()
+  /** The tasks that this node takes out of traffic by itself. */
+  private withheld: ReadonlySet<string> = new Set()
+  /** The rows that the managers sent, by those that stand in for them because their tasks are withheld. */
+  private readonly sentRows = new WeakMap<NetworkEndpoint, NetworkEndpoint>()
+  private readonly rowsWithRole = new Set<NetworkEndpoint>()
 
   /** The nodes that do not answer this one on the data path. New flows avoid them while other nodes have tasks. */
   get lost(): ReadonlySet<string> {
@@ -133,6 +138,29 @@ export class ClusterTables {
     return touched
   }
 
+  /** Sets the tasks that get no traffic from this node, whatever their rows say. */
+  withhold(taskIds: ReadonlySet<string>): Touched {
+    const changed = [...this.withheld, ...taskIds].filter((id) => this.withheld.has(id) !== taskIds.has(id))
+    this.withheld = taskIds
+    const rows = [...this.networks.values()].flatMap(({ endpoints }) =>
+      changed.flatMap((id) => endpoints.get(id) ?? []),
+    )
+    return this.apply(
+      'incremental',
+      rows.map((row) => ({ action: 'update', endpoint: this.sentRows.get(row) ?? row })),
+    )
+  }
+
+  /** The rows of primaries and their replicas. */
+  listRowsWithRole(): NetworkEndpoint[] {
+    return [...this.rowsWithRole]
+  }
+
+  /** The rows of those that the managers take for primaries, even if they are withheld. */
+  listSentPrimaries(): NetworkEndpoint[] {
+    return this.listRowsWithRole().filter((row) => (this.sentRows.get(row) ?? row).role === 'primary')
+  }
+
   /** Stores the rows. A complete set replaces everything. */
   apply(kind: 'complete' | 'incremental', rows: readonly TableRow[]): Touched {
     const touched = emptyTouched()
@@ -159,9 +187,19 @@ export class ClusterTables {
     touched.peers = true
     this.networks.clear()
     this.peers.clear()
+    this.rowsWithRole.clear()
   }
 
-  private take({ action, network, endpoint, service, peer, http }: TableRow, touched: Touched): void {
+  private withheldRowOf(sent: NetworkEndpoint): NetworkEndpoint {
+    const row = { ...sent, serving: false }
+    if (sent.serving) row.starting = true
+    if (sent.role) row.role = 'replica'
+    this.sentRows.set(row, sent)
+    return row
+  }
+
+  private take({ action, network, endpoint: sent, service, peer, http }: TableRow, touched: Touched): void {
+    const endpoint = sent && this.withheld.has(sent.taskId) ? this.withheldRowOf(sent) : sent
     const removes = action === 'remove'
     if (peer) {
       touched.peers = true
@@ -171,6 +209,7 @@ export class ClusterTables {
       touched.networks.add(network.id)
       touched.whole.add(network.id)
       if (removes) {
+        for (const row of this.rowsWithRole) if (row.networkId === network.id) this.rowsWithRole.delete(row)
         this.networks.delete(network.id)
         touched.gone.add(network.id)
         return
@@ -195,11 +234,13 @@ export class ClusterTables {
       if (before) {
         const group = table.byService.get(before.serviceId)
         group?.delete(before)
+        this.rowsWithRole.delete(before)
         if (group?.size === 0) table.byService.delete(before.serviceId)
       }
       if (removes) table.endpoints.delete(endpoint.taskId)
       else {
         table.endpoints.set(endpoint.taskId, endpoint)
+        if (endpoint.role) this.rowsWithRole.add(endpoint)
         const group = table.byService.get(endpoint.serviceId) ?? new Set()
         table.byService.set(endpoint.serviceId, group.add(endpoint))
       }

@@ -5,6 +5,7 @@ import { imageVolumePathsOf } from '#model/data/task-data.js'
 import type { Service } from '#model/service.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
+import { getsTraffic } from '#model/services/traffic.js'
 import { decideScaling, type Peaks, type ScalingInput, type ScalingStep } from './decide.js'
 import type { RunningTask } from './recommend.js'
 import type { ClusterUsage } from '../../monitoring/usage/cluster-usage.js'
@@ -134,8 +135,9 @@ class Autoscaler implements LoopHandler {
       if (task.status.state === TaskState.pending && task.status.err !== '') unplaced++
       if (task.status.state !== TaskState.running) continue
       const ageMs = this.ageOf(task)
-      // The second task of a slot that moves would add a replica's worth of memory to the load.
-      const isMeasured = ageMs >= measuredAfterMs && task.id !== move?.newTaskId
+      // The second task of a slot that moves would add a replica's worth of memory to the load, and one without traffic
+      // would lower the mean.
+      const isMeasured = ageMs >= measuredAfterMs && getsTraffic(task) && task.id !== move?.newTaskId
       running.push({ ageMs, ...(isMeasured && current.sum([task]).usage) })
     }
     const isComplete = requests !== undefined && requests.hasReports && requests.missingNodes.length === 0

@@ -3,7 +3,7 @@ import type { ServiceId } from '#model/ids.js'
 import { NodeState, type Node } from '#model/node.js'
 import { rebalanceModeOf } from '#model/services/rebalance.js'
 import type { Service } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
+import { isBack } from '#model/services/traffic.js'
 import { calmAfterReadyMs, CalmNodes } from './calm-nodes.js'
 import { confirmTaskMove, planInTurns, type PlannedTaskMove, type Scope } from './plan.js'
 import { requestScope } from './requests.js'
@@ -169,7 +169,8 @@ class Balancer implements LoopHandler {
       if (!service || !move) return undefined
       if (this.watched?.taskId !== move.newTaskId) this.watched = { taskId: move.newTaskId, sinceMs: nowMs }
       const { watched } = this
-      if (tx.get('task', move.newTaskId)?.status.state === TaskState.running) watched.runsSinceMs ??= nowMs
+      const task = tx.get('task', move.newTaskId)
+      if (task && isBack(task)) watched.runsSinceMs ??= nowMs
       const times = { watchedMs: nowMs - watched.sinceMs, runningMs: nowMs - (watched.runsSinceMs ?? nowMs) }
       const verdict = judgeTaskMove(tx, service, move, times)
       if (verdict.kind === 'waiting') return verdict.forMs

@@ -5,6 +5,7 @@ import { TaskMoveDecision, type TaskMove } from '#model/services/rebalance.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import { isBack, whyNoTraffic } from '#model/services/traffic.js'
 import { findLastingObstacle, isUpdating, restMsAfter } from './obstacles.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
 import { wantedBeside } from '../../orchestrator/rules/slot-tasks.js'
@@ -74,11 +75,13 @@ export function judgeTaskMove(
   if (isChanged) return { kind: 'cancelled', why: 'the service was changed' }
 
   const monitorMs = (service.spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
-  if (state === TaskState.running && node?.status.state === NodeState.ready)
+  if (isBack(task) && node?.status.state === NodeState.ready)
     return runningMs >= monitorMs ? { kind: 'completed' } : { kind: 'waiting', forMs: monitorMs - runningMs }
   const startPeriodMs = (task.spec.container?.healthCheck?.startPeriodNs ?? 0) / 1e6
   const limitMs = isUnplaced(task) ? placeTimeoutMs : startTimeoutMs + startPeriodMs
   if (watchedMs < limitMs) return { kind: 'waiting', forMs: limitMs - watchedMs }
+  const withheld = whyNoTraffic(task)
+  if (withheld !== undefined) return { kind: 'failed', why: `the new task fails its traffic check (${withheld})` }
   return { kind: 'failed', why: err || `the new task did not run within ${Math.round(limitMs / 1000)} s` }
 }
 

@@ -9,6 +9,7 @@ import { isAsleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { workedOf, type ServiceVersion } from '#model/services/worked.js'
+import { getsTraffic, whyNoTraffic } from '#model/services/traffic.js'
 
 export interface SleepInput {
   service: Service
@@ -52,9 +53,6 @@ const refuseForMs = 30_000
 const endPhase: SleepStep = { kind: 'end-phase' }
 const waitForChange: SleepStep = { kind: 'wait', forMs: Infinity }
 
-export const isServing = ({ status, desiredState }: Task): boolean =>
-  status.state === TaskState.running && desiredState <= TaskState.running
-
 /** The next step of a service on its way to sleep, or while it wakes. */
 export function decideSleep(input: SleepInput): SleepStep {
   const { service, tasks, neededBy, steadyMs, measurement } = input
@@ -67,13 +65,13 @@ export function decideSleep(input: SleepInput): SleepStep {
     if (isRefusing) return { kind: 'wait', forMs: refuseForMs - steadyMs }
     return sleep || neededBy === undefined ? rest : { kind: 'wake', cause: `${neededBy}, which depends on it` }
   }
-  const isServed = tasks.some(isServing)
+  const isServed = tasks.some(getsTraffic)
   if (sleep?.kind === 'waking' && isOnTrial(service)) return watchTrial(input)
   if (!isServed && sleep?.kind === 'waking') return watchWake(input)
   if (obstacleTo('sleep', service) || !wakesAsItIs(input)) return rest
   if (hasCompleted(tasks)) return { kind: 'sleep', reason: 'went to sleep because its program has ended' }
   if (!isServed) return rest
-  const [volumePath] = imageVolumePathsOf(tasks.filter(isServing))
+  const [volumePath] = imageVolumePathsOf(tasks.filter(getsTraffic))
   if (volumePath !== undefined)
     return holdSleep(
       service,
@@ -91,7 +89,9 @@ export function decideSleep(input: SleepInput): SleepStep {
 /** Whether a wake would bring back the version that serves now. If not, it might start an older one on newer data. */
 function wakesAsItIs({ service, tasks, fallback }: SleepInput): boolean {
   if (!hasActivity(service, 'held') && !hasActivity(service, 'failed')) return true
-  return fallback !== undefined && tasks.filter(isServing).every(({ spec }) => taskSpecsEqual(spec, fallback.spec.task))
+  return (
+    fallback !== undefined && tasks.filter(getsTraffic).every(({ spec }) => taskSpecsEqual(spec, fallback.spec.task))
+  )
 }
 
 /** Whether the service was updated in its sleep, so that no rollout has watched the tasks of this version. */
@@ -116,7 +116,7 @@ function watchTrial(input: SleepInput): SleepStep {
       because: `due to failure or early termination of task ${failed.id}${err && `: ${err}`}`,
     }
   }
-  if (tasks.some(isServing)) {
+  if (tasks.some(getsTraffic)) {
     const leftMs = (service.spec.update?.monitorNs ?? defaults.monitorNs) / 1e6 - steadyMs
     return leftMs > 0 ? { kind: 'wait', forMs: leftMs } : { kind: 'pass-trial' }
   }
@@ -167,6 +167,9 @@ function watchWake(input: SleepInput): SleepStep {
   const isGivenUp = ended.length > 0 && tries.every(({ desiredState }) => desiredState > TaskState.running)
   if (isGivenUp || ended.length >= wakeTriesMax)
     return fail(ended.length === 1 ? 'its task has ended' : `${ended.length} tasks have ended`, ended)
+  const withheld = tries.map(whyNoTraffic).find((reason) => reason !== undefined)
+  if (steadyMs >= limitMs && withheld !== undefined)
+    return fail(`no task passes its traffic check after ${goDuration(limitMs * 1e6)} (${withheld})`, [])
   if (steadyMs >= limitMs) return fail(`no task runs after ${goDuration(limitMs * 1e6)}`, tries)
   return { kind: 'wait', forMs: limitMs - steadyMs }
 }

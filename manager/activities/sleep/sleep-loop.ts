@@ -4,7 +4,8 @@ import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import { maySleep, watchedPortsOf } from '#model/services/sleep.js'
 import type { Task } from '#model/task.js'
-import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
+import { getsTraffic } from '#model/services/traffic.js'
+import { decideSleep, type Measurement } from './decide-sleep.js'
 import { Dependents } from './dependents.js'
 import { failTrial } from './fail-trial.js'
 import { describeBudget, findStopWait } from '../../orchestrator/rules/stop-budget.js'
@@ -109,7 +110,7 @@ class Sleep implements LoopHandler {
   }
 
   private watch({ id, sleep, specVersion, spec, updateStatus }: Service, tasks: readonly Task[]): Watch {
-    const serving = tasks.filter(isServing).map((task) => task.id)
+    const serving = tasks.filter(getsTraffic).map((task) => task.id)
     const key = [sleep?.kind, specVersion, updateStatus?.state === 'paused', maySleep(spec), ...serving.sort()].join()
     const known = this.watches.get(id)
     this.loop.cancelTimer(id)
@@ -138,7 +139,7 @@ class Sleep implements LoopHandler {
         return this.loop.wakeAfter(id, Math.ceil(step.forMs), () => this.dirty.add(id))
       case 'measure':
         // The nodes hear of a phase only after its commit, which brings the service here again.
-        if (service.meta.version >= 0) this.measurements.start(id, { service, tasks: tasks.filter(isServing), watch })
+        if (service.meta.version >= 0) this.measurements.start(id, { service, tasks: tasks.filter(getsTraffic), watch })
         return
       case 'doze':
       case 'end-phase':

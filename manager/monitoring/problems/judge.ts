@@ -14,7 +14,7 @@ import { faultsBetweenHosts } from './node-faults.js'
 import { reportedFaults } from './reported-faults.js'
 import { cleanupFaults } from './cleanup-faults.js'
 import { requestFaults, type RouteJudge } from './request-faults.js'
-import { linkResults } from './result-causes.js'
+import { linkResults, linkTrafficToDependencies } from './result-causes.js'
 import { scheduleFaults } from './schedule-faults.js'
 import { wakeFaults } from './wake-faults.js'
 import { routeFaults } from './route-faults.js'
@@ -69,6 +69,7 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
   for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))
   linkCauses(tx, faults, nowMs)
+  linkTrafficToDependencies(tx, faults)
   linkResults(tx, faults)
   return faults
 }

@@ -6,6 +6,8 @@ import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
 import { describeTaskFailure, explainWait } from '#model/monitoring/failure-text.js'
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
+import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { rivalPrimaryFaults } from './traffic-faults.js'
 
 /** How long a task may take to start. An alert follows a minute later, and so within two minutes of an outage. */
 const startMaxMs = 45_000
@@ -22,7 +24,7 @@ interface Trouble {
   /** Whether it is likely to pass by itself. */
   isPassing: boolean
 }
-const kinds = ['ended', 'crashing', 'waiting', 'starting'] as const
+const kinds = ['ended', 'crashing', 'waiting', 'withheld', 'starting'] as const
 
 /** The tasks of a slot, or of a node for a global service, the newest first. */
 type Slot = [Task, ...Task[]]
@@ -49,11 +51,14 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
   const { name, mode } = facts.service.spec
   const slots = slotsOf(facts, tasks)
   const running = slots.filter((slot) => slot.some((task) => runs(facts, task))).length
+  const up = slots.flat().filter((task) => runs(facts, task))
+  const isServing = up.some(getsTraffic)
   const [trouble] = slots
     .flatMap((slot) => {
-      const found = troubleOf(facts, slot, running > 0)
+      const found = troubleOf(facts, slot, isServing)
       return found ? { ...found, slot } : []
     })
+    .concat(primaryTroubles(facts, slots, up))
     .sort((a, b) => Number(a.isPassing) - Number(b.isPassing) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
   const code = isJob(facts.service) ? 'job-failed' : 'service-down'
   const fault = (
@@ -81,11 +86,38 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
     const remedy = placementRemedy(name)
     return [fault('is down', { kind: 'waiting', reason, remedy, isPassing: false, slot: tasks.toSorted(byNewest) })]
   }
-  if (!trouble || (trouble.isPassing && ofLoop.length > 0)) return ofLoop
+  const others = [...ofLoop, ...rivalPrimaryFaults(facts, up)]
+  if (!trouble || (trouble.isPassing && ofLoop.length > 0)) return others
   const wanted = mode.kind === 'replicated' ? mode.replicas : slots.length
-  const state = running < wanted ? `runs ${running} of ${wanted} tasks` : 'cannot replace a task'
-  return [fault(running === 0 ? 'is down' : state, trouble), ...ofLoop]
+  const describeState = (): string => {
+    if (running === 0) return 'is down'
+    if (!isServing) return lacksPrimary(up) ? 'has no primary' : 'gets no traffic'
+    if (running < wanted) return `runs ${running} of ${wanted} tasks`
+    return trouble.kind === 'withheld' ? 'has tasks that get no traffic' : 'cannot replace a task'
+  }
+  return [fault(describeState(), trouble), ...others]
 }
+
+/** Replicas are no trouble, unless none of them is the primary. The one whose check changed last was probably that. */
+function primaryTroubles(
+  facts: ServiceFacts,
+  slots: readonly Slot[],
+  up: readonly Task[],
+): (Trouble & { slot: Slot })[] {
+  const last = lacksPrimary(up) ? up.toSorted((a, b) => reportedAtMs(a) - reportedAtMs(b)).at(-1) : undefined
+  const slot = last && slots.find((tasks) => tasks.includes(last))
+  if (!last || !slot) return []
+  // A task that does not run tells more, so this has the last of the kinds.
+  return [{ ...trafficTrouble(facts, last, false), kind: 'starting', slot }]
+}
+
+function trafficTrouble(facts: ServiceFacts, task: Task, isServing: boolean): Trouble {
+  const reason = `${describe(facts, task)} fails its traffic check: ${whyNoTraffic(task)}.`
+  const isPassing = (isServing || !facts.wasDown) && facts.nowMs - reportedAtMs(task) < startMaxMs
+  return { kind: 'withheld', reason, remedy: logsRemedy(facts.service.spec.name), isPassing }
+}
+
+const reportedAtMs = ({ status }: Task): number => status.appliedAtMs ?? status.timestampMs
 
 /** The message is the same whether a task runs at this moment or not. */
 function loopFaults(facts: ServiceFacts, slots: readonly Slot[]): ServiceFault[] {
@@ -122,7 +154,7 @@ function crashesOfLoop(facts: ServiceFacts, slot: Slot): Restart[] {
     : []
 }
 
-/** `isServing` is whether any task of the service runs. */
+/** `isServing` is whether any task of the service gets traffic. */
 function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble | undefined {
   const { service, nowMs, wasDown } = facts
   const { name } = service.spec
@@ -136,7 +168,7 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
     const remedy = `${logsRemedy(name)} After a fix, "skep service update --force ${name}" starts it again.`
     return { kind: 'ended', reason, remedy, isPassing: false }
   }
-  if (runs(facts, current)) return undefined
+  if (runs(facts, current)) return isBack(current) ? undefined : trafficTrouble(facts, current, isServing)
   const { state, err, message } = current.status
   const ageMs = nowMs - current.meta.createdAtMs
   // The task that it is to replace may still serve.

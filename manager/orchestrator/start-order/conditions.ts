@@ -3,6 +3,7 @@ import { StartCondition, UpdateState, type Service, type ServiceDependency } fro
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { isBack, lacksPrimary } from '#model/services/traffic.js'
 import type { ReadTx } from '../../store/store.js'
 import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'
 import { isTaskDirty } from '../task-factory.js'
@@ -79,6 +80,7 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
   const { jobIteration } = service.jobStatus ?? {}
   const current = tasks.filter((task) => task.jobIteration === jobIteration && !isOutdated(service, task, view))
   const ready = current.filter((task) => isReady(task, condition))
+  if (condition === StartCondition.healthy && lacksPrimary(ready)) return false
   const slots = groupBySlot(service, ready).size
   if (mode.kind === 'replicated') return slots >= mode.replicas
   if (mode.kind === 'replicatedJob')
@@ -108,6 +110,6 @@ function isReady(task: Task, condition: StartCondition): boolean {
   const { state, container } = task.status
   if (state === TaskState.complete) return condition !== StartCondition.healthy
   if (condition === StartCondition.completed || !isWanted(task)) return false
-  if (state === TaskState.running) return true
+  if (state === TaskState.running) return condition === StartCondition.started || isBack(task)
   return condition === StartCondition.started && state === TaskState.starting && (container?.pid ?? 0) > 0
 }

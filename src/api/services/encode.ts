@@ -15,7 +15,11 @@ import { encodeServiceSpec } from './empty-objects.js'
 /** A service as the Engine API has it. `counts` adds `ServiceStatus`. */
 export function encodeService(service: Service, counts?: ServiceTaskCounts): SwarmService {
   const { endpoint, updateStatus, jobStatus } = service
-  const extensions = { ...encodeExtensions(service), ...encodeCanary(service) }
+  const extensions = {
+    ...encodeExtensions(service),
+    ...encodeCanary(service),
+    ...(counts?.withoutTraffic && { TasksWithoutTraffic: counts.withoutTraffic }),
+  }
   return {
     ...encodeMeta(service.id, service.meta),
     Spec: encodeServiceSpec(service.spec),

@@ -10,9 +10,10 @@ import { TaskState, taskStateName } from '#model/task-state.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeSwarmNetwork } from '../networks/encode.js'
 import { encodeTaskSpec } from './encode-spec.js'
+import { encodeTraffic } from './encode-traffic.js'
 
-/** A task as the Engine API has it. */
-export function encodeTask(task: Task): SwarmTask {
+/** A task as the Engine API has it. `others` are the tasks that are listed with it. */
+export function encodeTask(task: Task, others: readonly Task[] = []): SwarmTask {
   const generic = genericResources.toJson(task.assignedGenericResources)
   return {
     ...encodeMeta(task.id, task.meta),
@@ -21,6 +22,7 @@ export function encodeTask(task: Task): SwarmTask {
     Spec: encodeTaskSpec(task.spec, task.serviceAnnotations.labels),
     ...omitEmpty({ ServiceID: task.serviceId, Slot: shownSlot(task), NodeID: task.nodeId }),
     Status: encodeStatus(task),
+    ...encodeTraffic(task, others),
     DesiredState: taskStateName(task.desiredState) as TaskStateJson,
     ...omitEmpty({
       NetworksAttachments: task.networks.map(({ network, addresses }) => ({
@@ -46,6 +48,7 @@ export function encodeTaskSummary(task: Task, service: Service | undefined): Tas
     Status: encodeStatus(task),
     DesiredState: taskStateName(task.desiredState) as TaskStateJson,
     ...(task.jobIteration !== undefined && { JobIteration: { Index: task.jobIteration } }),
+    ...encodeTraffic(task, []),
     Image: task.spec.container?.image ?? '',
     UpToDate: isUpToDate(task, service),
     ...((check !== 'NONE' || task.status.container?.hasImageCheck) && { HasHealthCheck: true }),

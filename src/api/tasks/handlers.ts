@@ -47,7 +47,9 @@ function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
     const found = serviceIds ? matching : await withoutRemains(control, matching)
     const upToDate = filters.flag('_up-to-date')
     const kept = upToDate === undefined ? found : await keepUpToDate(control, found, upToDate)
-    const seen = exchange.filter(kept, filterObjects).map((task) => exchange.filter(encodeTask(task), filterTask))
+    const seen = exchange
+      .filter(kept, filterObjects)
+      .map((task) => exchange.filter(encodeTask(task, tasks), filterTask))
     exchange.json(200, seen)
   }
 

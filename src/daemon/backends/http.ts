@@ -33,8 +33,8 @@ export function httpBackend(
       .map(({ id }) => id)
     const counts = await swarm.control().serviceStatuses(serviceIds)
     return routeStatuses(view(), clock.nowMs()).map((route) => {
-      const { running = 0, desired = 0 } = counts[route.ServiceID] ?? {}
-      return { ...route, HealthyTasks: running, DesiredTasks: desired }
+      const { running = 0, desired = 0, withoutTraffic = 0 } = counts[route.ServiceID] ?? {}
+      return { ...route, HealthyTasks: running - withoutTraffic, DesiredTasks: desired }
     })
   }
   const findRoot = (): string | undefined => view().get('httpAuthority', httpAuthorityId)?.certPem

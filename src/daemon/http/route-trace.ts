@@ -11,6 +11,7 @@ import { namesOf, routeAddress } from '#model/http/http-route.js'
 import { certificateFinding, type HttpRouteStatus, type HttpTrace } from '#model/http/http-status.js'
 import { nodeName } from '#model/node.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import { whyNoTraffic } from '#model/services/traffic.js'
 import { addressOwnersIn, foreignAddressRemedy, isCertificateOf, isOfSwarm, recordRemedy } from './route-checks.js'
 import { probeAnswer, probePort, resolveName, type ProbeDeps, type Target } from './route-probes.js'
 import { ok, problem } from '../doctor/finding.js'
@@ -172,9 +173,10 @@ function tasksStep(view: ReadTx, { service }: ServiceRoute, status: HttpRouteSta
   if (status?.Asleep) return ok('tasks', 'the service sleeps, and a request wakes it')
   const { HealthyTasks: healthy = 0, DesiredTasks: desired = 0 } = status ?? {}
   const tasks = view.tasksByService(service.id).filter(({ desiredState }) => desiredState <= TaskState.running)
-  const described = tasks.map(({ nodeId, status: { state, message, err } }) => {
-    const node = view.get('node', nodeId)
-    const reason = state === TaskState.running ? '' : err || message
+  const described = tasks.map((task) => {
+    const { state, message, err } = task.status
+    const node = view.get('node', task.nodeId)
+    const reason = state === TaskState.running ? (whyNoTraffic(task) ?? '') : err || message
     return `${taskStateName(state)}${node ? ` on ${nodeName(node)}` : ''}${reason === '' ? '' : ` (${reason})`}`
   })
   const message = `${healthy} of ${desired} take requests${tasks.length > 0 ? `: ${listSome(described)}` : ''}`

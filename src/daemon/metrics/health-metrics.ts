@@ -25,9 +25,9 @@ export async function healthMetrics(view: ReadTx, hasLeader: boolean): Promise<s
     writer.add('swarm_service_restarts_total', labels, view.get('serviceRestarts', service.id)?.total ?? 0)
     // A job that has completed would seem to lack its replicas.
     if (isJobMode(service.spec.mode) || service.runs) continue
-    const { desired, running } = countTasks(view, service)
+    const { desired, running, withoutTraffic = 0 } = countTasks(view, service)
     writer.add('swarm_service_desired_replicas', labels, desired)
-    writer.add('swarm_service_healthy_replicas', labels, running)
+    writer.add('swarm_service_healthy_replicas', labels, running - withoutTraffic)
     await slice.pause()
   }
   return writer.text()

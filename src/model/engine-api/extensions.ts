@@ -38,6 +38,8 @@ export interface ServiceExtensions {
   }
   /** Only for a service that runs on a schedule. `Runs` has the latest runs, oldest first. */
   Schedule?: { Schedule: string; NextRun?: string; Runs: ServiceRun[] }
+  /** Comes with `ServiceStatus`: the running tasks that fail their traffic check, except the replicas beside a primary. */
+  TasksWithoutTraffic?: number
   /** When the service was created, updated or rolled back. Only the watch has this field and the next two. */
   ChangedAt?: string
   /** Whether `PreviousSpec` is newer than `Spec`, so that a rollback undoes the last one. */
@@ -92,6 +94,12 @@ export interface SwarmIpam {
 export type SwarmTask = Omit<Task, 'NetworksAttachments'> & {
   NetworksAttachments?: { Network?: SwarmNetwork; Addresses?: string[] }[]
   GenericResources?: Task['AssignedGenericResources']
+  Skep?: TaskExtensions
+}
+
+export interface TaskExtensions {
+  /** Only while a task with a traffic check runs and is not to stop. `Reason` says why it gets no traffic. */
+  Traffic?: { State: 'on' | 'off' | 'primary' | 'replica'; Reason?: string }
 }
 
 /** The message of an error, percent-encoded, in an answer to HEAD, which has no body. */

@@ -16,6 +16,7 @@ export interface TaskSummary
     | 'Status'
     | 'DesiredState'
     | 'JobIteration'
+    | 'Skep'
   > {
   Image: string
   /** Whether the task has its service's current spec. */

@@ -49,6 +49,8 @@ export function explainRevisionFailure(message: string): { service: string; caus
   if (service === '') return { service, cause: asSentence(message) }
   if (error === 'its tasks exit') return { service, cause: `${service} exited instead of staying up.` }
   if (error.startsWith('no suitable node')) return { service, cause: explainWait(service, error).cause }
+  if (/^(a|no) task \w+ (its|the) traffic check/.test(error))
+    return { service, cause: asSentence(error).replace(' task ', ` task of ${service} `) }
   if (error.startsWith('it waits ')) return { service, cause: asSentence(error).replace(/^It/, service) }
   return { service, cause: describeUpdateCause(service, error) ?? describeTaskFailure(service, error) }
 }

@@ -80,7 +80,10 @@ export function taskHealth(task: TaskSummary, node: Node | undefined): Health {
   if (hasEnded(task)) return { tone: 'idle', label: state }
   if (node?.Status?.State === 'down') return { tone: 'bad', label: 'node down' }
   if (!isCurrent(task)) return { tone: 'idle', label: 'stopping' }
-  if (state === 'running') return { tone: 'good', label: state }
+  const traffic = task.Skep?.Traffic?.State
+  if (traffic === 'off') return { tone: 'warning', label: 'no traffic' }
+  if (state === 'running')
+    return { tone: 'good', label: traffic === 'primary' || traffic === 'replica' ? traffic : state }
   if (error) return { tone: 'warning', label: 'waiting' }
   // "Ready" would read as healthy, as it does for a node.
   return { tone: 'busy', label: state === 'ready' ? 'waiting to start' : state }
@@ -155,6 +158,13 @@ export function serviceHealth(
   // The label stays the same while the tasks come and go.
   if (has('service-restarting')) return health('bad', 'keeps failing')
   if (has('job-failed')) return health('bad', 'failed')
+  const hasTask = (traffic: string): boolean => current.some(({ Skep }) => Skep?.Traffic?.State === traffic)
+  const isServed = serving.some(({ Skep }) => Skep?.Traffic?.State !== 'replica')
+  if (!isServed && (hasTask('off') || hasTask('replica')))
+    return {
+      ...health(problems.length > 0 ? 'bad' : 'warning', hasTask('replica') ? 'no primary' : 'no traffic'),
+      running: 0,
+    }
   const isShort = running < desired && !isJob(service)
   // The leader gives a replacement some time before it counts a problem, but a dead node is one already.
   if (isShort && (problems.some(({ UsedBy }) => !UsedBy) || listLostTasks(tasks, nodes).length > 0))
@@ -169,6 +179,7 @@ export function serviceHealth(
     const isHealthy = problems.length === 0 && serving.every(({ HasHealthCheck }) => HasHealthCheck)
     return health('good', isHealthy ? 'healthy' : 'running')
   }
+  if (hasTask('off')) return health('warning', 'degraded')
   // A task that waits for the restart delay is not yet meant to run.
   if (tasks.some(hasFailed) && current.some(({ DesiredState }) => DesiredState === 'ready'))
     return health('warning', 'restarting')

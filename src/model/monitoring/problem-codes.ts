@@ -99,13 +99,19 @@ export const problemCodes = {
   'service-down': {
     section: 'services',
     check: 'tasks',
-    meaning: 'A service runs fewer healthy tasks than it should, or none.',
+    meaning: 'A service runs fewer healthy tasks than it should, or they get no traffic.',
     remedy: 'See "skep service ps --no-trunc SERVICE".',
   },
   'service-restarting': {
     section: 'services',
     check: 'tasks',
     meaning: 'The tasks of a service are in a crash loop, however slow.',
+    remedy: 'See "skep service logs SERVICE".',
+  },
+  'several-primaries': {
+    section: 'services',
+    check: 'tasks',
+    meaning: 'Several tasks pass a traffic check that selects one primary.',
     remedy: 'See "skep service logs SERVICE".',
   },
   'job-failed': {

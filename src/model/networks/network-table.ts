@@ -27,6 +27,8 @@ export interface NetworkEndpoint {
   serving: boolean
   /** `tasks.NAME` lists it although it does not serve yet, because its service asks for that. */
   starting?: boolean
+  /** Set if its traffic check selects a primary. When a task stops being that, nodes close the connections to it. */
+  role?: 'primary' | 'replica'
   /** Absent: derived from the IPv4 address. */
   macAddress?: string
   /** Only on the network of the HTTP proxies, and only if a route has got another port since the task's version. */

@@ -90,11 +90,12 @@ export function tasksEqualStable(a: Task, b: Task): boolean {
 
 /** Whether a node reported the same, whichever manager has recorded it and when. */
 export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
-  return a.state === b.state && equalExcept(a, b, 'appliedBy', 'appliedAtMs')
+  return a.state === b.state && equalExcept(a, b, 'appliedBy', 'appliedAtMs', 'primaryClaim')
 }
 
-function equalExcept<T extends object>(a: T, b: T, first: keyof T, second: keyof T): boolean {
-  for (const key in a) if (key !== first && key !== second && !deepEqual(a[key], b[key])) return false
-  for (const key in b) if (key !== first && key !== second && b[key] !== undefined && a[key] === undefined) return false
+function equalExcept<T extends object>(a: T, b: T, first: keyof T, second: keyof T, third?: keyof T): boolean {
+  for (const key in a) if (key !== first && key !== second && key !== third && !deepEqual(a[key], b[key])) return false
+  for (const key in b)
+    if (key !== first && key !== second && key !== third && b[key] !== undefined && a[key] === undefined) return false
   return true
 }

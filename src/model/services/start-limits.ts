@@ -15,6 +15,8 @@ export const startFailures = {
   noNode: 'no ready and active node meets its constraints. It will start when one does',
   unscheduled: 'a task is not scheduled yet, and will start when a node can take it',
   blocked: 'a task is blocked, and will start when the cause is fixed',
+  noTraffic: (reason: string): string => `a task fails its traffic check (${reason})`,
+  noPrimary: 'no task passes the traffic check for the primary',
   restarted: (count: number): string =>
     `a task failed ${count === 1 ? 'once' : `${count} times`}, and is still being restarted`,
   missingDependency: (name: string): string => `it waits for ${name}, which does not exist`,

@@ -46,6 +46,17 @@ export function newestPrimary<T extends Checked>(tasks: readonly T[]): T | undef
   return tasks.filter(isPrimary).sort((a, b) => Number(isUp(b)) - Number(isUp(a)) || claimOf(b) - claimOf(a))[0]
 }
 
+/** Whether these tasks of a service wait for one of them to become the primary. */
+export function lacksPrimary(tasks: readonly Checked[]): boolean {
+  return !tasks.some(getsTraffic) && tasks.some((task) => isUp(task) && trafficCheckOf(task)?.selectsPrimary)
+}
+
+/** Why a task that runs does not pass its check. Undefined for all other tasks. */
+export function whyNoTraffic(task: Checked): string | undefined {
+  if (!isUp(task) || passesTrafficCheck(task)) return undefined
+  return task.status.traffic?.reason ?? 'its node has reported no result'
+}
+
 function isUp({ status, desiredState }: Checked): boolean {
   return status.state === TaskState.running && desiredState < TaskState.shutdown
 }

@@ -2,6 +2,7 @@ import { parseDuration } from '#base/values.js'
 import { parseSeverity, severities, vulnerabilityLimitLabel } from '../engine-api/image-scan.js'
 import { isOneOff } from '../jobs/one-off.js'
 import type { ServiceSpec } from '../service.js'
+import { autoscaleOf } from '../services/autoscale.js'
 import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { parseTrafficCheck, trafficCheckLabel, type TrafficCheck } from '../services/traffic-check.js'
 import { declareSetting } from './setting.js'
@@ -67,6 +68,8 @@ function explainWeakTrafficCheck({ selectsPrimary }: TrafficCheck, spec: Service
     return isOneOff(spec) ? undefined : 'has no effect on a job: leave it out'
   if (endpoint?.ports.some(({ publishMode }) => publishMode === 'host'))
     return 'does not guard ports in host mode, which always lead to the task on their node: use the mode ingress'
+  if (selectsPrimary && (autoscaleOf(spec)?.max ?? 1) > 1)
+    return 'sends all traffic to one task, so the replicas that autoscaling adds take no load: leave one of them out'
   if (selectsPrimary && endpoint?.mode === 'dnsrr')
     return 'cannot close connections to a former primary with the endpoint mode dnsrr: use vip'
   return undefined

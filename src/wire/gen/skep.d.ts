@@ -19371,6 +19371,9 @@ export namespace skep {
             /** ServiceTaskCounts completed. */
             completed: number;
 
+            /** ServiceTaskCounts withoutTraffic. */
+            withoutTraffic?: (number|null);
+
             /**
              * Creates a new ServiceTaskCounts instance using the specified properties.
              * @param [properties] Properties to set
@@ -19411,6 +19414,9 @@ export namespace skep {
 
                 /** ServiceTaskCounts completed */
                 completed?: (number|null);
+
+                /** ServiceTaskCounts withoutTraffic */
+                withoutTraffic?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23458,6 +23464,9 @@ export namespace skep {
             /** NetworkEndpoint ownPorts. */
             ownPorts?: (skep.v1.OwnPorts.$Properties|null);
 
+            /** NetworkEndpoint role. */
+            role?: (string|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -23525,6 +23534,9 @@ export namespace skep {
 
                 /** NetworkEndpoint ownPorts */
                 ownPorts?: (skep.v1.OwnPorts.$Properties|null);
+
+                /** NetworkEndpoint role */
+                role?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

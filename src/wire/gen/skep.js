@@ -29804,6 +29804,15 @@ export const skep = $root.skep = (() => {
             ServiceTaskCounts.prototype.running = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             ServiceTaskCounts.prototype.desired = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             ServiceTaskCounts.prototype.completed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ServiceTaskCounts.prototype.withoutTraffic = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ServiceTaskCounts.prototype, "_withoutTraffic", {
+                get: $util.oneOfGetter($oneOfFields = ["withoutTraffic"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ServiceTaskCounts.create = function(properties) {
                 return new ServiceTaskCounts(properties);
@@ -29822,6 +29831,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(16).uint64(message.desired);
                 if (message.completed != null && (typeof message.completed === "object" ? message.completed.low || message.completed.high : message.completed !== 0))
                     writer.uint32(24).uint64(message.completed);
+                if (message.withoutTraffic != null)
+                    writer.uint32(32).uint64(message.withoutTraffic);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29880,6 +29891,13 @@ export const skep = $root.skep = (() => {
                                 message.completed = value;
                             else
                                 delete message.completed;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.withoutTraffic = reader.uint64();
+                            message._withoutTraffic = "withoutTraffic";
                             continue;
                         }
                     }
@@ -35916,6 +35934,7 @@ export const skep = $root.skep = (() => {
             NetworkEndpoint.prototype.macAddress = null;
             NetworkEndpoint.prototype.starting = null;
             NetworkEndpoint.prototype.ownPorts = null;
+            NetworkEndpoint.prototype.role = null;
 
             let $oneOfFields;
 
@@ -35928,6 +35947,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkEndpoint.prototype, "_starting", {
                 get: $util.oneOfGetter($oneOfFields = ["starting"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkEndpoint.prototype, "_role", {
+                get: $util.oneOfGetter($oneOfFields = ["role"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35968,6 +35993,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(88).bool(message.starting);
                 if (message.ownPorts != null)
                     $root.skep.v1.OwnPorts.encode(message.ownPorts, writer.uint32(98).fork(), _depth + 1).ldelim();
+                if (message.role != null)
+                    writer.uint32(106).string(message.role);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36098,6 +36125,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.ownPorts = $root.skep.v1.OwnPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.ownPorts);
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.role = reader.stringVerify();
+                            message._role = "role";
                             continue;
                         }
                     }

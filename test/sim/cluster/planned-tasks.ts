@@ -1,4 +1,4 @@
-import { isServing } from '#manager/activities/sleep/decide-sleep.js'
+import { getsTraffic } from '#model/services/traffic.js'
 import { slotKey } from '#manager/orchestrator/slots.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
 import type { ChangePlan } from '#model/stacks/change-plan.js'
@@ -53,7 +53,7 @@ const describe = (started: number, stopped: number, replaced: number): string =>
 /** The id of the task that serves in each slot. */
 function slotsOf(cluster: SimCluster, service: Service): Map<string, string> {
   const tasks = cluster.leader?.store.view().tasksByService(service.id) ?? []
-  return new Map(tasks.filter(isServing).map((task) => [slotKey(service, task), task.id]))
+  return new Map(tasks.filter(getsTraffic).map((task) => [slotKey(service, task), task.id]))
 }
 
 /** There is room for one replica of each service, and for those that it has. */

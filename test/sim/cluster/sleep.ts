@@ -1,4 +1,4 @@
-import { isServing } from '#manager/activities/sleep/decide-sleep.js'
+import { getsTraffic } from '#model/services/traffic.js'
 import type { ReadTx, StoreEvent } from '#manager/store/store.js'
 import { decisionsSince } from '#model/services/decision.js'
 import type { Service } from '#model/service.js'
@@ -46,7 +46,7 @@ export class SleepsWhenIdle {
     if (has('sleep', 'wake-failed') !== (!isAsleep(old.spec) && isAsleep(service.spec)))
       this.violation(`the sleep of ${name} does not match its decisions`)
     if (!has('sleep')) return
-    const serving = view.tasksByService(service.id).filter(isServing)
+    const serving = view.tasksByService(service.id).filter(getsTraffic)
     if (serving.length > 0 && old.sleep?.kind !== 'dozing') this.violation(`${name} went to sleep without dozing`)
     if (serving.some(({ id }) => (this.protectedUntilMs.get(id) ?? -Infinity) + idleMs > this.clock.nowMs()))
       this.violation(`${name} went to sleep while it was busy`)
@@ -61,7 +61,7 @@ export function wrongSleep(view: ReadTx, { id, spec, sleep }: Service, traffic: 
   const user = view
     .list('service')
     .filter((other) => other.spec.before?.dependsOn.some(({ service }) => service === spec.name))
-    .find((other) => view.tasksByService(other.id).some(isServing))
+    .find((other) => view.tasksByService(other.id).some(getsTraffic))
   if (user) return isAsleep(spec) ? `sleeps, although ${user.spec.name} depends on it` : undefined
   return isAsleep(spec) ? undefined : 'is idle, and does not sleep'
 }

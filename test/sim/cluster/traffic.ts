@@ -1,6 +1,6 @@
 import { HeldRequests } from '#agent/network/tables/held-requests.js'
 import { nullLogger } from '#base/log.js'
-import { isServing } from '#manager/activities/sleep/decide-sleep.js'
+import { getsTraffic } from '#model/services/traffic.js'
 import type { Manager } from '#manager/manager.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
 import { maySleep } from '#model/services/sleep.js'
@@ -91,7 +91,7 @@ export class Traffic {
   private report({ store, usage }: Manager, senders: readonly SimHost[]): void {
     const view = store.view()
     const services = view.list('service')
-    const servingOf = (id: string) => view.tasksByService(id).filter(isServing)
+    const servingOf = (id: string) => view.tasksByService(id).filter(getsTraffic)
     const loads = services
       .filter(({ spec }) => autoscaleOf(spec))
       .flatMap(({ id }) =>

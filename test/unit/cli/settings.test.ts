@@ -86,6 +86,18 @@ describe('settings on the command line', () => {
     assert.match((await run('service proceed web')).stderr, /service web does not wait for a member/)
   })
 
+  it('sets the traffic check of the containers from a mapping, and warns when it is taken away', async () => {
+    const checkOf = async (keys: string): Promise<string | undefined> => {
+      await succeed(deploy, fileWith(`x-traffic-check: ${keys}`))
+      return (await specOf('shop_web')).task.container?.labels['skep.traffic-check']
+    }
+    assert.equal(await checkOf('{primary: yes, http: 8008/primary}'), 'primary=true,http=8008/primary')
+    assert.equal(await checkOf('{test: "a, b", retries: 3}'), 'retries=3,test=a, b')
+    assert.equal(await checkOf('{test: [CMD, a]}'), 'test=["CMD","a"]')
+    assert.match((await run(deploy, fileWith('x-traffic-check: {tcp: 1, retry: 2}'))).stderr, /retry is not allowed/)
+    assert.match(await succeed('service update -d --traffic-check none shop_web'), /loses its traffic check/)
+  })
+
   it('names each protection that is off by a wrong label, in the plan and in the answers', async () => {
     const meant = {
       'skep.backup.schedule=@daily': /skep.backup.schedule has no effect. It belongs on a volume/,

@@ -4,6 +4,7 @@ import { splitHttpRoutes, splitWords } from '#model/http/http-route-text.js'
 import { withoutPrivateText } from '#model/monitoring/problem-text.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import { findSetting } from '#model/settings/settings.js'
+import { trafficCheckLabel } from '#model/services/traffic-check.js'
 import type { Labels, Scope } from '../scope.js'
 
 /** Filters name what they keep, so that a new field is hidden until somebody has decided about it. */
@@ -49,7 +50,7 @@ function withoutOptions(route: string): string {
 }
 
 export function isPublicLabel(key: string): boolean {
-  if (key === httpLabel || key === BackupLabel.repository) return false
+  if (key === httpLabel || key === trafficCheckLabel || key === BackupLabel.repository) return false
   return (
     /^com\.docker\.(stack|swarm)\./.test(key) ||
     findSetting(key) !== undefined ||

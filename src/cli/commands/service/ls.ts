@@ -92,7 +92,8 @@ function replicasText(service: SwarmService): string {
   const autoscale = autoscaleOfSpec(service.Spec)
   if (autoscale?.min === 0 && desired === 0) return `${running}/0 (asleep)`
   const range = autoscale ? ` (auto ${autoscale.min}-${autoscale.max})` : ''
-  return `${running}/${desired}${range}${mode.Replicated ? limit : ''}`
+  const withheld = service.Skep?.TasksWithoutTraffic
+  return `${running}/${desired}${withheld ? ` (${withheld} without traffic)` : ''}${range}${mode.Replicated ? limit : ''}`
 }
 
 /** `*:8080->80/tcp, https://app.example.com->3000` */

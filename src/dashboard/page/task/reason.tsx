@@ -12,9 +12,10 @@ export function Reason({ tone, text }: { tone: Tone; text: string | undefined })
 }
 
 /** Why a task is not simply running. `health` is the task's. */
-export function explainTask({ Status }: TaskSummary, { label }: Health): string | undefined {
+export function explainTask({ Status, Skep }: TaskSummary, { label }: Health): string | undefined {
   if (label === 'node down') return 'Its node is down, so its state is unknown.'
   if (Status?.Err) return Status.Err
+  if (Skep?.Traffic?.State === 'off') return `It fails its traffic check: ${Skep.Traffic.Reason ?? ''}.`
   return label === 'stopping' ? 'It is being stopped.' : undefined
 }
 

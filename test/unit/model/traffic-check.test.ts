@@ -1,0 +1,61 @@
+import { strict as assert } from 'node:assert'
+import { isPublicLabel } from '#api/access/filters/values.js'
+import { serviceSpec } from '#model/service.js'
+import { parseTrafficCheck } from '#model/services/traffic-check.js'
+import { settingWarnings } from '#model/settings/warnings.js'
+
+describe('the label of a traffic check', () => {
+  it('has defaults that depend on the cost of the check', () => {
+    assert.deepEqual(parseTrafficCheck('http=8008/primary?lag=1,primary'), {
+      probe: { kind: 'http', port: 8008, path: '/primary?lag=1' },
+      intervalMs: 300,
+      timeoutMs: 2_000,
+      retries: 2,
+      selectsPrimary: true,
+    })
+    assert.equal(parseTrafficCheck('test=true').intervalMs, 2_000)
+  })
+
+  it('takes the rest of the text as the command', () => {
+    for (const [text, test] of [
+      ['retries=1, test=cut -d, -f1,test=2', ['CMD-SHELL', 'cut -d, -f1,test=2']],
+      ['test=[ "$A" = 1 ]', ['CMD-SHELL', '[ "$A" = 1 ]']],
+      ['test=["CMD","a","b,c"]', ['CMD', 'a', 'b,c']],
+    ] as const)
+      assert.deepEqual(parseTrafficCheck(text).probe, { kind: 'command', test })
+  })
+
+  it('is refused with the right form', () => {
+    for (const [text, reason] of [
+      ['', /exactly one of/],
+      ['tcp=1,http=2', /exactly one of/],
+      ['tcp=65536', /tcp needs a port/],
+      ['http=/ready', /http needs a port and a path/],
+      ['http=80/a\r\nHost: b', /http needs a port and a path/],
+      ['tcp=1,interval=1ms', /interval needs a duration from 100ms/],
+      ['tcp=1,retries=0', /retries needs a number/],
+      ['tcp=1,primary=maybe', /primary needs true or false/],
+      ['tcp=1,tcp=2', /given twice/],
+      ['tcp=1,intervall=1s', /unknown option "intervall=1s"/],
+      ['test=["NONE"]', /test needs a command line/],
+      [`test=${'x'.repeat(5000)}`, /more than 4096 characters/],
+    ] as const)
+      assert.throws(() => parseTrafficCheck(text), reason)
+  })
+
+  it('warns of traffic that it cannot guard', () => {
+    const warningOf = (rest: object): string => {
+      const TaskTemplate = { ContainerSpec: { Image: 'x:1', Labels: { 'skep.traffic-check': 'tcp=1,primary' } } }
+      return settingWarnings(serviceSpec.fromJson({ Name: 'db', TaskTemplate, ...rest }, '')).join()
+    }
+    assert.equal(warningOf({}), '')
+    assert.match(warningOf({ EndpointSpec: { Mode: 'dnsrr' } }), /cannot close connections/)
+    assert.match(warningOf({ EndpointSpec: { Ports: [{ TargetPort: 1, PublishMode: 'host' }] } }), /ports in host mode/)
+    assert.match(warningOf({ Mode: { ReplicatedJob: {} } }), /no effect on a job/)
+    assert.match(warningOf({ Labels: { 'skep.autoscale': 'min=1,max=3,cpu=70%' } }), /take no load/)
+  })
+
+  it('is hidden from viewers, because its command may have a password', () => {
+    assert.equal(isPublicLabel('skep.traffic-check'), false)
+  })
+})
