@@ -2,6 +2,8 @@ import { strict as assert } from 'node:assert'
 import { readFileSync } from 'node:fs'
 import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
+import { whileFrozen } from '#engine/containers/life/freeze.js'
+import { parseTrafficCheck } from '#model/services/traffic-check.js'
 import { eventually } from '../support/eventually.js'
 import { collect, engineForSuite, type EngineHost } from '../support/engine/engine-host.js'
 
@@ -224,6 +226,24 @@ describe('execs on the real kernel', function () {
       runtime.exec = exec
     }
     await eventually('it is unhealthy', () => health()?.status === 'unhealthy')
+    await engine.remove(id, { force: true, volumes: true, link: false })
+  })
+
+  it('runs a traffic check, which says nothing while a snapshot freezes the container', async () => {
+    const { engine } = host
+    const request = { Image: 'busybox', Cmd: ['sleep', '1000'], HostConfig: { NetworkMode: 'none' } }
+    const { Id: id = '' } = await engine.create(undefined, request)
+    await engine.start(id)
+    const reasonOf = async (text: string): Promise<string | undefined> => {
+      const check = parseTrafficCheck(`timeout=1h,${text}`)
+      return (await engine.probeTraffic(id, check, '127.0.0.1', new AbortController().signal))?.reason
+    }
+    assert.equal(await reasonOf('test=echo secret; exit 3'), 'the command exits with code 3')
+    assert.equal(await reasonOf('test=["CMD","missing"]'), 'the command cannot start')
+    assert.equal(await reasonOf('tcp=80'), 'port 80 refuses connections')
+    assert.equal(await whileFrozen(engine.context, engine.find(id), () => reasonOf('tcp=80')), undefined)
+    await engine.pause(id)
+    assert.equal(await reasonOf('tcp=80'), 'its container is paused')
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 

@@ -33,7 +33,7 @@ export function isTerminal(state: string | undefined): boolean {
 }
 
 export function isRunning(task: SwarmTask): boolean {
-  return !isTerminal(task.DesiredState) && task.Status?.State === 'running'
+  return !isTerminal(task.DesiredState) && task.Status?.State === 'running' && task.Skep?.Traffic?.State !== 'off'
 }
 
 /** Whether the managers have not given the task up. */

@@ -51,6 +51,18 @@ describe("a service's tasks in the dashboard", () => {
     )
   })
 
+  it('tells tasks without traffic from the replicas of a primary', () => {
+    const healthOf = (...states: ('on' | 'off' | 'primary' | 'replica')[]): string => {
+      const all = states.map((State, at) => task(at + 1, 1, 'running', '', { Skep: { Traffic: { State } } }))
+      const { tone, label, running } = serviceHealth(service, all, [], new Map())
+      return `${tone} ${label} ${running}`
+    }
+    assert.equal(healthOf('replica', 'primary', 'replica'), 'good running 3')
+    assert.equal(healthOf('replica', 'replica', 'replica'), 'warning no primary 0')
+    assert.equal(healthOf('on', 'off', 'on'), 'warning degraded 2')
+    assert.equal(healthOf('off', 'off', 'off'), 'warning no traffic 0')
+  })
+
   it('calls a service restarting, not starting, from its first crash on', () => {
     const labelOf = (...all: TaskSummary[]): string => serviceHealth(service, all, [], new Map()).label
     assert.equal(

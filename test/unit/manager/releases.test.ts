@@ -61,6 +61,17 @@ describe('a swarm with nodes of several releases', () => {
     assert.equal(manager.running('db').length, 1)
   })
 
+  it('gives no task with a traffic check to a node that would not run the check', async () => {
+    await using manager = await TestManager.lead(1)
+    await manager.setNode('n1', (node) => ({
+      ...node,
+      description: { ...must(node.description, 'it is described'), engineVersion: '0.3.0' },
+    }))
+    const container = containerSpec({ labels: { 'skep.traffic-check': 'tcp=80' } })
+    await manager.create('db', { task: taskSpec({ container }) })
+    assert.match(manager.tasks('db')[0]?.status.err ?? '', /does not know --traffic-check/)
+  })
+
   it('needs no upgrade of an outdated manager for features of the oldest release, and never promotes its like', async () => {
     const { control, promote } = await swarmOf(['manager', currentRelease], ['manager', '0.1.0'], ['worker', '0.2.0'])
     await control.createService(serviceSpec('web', { labels: { 'skep.http': 'a.test=80' } }))
