@@ -59,6 +59,11 @@ try {
   }))
     await page.locator('.stack .card-title', { hasText: stack }).getByText(status, { exact: true }).waitFor()
   await page.locator('.node-meters', { hasText: '–' }).first().waitFor({ state: 'detached' })
+  // The hosts share this machine, which the deployment and the browser's start have kept busy.
+  await page
+    .locator('.node-meters', { hasText: /([5-9]\d|100)% · load/ })
+    .first()
+    .waitFor({ state: 'detached' })
   await page.screenshot({ path: join(repositoryRoot, 'docs/dashboard.png'), fullPage: true })
 } finally {
   await lab.close()
