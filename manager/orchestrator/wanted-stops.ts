@@ -4,10 +4,11 @@ import type { Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import { mayBeAtWork, membersOf } from './rules/members.js'
 import { matchesPlacement } from './rules/placement.js'
 import { membersIn, type Budget, type StopCause } from './rules/stop-budget.js'
-import { isDraining, isGlobal, isWanted } from './slots.js'
+import { isDraining, isGlobal } from './slots.js'
 import { outdatedMembersOf } from './update/turns.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
 import type { ReadTx } from '../store/store.js'
@@ -34,7 +35,7 @@ export function hasSurplusMembers(tx: ReadTx, { id, spec }: Service): boolean {
 
 /** Lowest first. A cluster keeps its lowest slots. */
 function slotsInUse(tx: ReadTx, serviceId: string): number[] {
-  return [...new Set(tx.tasksByService(serviceId).flatMap((task) => (isWanted(task) ? task.slot : [])))]
+  return [...new Set(tx.tasksByService(serviceId).flatMap((task) => (task.desiredState < TaskState.remove ? task.slot : [])))]
 }
 
 /** The stops that are due for the service's members, by the store. Rebalancing and sleep never wait: they are left out. */

@@ -297,8 +297,10 @@ export class Rollout {
     return startedAtMs !== undefined && nowMs - startedAtMs > this.monitorMs
   }
 
-  /** The monitoring period counts only while the task's node reports. */
+  /** The monitoring period counts only while the task's node reports, and begins when the task gets its traffic. */
   private noteRunning(task: Task, made: MadeTask, view: RolloutView, nowMs: number): void {
+    const work = this.active.get(made.slot)
+    if (work?.phase === 'starting' && work.needsTraffic && !isBack(task)) return
     if (this.hasPassed(made, nowMs) || !isWanted(task)) return
     if (view.isHeard(task)) {
       made.startedAtMs ??= nowMs

@@ -384,6 +384,16 @@ describe('an update with a traffic check', () => {
     )
   })
 
+  it('fails if the new task ends before it has ever passed, however late', async () => {
+    const wish = { cluster: false, check: 'tcp=80' } as const
+    await using swarm = await Swarm.start(specOf('db', wish))
+    swarm.passes = (task) => imageOf(task) === 'v1'
+    await swarm.deploy([specOf('db', { ...wish, image: 'v2' })], 10)
+    await swarm.manager.agent.end(swarm.task('db.1').id, TaskState.failed)
+    await swarm.pass(2)
+    assert.deepEqual([swarm.stopped, swarm.service().updateStatus?.state], [['db.1'], 'paused'])
+  })
+
   it('does not wait for a check that the old task failed too', async () => {
     const wish = { cluster: false, check: 'tcp=80' } as const
     await using swarm = await Swarm.start()
@@ -414,6 +424,17 @@ describe('scaling a cluster down', () => {
     assert.match(swarm.service().stopWait?.message ?? '', /^Scaling down db waits for db.1/)
     await swarm.bringBack(12)
     assert.deepEqual([swarm.stopped, swarm.verdict()], [['db.5', 'db.4'], 'completed'])
+  })
+
+  it('says so if it waits for a member that is not restarted', async () => {
+    const specWith = (replicas: number): ServiceSpec => {
+      const spec = specOf('db', { replicas })
+      return { ...spec, task: { ...spec.task, restart: { ...spec.task.restart!, condition: 'none' } } }
+    }
+    await using swarm = await Swarm.start(specWith(4))
+    await swarm.lose('db.1')
+    await swarm.deploy([specWith(3)], 2)
+    assert.deepEqual([swarm.stopped, swarm.service().stopWait?.members], [[], ['db.1']])
   })
 
   it('turns it off as a whole without waiting', async () => {
