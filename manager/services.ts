@@ -122,13 +122,18 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     const { nodeId, clusterId } = identity.current()
     return { nodeId, clusterId, role: 'manager' }
   }
-  const managersOnly = (methods: ServedMethod[]): ServedMethod[] =>
-    refuseDemotedManagers(methods, (nodeId) => demotionReason(nodeId, { store, raft, leadership }))
+  const exclusionOf = (nodeId: string): string | undefined => demotionReason(nodeId, { store, raft, leadership })
+  const managersOnly = (methods: ServedMethod[]): ServedMethod[] => refuseDemotedManagers(methods, exclusionOf)
+  // Raft's own messages are for this member. The leader decides who joins and leaves.
+  const forMember = servedMethods(raftService, raftCalls).filter((served) => !changesMembers(served))
   return {
     methods: [
+      // An only member takes no messages of others, but answers them: its disk may be older than their promotion.
+      ...refuseDemotedManagers(forMember.filter(carriesMessages), (nodeId) =>
+        raft.members().length === 1 ? undefined : exclusionOf(nodeId),
+      ),
       ...managersOnly([
-        // Raft's own messages are for this member. The leader decides who joins and leaves.
-        ...servedMethods(raftService, raftCalls).filter((served) => !changesMembers(served)),
+        ...forMember.filter((served) => !carriesMessages(served)),
         ...leader.serveOrForward(raftService, raftCalls).filter(changesMembers),
         ...leader.serveOrForward(controlService, controlCalls),
         ...leader.serveOrForward(caService, caCalls),
@@ -168,4 +173,5 @@ function createLeaderControl(
   return createControl(controlDeps)
 }
 
+const carriesMessages = ({ path }: ServedMethod): boolean => /\/Send$/i.test(path)
 const changesMembers = ({ path }: ServedMethod): boolean => /\/(Join|Leave)$/i.test(path)

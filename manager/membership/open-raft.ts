@@ -2,13 +2,13 @@ import { delay, type Clock } from '#base/clock.js'
 import { kindOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import { Reachability } from '#model/node.js'
 import { CollectionPace } from '#sys/collection-pace.js'
 import { freeYoungGeneration } from '#sys/young-generation.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { raftService } from '#wire/services/raft-service.js'
 import { clientOf } from '#wire/transport.js'
 import type { Connections } from './manager-network.js'
+import { isAbsentManager } from './role-manager.js'
 import { RaftNode } from '../raft/node.js'
 import type { RaftNodeOptions } from '../raft/node-types.js'
 import { forSwarmOf, raftSettingsDefault, raftSettingsOf } from '../raft/settings.js'
@@ -113,8 +113,7 @@ function raftNodeOptions(options: OpenRaftOptions, pace: CollectionPace): RaftNo
       const size = { nodes: view.count('node'), tasks: view.count('task') }
       return cluster ? forSwarmOf(size, raftSettingsOf(cluster.spec)) : raftSettingsDefault
     },
-    // A majority has recorded the absence, so this state has changes that the other manager lacks.
-    hasOutrun: (nodeId) => store.view().get('node', nodeId)?.managerStatus?.reachability === Reachability.unreachable,
+    isAbsent: (nodeId) => isAbsentManager(store.view().get('node', nodeId)),
     ...(options.forceNewCluster && { forceNewCluster: true }),
     ...(options.seal && { dataKeys: options.seal.keys }),
   }

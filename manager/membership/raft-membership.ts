@@ -85,6 +85,10 @@ export class RaftGroup implements Proposer, RaftMembership, Membership {
     return rest.length > 0 && rest.filter(({ reachable }) => reachable).length > rest.length / 2
   }
 
+  hasEntry(raftId: number, index: number): boolean {
+    return this.joined.status().peers.some(({ id, match }) => id === raftId && match >= index)
+  }
+
   removeMember(raftId: number): Promise<void> {
     return this.joined.removeMember(raftId)
   }

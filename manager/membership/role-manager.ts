@@ -26,6 +26,8 @@ export interface RaftMembership {
   members(): readonly RaftMember[]
   /** Whether a majority of the rest stays reachable without this member. */
   canRemove(raftId: number): boolean
+  /** Whether the member has acknowledged the log up to this index. */
+  hasEntry(raftId: number, index: number): boolean
   /** Resolves once the member is out of the configuration. */
   removeMember(raftId: number): Promise<void>
   /** Transfers leadership to another member. Resolves once this one has stopped leading. */
@@ -78,6 +80,14 @@ export function assertManager(node: Pick<Node, 'spec'> | undefined, nodeId: stri
     ? 'it is to be a worker: promote it first'
     : 'it is not in the swarm: leave with --force and join again'
   throw new StatusError('forbidden', `node ${nodeId} cannot be a manager: ${why}`)
+}
+
+/**
+ * Whether a majority has recorded that this manager is unreachable, or is none any more. The swarm's state then has
+ * changes that the manager lacks.
+ */
+export function isAbsentManager(node: Pick<Node, 'managerStatus'> | undefined): boolean {
+  return (node?.managerStatus?.reachability ?? Reachability.unreachable) === Reachability.unreachable
 }
 
 /**
@@ -160,10 +170,14 @@ class RoleManager implements LoopHandler {
 
   private async syncStatuses(): Promise<void> {
     const statuses = new Map<string, ManagerStatus>()
-    for (const { nodeId, raftId, address, reachability } of this.raft.members()) {
+    const view = this.deps.store.view()
+    for (const member of this.raft.members()) {
+      const { nodeId, raftId, address } = member
+      const reachability = this.isStillAbsent(member, view.get('node', nodeId))
+        ? Reachability.unreachable
+        : member.reachability
       statuses.set(nodeId, { raftId, address, leader: raftId === this.raft.selfRaftId, reachability })
     }
-    const view = this.deps.store.view()
     const ids = new Set([...view.managers().map(({ id }) => id), ...statuses.keys()])
     const changed = [...ids].filter((id) => !deepEqual(view.get('node', id)?.managerStatus, statuses.get(id)))
     // The group compares samples, so it does not report the end of a short state that only this loop has seen.
@@ -176,6 +190,16 @@ class RoleManager implements LoopHandler {
       const managerStatus = statuses.get(id)
       tx.update('node', managerStatus ? { ...rest, managerStatus } : rest)
     })
+  }
+
+  /**
+   * An absence ends only when the member has the entry that records it. A link that returns also delivers old messages,
+   * of a manager that may have forced a new cluster since.
+   */
+  private isStillAbsent({ raftId }: RaftMember, node: Node | undefined): boolean {
+    return (
+      node?.managerStatus?.raftId === raftId && isAbsentManager(node) && !this.raft.hasEntry(raftId, node.meta.version)
+    )
   }
 
   private requeue(id: string): void {

@@ -12,7 +12,7 @@ import {
   type SnapshotMeta,
 } from './core/message.js'
 import type { StoredState } from './core/state.js'
-import { encodeContext, Membership, type Member, type Roster } from './membership.js'
+import { droppedContext, encodeContext, Membership, type Member, type Roster } from './membership.js'
 import type { Disk } from './wal/disk.js'
 import { KeyRing } from './wal/encryption.js'
 import { damageError } from './wal/segment.js'
@@ -106,7 +106,7 @@ export class LogStorage {
   async load(restore: Restore): Promise<Loaded> {
     const header = await this.restoreNewest(restore)
     const { meta } = header
-    const { raftId, members, removed } = header.extra as SnapshotExtra
+    const { raftId, ...roster } = header.extra as SnapshotExtra
     const { hardState } = this.content
     const all = this.content.entries
     const first = all[0]
@@ -131,7 +131,7 @@ export class LogStorage {
       conf: meta.conf,
       ...(hardState ? { hardState } : {}),
     }
-    return { raftId, roster: { members, removed }, stored }
+    return { raftId, roster, stored }
   }
 
   private async restoreNewest(restore: Restore): Promise<SnapshotHeader> {
@@ -177,7 +177,7 @@ export class LogStorage {
     const changes: ConfChange[] = [{ kind: ConfChangeKind.addVoter, peer: self.raftId, context }]
     const others = new Set([...conf.voters, ...conf.learners, ...membership.list().map((member) => member.raftId)])
     others.delete(self.raftId)
-    for (const peer of others) changes.push({ kind: ConfChangeKind.remove, peer, context: new Uint8Array(0) })
+    for (const peer of others) changes.push({ kind: ConfChangeKind.remove, peer, context: droppedContext })
     const entries = changes.map((change) => confEntry(term, ++index, change))
     const hardState: HardState = {
       term,

@@ -16,12 +16,24 @@ export interface Member {
 export interface Roster {
   readonly members: readonly Member[]
   readonly removed: readonly PeerId[]
+  /** Those of `removed` that a forced new cluster has dropped. */
+  readonly dropped?: readonly PeerId[] | undefined
 }
+
+/** How a member has left the group. */
+export interface Removal {
+  /** False after a forced new cluster, and if a manager of an older release does not say. */
+  readonly byMajority: boolean
+}
+
+/** The context of a removal by a forced new cluster. Other removals have none. */
+export const droppedContext = Uint8Array.of(1)
 
 /** The members with their addresses, which the core does not know. Only applied entries change them. */
 export class Membership {
   private members = new Map<PeerId, Member>()
   private removed = new Set<PeerId>()
+  private dropped = new Set<PeerId>()
 
   constructor(roster: Roster = { members: [], removed: [] }) {
     this.restore(roster)
@@ -30,10 +42,11 @@ export class Membership {
   restore(roster: Roster): void {
     this.members = new Map(roster.members.map((member) => [member.raftId, member]))
     this.removed = new Set(roster.removed)
+    this.dropped = new Set(roster.dropped)
   }
 
   get roster(): Roster {
-    return { members: this.list(), removed: [...this.removed] }
+    return { members: this.list(), removed: [...this.removed], dropped: [...this.dropped] }
   }
 
   list(): Member[] {
@@ -52,6 +65,15 @@ export class Membership {
     return this.removed.has(raftId)
   }
 
+  isDropped(raftId: PeerId): boolean {
+    return this.dropped.has(raftId)
+  }
+
+  /** Whether this group comes from a forced new cluster, so that the former one may still exist. */
+  get hasDropped(): boolean {
+    return this.dropped.size > 0
+  }
+
   /** An id that this group has never used. */
   isFresh(raftId: PeerId): boolean {
     return !this.members.has(raftId) && !this.removed.has(raftId)
@@ -62,6 +84,7 @@ export class Membership {
     if (change.kind === ConfChangeKind.remove) {
       this.members.delete(change.peer)
       this.removed.add(change.peer)
+      if (change.context.length > 0) this.dropped.add(change.peer)
     } else if (change.context.length > 0) {
       this.members.set(change.peer, { ...decodeContext(change.context), raftId: change.peer })
     }

@@ -43,8 +43,8 @@ export interface RaftNodeOptions {
   readonly start?: RaftStart
   /** Starts as the only member of the existing log: recovery from lost quorum. */
   readonly forceNewCluster?: boolean
-  /** Whether the group has gone on without this node's member, whose word of a removal then does not count. */
-  readonly hasOutrun?: (nodeId: string) => boolean
+  /** Whether the group has gone on without this node's member. See `Rivals`. */
+  readonly isAbsent?: (nodeId: string) => boolean
   readonly tickMs?: number
   /** Called each time that a setting is needed, because the cluster may change them. */
   readonly settings?: () => RaftSettings
@@ -84,6 +84,8 @@ export interface Stopped {
   readonly failure?: Error
   /** The member that has reported a removal which the log does not have. */
   readonly by?: Member
+  /** Set if no majority is known to have decided that removal. */
+  readonly isDropped?: true
 }
 
 export interface NodeStatus {

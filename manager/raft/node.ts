@@ -4,7 +4,7 @@ import { nextTurn } from '#base/time-slice.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { Applier } from './applier.js'
-import { ConfChangeKind, decodeConfChange, type ConfChange } from './core/confchange.js'
+import { ConfChangeKind, type ConfChange } from './core/confchange.js'
 import { noPeer, EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
 import { LostEntriesError } from './core/raft-log.js'
 import { Raft, type Refusal } from './core/raft.js'
@@ -29,9 +29,6 @@ import { Transport } from './transport/transport.js'
 import type { JoinResult, RaftReceiver } from './transport/service.js'
 import { Turns } from './turns.js'
 
-/** For this many election timeouts after its return, a member's word of a removal does not count. */
-const returnDoubtElections = 10
-
 /**
  * One manager's part in the Raft group: the core, its log on disk, the connections to the others, and the state
  * machine. It survives a crash at any moment, because nothing is sent to others or returned to callers before it is on
@@ -53,21 +50,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private readonly settings: () => RaftSettings
   private readonly turns = new Turns()
   private readonly memberListeners = new Set<() => void>()
-  /** The index at which the log on disk removes each member. Until that is applied, the member gets no answer. */
-  private readonly storedRemovals: ReadonlyMap<PeerId, number>
-  /** By the id of the node, the tick at which a member that the group had outrun was last heard again. */
-  private readonly returnTicks = new Map<string, number>()
+  readonly rivals: Rivals
   private ticks = 0
-  /** The members that this one disputes its removal with. */
-  readonly deniers = new Rivals(
-    () => this.ticks,
-    () => this.settings().electionTicks,
-  )
-  /** The removed members that go on all the same. */
-  readonly holdouts = new Rivals(
-    () => this.ticks,
-    () => this.settings().electionTicks,
-  )
   private ticker: Timer | undefined
   private refusing = false
   private ending: Stopped | undefined
@@ -90,7 +74,14 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     const self: Member = { raftId: loaded.raftId, nodeId, address }
     this.raft = raft
     this.membership = membership
-    this.storedRemovals = listRemovals(loaded)
+    this.rivals = new Rivals({
+      raft,
+      membership,
+      loaded,
+      isAbsent: options.isAbsent,
+      nowTick: () => this.ticks,
+      electionTicks: () => settings().electionTicks,
+    })
     this.settings = settings
     this.reads = new Reads(rng.below(2 ** 32) * 2 ** 16, (context) => raft.readIndex(context))
     this.lateAppends = new LateAppends(raft, clock, (index) => this.callCore(() => raft.sendHeldBack(index)))
@@ -106,7 +97,10 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
         gone: (id) => this.callCore(() => this.raft.reportGone(id)),
         isLeader: (id) => id === this.raft.leader,
         snapshotDone: (id, delivered) => this.callCore(() => this.raft.reportSnapshot(id, delivered)),
-        removed: (by) => this.hearOfRemoval(by),
+        removed: (by, removal) => {
+          if (this.rivals.givesWay(by, removal))
+            this.end({ reason: 'removed', by, ...(!removal.byMajority && { isDropped: true }) })
+        },
       },
     })
     const snapshotter = new Snapshotter(
@@ -222,14 +216,6 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     return this.membership.get(raftId)?.nodeId
   }
 
-  wasRemoved(raftId: PeerId): boolean {
-    return this.membership.isRemoved(raftId)
-  }
-
-  recordHoldout(sender: Member): void {
-    this.holdouts.recordDispute(sender)
-  }
-
   addressOf(raftId: PeerId): string | undefined {
     return this.membership.get(raftId)?.address
   }
@@ -336,16 +322,11 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   /** Handles messages from a peer. False if the sender was removed. */
   receive(messages: readonly Message[], sender: Member | undefined): boolean {
     if (this.ending) throw this.endedError()
-    if (sender && this.membership.isRemoved(sender.raftId)) return false
+    if (sender && this.rivals.findRemoval(sender.raftId, messages)) return false
     if (sender) this.recordPeerAddress(sender)
-    const isReturn = sender && this.isLeader && !this.reachability.isReachable(sender.raftId)
-    if (isReturn && this.options.hasOutrun?.(sender.nodeId)) this.returnTicks.set(sender.nodeId, this.ticks)
     this.callCore(() => {
       for (const message of messages) {
-        // Peers may still send messages to an address that belonged to another member.
-        if (message.to !== this.raft.id || this.membership.isRemoved(message.from)) continue
-        // After a forced new cluster, an answer would tell the former leader that this member is back.
-        if (this.raft.applied < (this.storedRemovals.get(message.from) ?? 0)) continue
+        if (this.rivals.isForeign(message)) continue
         this.reachability.recordContact(message.from)
         this.raft.step(message)
       }
@@ -401,18 +382,6 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       })
       this.turns.onTurnEnded()
     })
-  }
-
-  /** Another member says that this one was removed, which its own log does not show. */
-  private hearOfRemoval(by: Member): void {
-    const { leader, id } = this.raft
-    // A leader sends nothing to a member that it has removed, so a follower that hears from its leader is still one.
-    const followsAnother = ![noPeer, id, by.raftId].includes(leader) && this.reachability.isReachable(leader)
-    // When a link returns, it may deliver messages from before the force, and the member seems back for a moment.
-    const backForTicks = this.ticks - (this.returnTicks.get(by.nodeId) ?? -Infinity)
-    const mayBeAway = backForTicks <= returnDoubtElections * this.settings().electionTicks
-    if (mayBeAway || this.options.hasOutrun?.(by.nodeId)) this.deniers.recordDispute(by)
-    else if (!followsAnother) this.end({ reason: 'removed', by })
   }
 
   /** A voter that missed its removal learns of it when it campaigns. A learner never does, and would wait for ever. */
@@ -558,16 +527,6 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop()
   }
-}
-
-function listRemovals({ stored: { entries, hardState } }: Loaded): Map<PeerId, number> {
-  const removals = new Map<PeerId, number>()
-  for (const { kind, index, data } of entries) {
-    if (kind !== EntryKind.confChange || index > (hardState?.commit ?? 0)) continue
-    const change = decodeConfChange(data)
-    if (change.kind === ConfChangeKind.remove) removals.set(change.peer, index)
-  }
-  return removals
 }
 
 /** Lets the streams write first, because other members wait for that, and encrypting or applying may take long. */

@@ -127,7 +127,7 @@ export class Snapshotter {
       throw thrown
     }
     const { header, chunks, close } = await this.storage.snapshots.read(meta).catch(failed)
-    const { members, removed } = header.extra as SnapshotExtra
+    const { raftId: _, ...roster } = header.extra as SnapshotExtra
     const watched = async function* (): AsyncGenerator<Uint8Array> {
       try {
         yield* chunks
@@ -135,7 +135,7 @@ export class Snapshotter {
         failed(thrown)
       }
     }
-    return { roster: { members, removed }, chunks: watched(), close }
+    return { roster, chunks: watched(), close }
   }
 
   /** Resolves when no snapshot is being saved. */

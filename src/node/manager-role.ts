@@ -74,8 +74,8 @@ export class ManagerRole implements AsyncDisposable {
   /** Aborted when the running manager stops. */
   private term = new AbortController()
   private reason = ''
-  /** Whose word says that the log on disk has ended. Only the log's own word allows deleting it. */
-  private endedBy: 'own log' | 'another manager' | undefined
+  /** What has ended the log on disk. Only the log's own word allows deleting it. */
+  private endedBy: 'own log' | 'majority' | 'forced cluster' | undefined
   /** Changes of role, one after another. The latest request ends the attempts for the one before. */
   private readonly work = new Sequencer()
   private wish = new AbortController()
@@ -152,7 +152,7 @@ export class ManagerRole implements AsyncDisposable {
       this.endedBy = 'own log'
     await this.stopManager()
     await this.alert?.stop()
-    if (this.endedBy !== 'own log') await disk.formerStates.add({ isDropped: this.endedBy === 'another manager' })
+    if (this.endedBy !== 'own log') await disk.formerStates.add({ isDropped: this.endedBy === 'forced cluster' })
     if (identity.role === NodeRole.worker) await disk.formerStates.unmarkAll()
     await disk.forgetAll()
     this.deps.workerPort?.open()
@@ -179,11 +179,12 @@ export class ManagerRole implements AsyncDisposable {
     this.endedBy = undefined
     this.term = new AbortController()
     this.deps.onManager?.(manager, this.term.signal)
-    void manager.raft.stopped.then(({ reason, failure, by }) => {
+    void manager.raft.stopped.then(({ reason, failure, by, isDropped }) => {
       if (this.running !== manager || reason === 'stopped') return
       if (reason === 'removed') {
         log.info('this node was removed from the managers', { reportedBy: by?.address })
-        this.endedBy = by ? 'another manager' : 'own log'
+        if (by) this.endedBy = isDropped ? 'forced cluster' : 'majority'
+        else this.endedBy = 'own log'
         if (by) this.deps.onRemovedBy?.(by)
         this.change(NodeRole.worker)
         // After a forced new cluster, or a promotion before the certificate changed, nothing else would restart it.

@@ -57,8 +57,16 @@ async function* wireParts(
   chunks: AsyncIterable<Uint8Array>,
   sender: Member,
 ): AsyncGenerator<RaftSnapshotPart> {
-  const part = { members: [], removed: [], data: new Uint8Array(0), end: false }
-  yield { ...part, message: toWire(message), members: [...roster.members], removed: [...roster.removed], sender }
+  const part = { members: [], removed: [], dropped: [], data: new Uint8Array(0), end: false }
+  const { members, removed, dropped = [] } = roster
+  yield {
+    ...part,
+    message: toWire(message),
+    members: [...members],
+    removed: [...removed],
+    dropped: [...dropped],
+    sender,
+  }
   for await (const data of chunks) yield { ...part, data }
   yield { ...part, end: true }
 }

@@ -2,18 +2,19 @@ import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Rng } from '#base/rng.js'
 import { entryBytes, type Message } from '../core/message.js'
+import type { Removal } from '../membership.js'
 
 /** Sends batches until they end, the signal is aborted or the connection is lost. */
 export type SendBatches = (
   batches: AsyncIterable<readonly Message[]>,
   signal: AbortSignal,
-) => Promise<{ removed: boolean }>
+) => Promise<{ removed: boolean } & Partial<Removal>>
 
 export interface MessageStreamEvents {
   /** The stream broke, and what was being sent may be lost. */
   broken(thrown: unknown): void
   /** The other side reports that this member was removed. */
-  removed(): void
+  removed(removal: Removal): void
   /** Whether a broken stream is opened again although no message waits. */
   isWatched?(): boolean
 }
@@ -89,8 +90,8 @@ export class MessageStream {
       // Nothing is left to send to a removed member. It may have been gone for years.
       if (signal.aborted || this.isIdle) return
       try {
-        const { removed } = await this.sendBatches(this.batches(), signal)
-        if (removed) this.events.removed()
+        const { removed, byMajority = false } = await this.sendBatches(this.batches(), signal)
+        if (removed) this.events.removed({ byMajority })
         if (signal.aborted || this.draining) return
         this.events.broken(undefined)
       } catch (thrown) {

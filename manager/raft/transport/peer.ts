@@ -4,7 +4,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { ConnectionRefusedError } from '#wire/grpc/error-status.js'
 import type { InstallSnapshot, Message, PeerId } from '../core/message.js'
-import type { Member, Roster } from '../membership.js'
+import type { Member, Removal, Roster } from '../membership.js'
 import { MessageStream, type MessageStreamEvents, type SendBatches } from './message-stream.js'
 
 /** A channel to one peer. The other side handles everything in order, or it is lost. */
@@ -35,7 +35,7 @@ export interface PeerEvents {
   isLeader(id: PeerId): boolean
   snapshotDone(id: PeerId, delivered: boolean): void
   /** The other side reports that this member was removed. */
-  removed(by: Member): void
+  removed(by: Member, removal: Removal): void
 }
 
 export interface SnapshotSource {
@@ -71,7 +71,7 @@ export class Peer {
     const open = (own: Omit<MessageStreamEvents, 'removed'>): MessageStream =>
       new MessageStream(
         (batches, signal) => channel.send(batches, signal),
-        { ...own, removed: () => events.removed(member) },
+        { ...own, removed: (removal) => events.removed(member, removal) },
         clock,
         rng,
         this.stopping.signal,

@@ -3,6 +3,7 @@ import type { CallContext, Handlers } from '#wire/service-table.js'
 import type { RaftMethods, RaftSnapshotPart } from '#wire/services/raft-service.js'
 import type { InstallSnapshot, Message, PeerId } from '../core/message.js'
 import type { Member, Roster } from '../membership.js'
+import type { Rivals } from '../rivals.js'
 import { fromWire } from './message-codec.js'
 
 /** The data with which a joining manager starts. */
@@ -13,6 +14,7 @@ export interface JoinResult extends Roster {
 /** The methods of a node that others call. */
 export interface RaftReceiver {
   readonly raftId: PeerId
+  readonly rivals: Pick<Rivals, 'findRemoval' | 'holdouts'>
   /** False if the sender is no longer a member. */
   receive(messages: readonly Message[], sender: Member | undefined): boolean
   receiveSnapshot(
@@ -24,9 +26,6 @@ export interface RaftReceiver {
   join(nodeId: string, address: string): Promise<JoinResult>
   leave(nodeId: string): Promise<void>
   nodeIdOf(raftId: PeerId): string | undefined
-  wasRemoved(raftId: PeerId): boolean
-  /** A removed member has sent messages. */
-  recordHoldout(sender: Member): void
   addressOf(raftId: PeerId): string | undefined
 }
 
@@ -67,9 +66,11 @@ export function raftHandlers(
         const messages = batch.messages.map(fromWire).filter((m) => m !== undefined)
         // The leader sends to a new member as soon as it is in the group, which is before its log is open.
         if (!receiver()) await started()
-        if (sender && requireReceiver().wasRemoved(sender.raftId)) {
-          if (sender.nodeId === call.caller?.nodeId) requireReceiver().recordHoldout(sender)
-          return { removed: true }
+        const { rivals } = requireReceiver()
+        const removal = sender && rivals.findRemoval(sender.raftId, messages)
+        if (sender && removal) {
+          if (!removal.byMajority && sender.nodeId === call.caller?.nodeId) rivals.holdouts.recordDispute(sender)
+          return { removed: true, ...removal }
         }
         checkSender(sender, messages, call)
         if (!requireReceiver().receive(messages, sender)) return { removed: true }
@@ -84,7 +85,7 @@ export function raftHandlers(
       const message = head?.message && fromWire(head.message)
       if (!head || message?.kind !== 'snapshot') throw invalid('a snapshot starts with the message that announces it')
       checkSender(head.sender, [message], call)
-      const roster = { members: head.members, removed: head.removed }
+      const roster = { members: head.members, removed: head.removed, dropped: head.dropped }
       await node.receiveSnapshot(message, roster, dataOf(iterator), head.sender)
       return {}
     },
@@ -93,8 +94,8 @@ export function raftHandlers(
       if (call.caller && call.caller.nodeId !== nodeId)
         throw new StatusError('forbidden', `node ${call.caller.nodeId} cannot join in the name of ${nodeId}`)
       admit(nodeId)
-      const { raftId, members, removed } = await requireReceiver().join(nodeId, address)
-      return { raftId, members: [...members], removed: [...removed] }
+      const { raftId, members, removed, dropped = [] } = await requireReceiver().join(nodeId, address)
+      return { raftId, members: [...members], removed: [...removed], dropped: [...dropped] }
     },
     async leave({ nodeId }, call) {
       if (call.caller && call.caller.nodeId !== nodeId)

@@ -20,19 +20,19 @@ export function rivalFindings(
   const split = (rival: Member, message: string, remedy: string): Finding =>
     withCode('swarm-split', problem('swarm', message, remedy), rival.nodeId)
   return [
-    ...manager.raft.deniers.list().map((rival) => {
+    ...manager.raft.rivals.deniers.list().map((rival) => {
       const name = nameOf(rival)
       return split(
         rival,
-        `Two swarms claim this node. ${name} has forced a new cluster, which lacks what was changed here since ${name} became unreachable.`,
+        `Two swarms claim this node. ${name} has forced a new cluster, or has booted from an older disk. It lacks what was changed here since it became unreachable.`,
         `To keep this swarm, run "skep swarm leave --force" on ${name}. To keep the one of ${name}, run "skep swarm join ${rival.address}" on each manager that reports this.`,
       )
     }),
-    ...manager.raft.holdouts.list().map((rival) => {
+    ...manager.raft.rivals.holdouts.list().map((rival) => {
       const name = nameOf(rival)
       return split(
         rival,
-        `Two swarms claim ${name}. A forced new cluster has dropped it, but it goes on with the former swarm, which has changes that this one lacks.`,
+        `Two swarms claim ${name}. After a forced new cluster or a boot from an older disk here, it goes on with the former swarm, which has changes that this one lacks.`,
         `Run "skep doctor" on ${name}, which says how to keep either swarm.`,
       )
     }),

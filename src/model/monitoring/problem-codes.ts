@@ -480,7 +480,8 @@ export const problemCodes = {
   'swarm-split': {
     section: 'host',
     check: 'swarm',
-    meaning: 'One manager has forced a new cluster, and the others go on with the former swarm.',
+    meaning:
+      'One manager has forced a new cluster or booted from an older disk, and the others go on with the former swarm.',
     remedy: 'Choose one swarm. "skep doctor" on the dropped managers names the commands.',
   },
   'swarm-state-set-aside': {

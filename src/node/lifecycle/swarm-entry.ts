@@ -181,7 +181,7 @@ export class SwarmEntry {
    */
   private async yieldToRival({ joinToken, remoteAddrs }: SwarmJoinOptions): Promise<boolean> {
     const { membership, disk } = this.node
-    const deniers = (joinToken === '' && membership?.manager?.raft.deniers.list()) || []
+    const deniers = (joinToken === '' && membership?.manager?.raft.rivals.deniers.list()) || []
     const rival = deniers.find(({ address }) => remoteAddrs.map(withPort).includes(address))
     if (!membership || !rival) return false
     const managers = [{ nodeId: rival.nodeId, address: rival.address, weight: 1 }]

@@ -27908,6 +27908,9 @@ export namespace skep {
             /** RaftSendResponse removed. */
             removed: boolean;
 
+            /** RaftSendResponse byMajority. */
+            byMajority?: (boolean|null);
+
             /**
              * Creates a new RaftSendResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -27942,6 +27945,9 @@ export namespace skep {
 
                 /** RaftSendResponse removed */
                 removed?: (boolean|null);
+
+                /** RaftSendResponse byMajority */
+                byMajority?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -27987,6 +27993,9 @@ export namespace skep {
 
             /** RaftSnapshotPart sender. */
             sender?: (skep.v1.RaftMember.$Properties|null);
+
+            /** RaftSnapshotPart dropped. */
+            dropped: number[];
 
             /**
              * Creates a new RaftSnapshotPart instance using the specified properties.
@@ -28037,6 +28046,9 @@ export namespace skep {
 
                 /** RaftSnapshotPart sender */
                 sender?: (skep.v1.RaftMember.$Properties|null);
+
+                /** RaftSnapshotPart dropped */
+                dropped?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -28145,6 +28157,9 @@ export namespace skep {
             /** RaftJoinResponse removed. */
             removed: number[];
 
+            /** RaftJoinResponse dropped. */
+            dropped: number[];
+
             /**
              * Creates a new RaftJoinResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -28185,6 +28200,9 @@ export namespace skep {
 
                 /** RaftJoinResponse removed */
                 removed?: (number[]|null);
+
+                /** RaftJoinResponse dropped */
+                dropped?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -42594,6 +42594,15 @@ export const skep = $root.skep = (() => {
             };
 
             RaftSendResponse.prototype.removed = false;
+            RaftSendResponse.prototype.byMajority = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RaftSendResponse.prototype, "_byMajority", {
+                get: $util.oneOfGetter($oneOfFields = ["byMajority"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             RaftSendResponse.create = function(properties) {
                 return new RaftSendResponse(properties);
@@ -42608,6 +42617,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.removed != null && message.removed !== false)
                     writer.uint32(8).bool(message.removed);
+                if (message.byMajority != null)
+                    writer.uint32(16).bool(message.byMajority);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42650,6 +42661,13 @@ export const skep = $root.skep = (() => {
                                 delete message.removed;
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.byMajority = reader.bool();
+                            message._byMajority = "byMajority";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -42675,6 +42693,7 @@ export const skep = $root.skep = (() => {
             const RaftSnapshotPart = function (properties) {
                 this.members = [];
                 this.removed = [];
+                this.dropped = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -42687,6 +42706,7 @@ export const skep = $root.skep = (() => {
             RaftSnapshotPart.prototype.data = $util.newBuffer([]);
             RaftSnapshotPart.prototype.end = false;
             RaftSnapshotPart.prototype.sender = null;
+            RaftSnapshotPart.prototype.dropped = $util.emptyArray;
 
             RaftSnapshotPart.create = function(properties) {
                 return new RaftSnapshotPart(properties);
@@ -42712,6 +42732,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(40).bool(message.end);
                 if (message.sender != null)
                     $root.skep.v1.RaftMember.encode(message.sender, writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.dropped != null && message.dropped.length)
+                    writer.uint32(58).uint64s(message.dropped);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42795,6 +42817,20 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.sender = $root.skep.v1.RaftMember.decode(reader, reader.size(), $undefined, _depth + 1, message.sender);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType === 2) {
+                                if (!(message.dropped && message.dropped.length))
+                                    message.dropped = [];
+                                reader.uint64s(message.dropped);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.dropped && message.dropped.length))
+                                message.dropped = [];
+                            message.dropped.push(reader.uint64());
                             continue;
                         }
                     }
@@ -42920,6 +42956,7 @@ export const skep = $root.skep = (() => {
             const RaftJoinResponse = function (properties) {
                 this.members = [];
                 this.removed = [];
+                this.dropped = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -42929,6 +42966,7 @@ export const skep = $root.skep = (() => {
             RaftJoinResponse.prototype.raftId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             RaftJoinResponse.prototype.members = $util.emptyArray;
             RaftJoinResponse.prototype.removed = $util.emptyArray;
+            RaftJoinResponse.prototype.dropped = $util.emptyArray;
 
             RaftJoinResponse.create = function(properties) {
                 return new RaftJoinResponse(properties);
@@ -42948,6 +42986,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.RaftMember.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.removed != null && message.removed.length)
                     writer.uint32(26).uint64s(message.removed);
+                if (message.dropped != null && message.dropped.length)
+                    writer.uint32(34).uint64s(message.dropped);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43010,6 +43050,20 @@ export const skep = $root.skep = (() => {
                             if (!(message.removed && message.removed.length))
                                 message.removed = [];
                             message.removed.push(reader.uint64());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.dropped && message.dropped.length))
+                                    message.dropped = [];
+                                reader.uint64s(message.dropped);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.dropped && message.dropped.length))
+                                message.dropped = [];
+                            message.dropped.push(reader.uint64());
                             continue;
                         }
                     }

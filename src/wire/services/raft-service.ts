@@ -47,12 +47,14 @@ export interface RaftBatch {
 
 export interface RaftSendResponse {
   removed: boolean
+  byMajority?: boolean
 }
 
 export interface RaftSnapshotPart {
   message?: WireRaftMessage
   members: WireRaftMember[]
   removed: number[]
+  dropped: number[]
   data: Uint8Array
   end: boolean
   sender?: WireRaftMember
@@ -67,6 +69,7 @@ export interface RaftJoinResponse {
   raftId: number
   members: WireRaftMember[]
   removed: number[]
+  dropped: number[]
 }
 
 export interface RaftLeaveRequest {

@@ -98,6 +98,7 @@ export class TestManager implements AsyncDisposable {
         selfRaftId: 1,
         members: () => [],
         canRemove: () => false,
+        hasEntry: () => true,
         confirmRead: done,
         removeMember: done,
         transferLeadership: done,

@@ -6,6 +6,7 @@ import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { must } from '#base/assert.js'
 import { Scope } from '#base/scope.js'
 import { rivalFindings } from '#daemon/doctor/rival-findings.js'
+import { isAbsentManager } from '#manager/membership/role-manager.js'
 import { NodeRole, Reachability } from '#model/node.js'
 import { FormerStates } from '#node/former-states.js'
 import type { SwarmState } from '#node/state-file.js'
@@ -49,6 +50,12 @@ describe('managers that others have dropped', function () {
           .length === count,
       patiently,
     )
+
+  const setRole = (manager: SwarmNode, id: string, role: NodeRole) =>
+    eventually(`it is a ${role}`, async () => {
+      const { meta, spec } = await manager.control().getNode(id)
+      return manager.control().updateNode(id, meta.version, { ...spec, role })
+    })
 
   async function boot(at: number): Promise<SwarmNode> {
     const node = scope.use(loopbackNode(join(root, `h${at}`)))
@@ -128,11 +135,7 @@ describe('managers that others have dropped', function () {
 
     const awayId = idOf(returned[0])
     await returned[0][Symbol.asyncDispose]()
-    const demote = (id: string) =>
-      eventually('it is demoted', async () => {
-        const { meta, spec } = await forced.control().getNode(id)
-        return forced.control().updateNode(id, meta.version, { ...spec, role: NodeRole.worker })
-      })
+    const demote = (id: string) => setRole(forced, id, NodeRole.worker)
     await demote(awayId)
     await eventually('it is no member', () => managerOf(forced).raft.members().length === 2, patiently)
     await demote(idOf(returned[1]))
@@ -152,6 +155,43 @@ describe('managers that others have dropped', function () {
     const [kept] = await demoted[0].formerStates.sweep()
     cpSync(must(kept, 'it is kept').path, join(root, 'opened', 'swarm'), { recursive: true })
     assert.equal(idOf(await force('opened', await loopbackOptions())), awayId)
+  })
+
+  it('report nothing after a demotion and a promotion while they were off', async () => {
+    const [first, , third] = await startThree()
+    const awayId = idOf(third)
+    await third[Symbol.asyncDispose]()
+    await setRole(first, awayId, NodeRole.worker)
+    await eventually('it is no member', () => countVoters(first) === 2, patiently)
+    await setRole(first, awayId, NodeRole.manager)
+    const returned = await boot(2)
+    await eventually('it votes again', () => countVoters(returned) === 3 && countVoters(first) === 3, patiently)
+    assert.deepEqual([await listCodes(returned), (await returned.formerStates.sweep()).length], ['', 1])
+  })
+
+  it('report two swarms if the founder returns from a disk on which it is the only manager', async () => {
+    options = [await loopbackOptions(), await loopbackOptions(), await loopbackOptions()]
+    const [founder, ...others] = [await boot(0), await boot(1), await boot(2)] as const
+    await founder.init(optionsOf(0))
+    const joinToken = (await founder.control().getCluster()).rootCa.joinTokens.manager
+    const founderId = idOf(founder)
+    cpSync(join(root, 'h0'), join(root, 'snapshot'), { recursive: true })
+    for (const [at, node] of others.entries())
+      await node.join({ ...optionsOf(at + 1), remoteAddrs: [optionsOf(0).advertiseAddr], joinToken })
+    await waitForReachable(founder, 3)
+    await founder[Symbol.asyncDispose]()
+    const missesFounder = (node: SwarmNode) => isAbsentManager(managerOf(node).store.view().get('node', founderId))
+    await eventually('the others go on without it', () => others.every(missesFounder), patiently)
+    // It leads before the others reach it.
+    for (const node of others) await node[Symbol.asyncDispose]()
+    const older = scope.use(loopbackNode(join(root, 'snapshot')))
+    await older.start()
+    await eventually('it leads', () => managerOf(older).raft.isLeader, patiently)
+    const majority = [await boot(1), await boot(2)] as const
+    const isReported = async (nodes: readonly SwarmNode[]): Promise<boolean> =>
+      (await Promise.all(nodes.map(listCodes))).some((codes) => codes.includes('swarm-split'))
+    await eventually('both sides report it', async () => (await isReported(majority)) && isReported([older]), patiently)
+    assert.deepEqual([...majority, older].map(countVoters), [3, 3, 1])
   })
 
   it('keep three states, the marked ones first, and an unmarked one for a week', async () => {

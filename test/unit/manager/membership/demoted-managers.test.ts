@@ -123,7 +123,7 @@ describe('managers, after one of them was demoted,', function () {
     const message = toWire({ kind: 'snapshot', ...envelope, from: 7, snapshot })
     await assert.rejects(
       raft.sendSnapshot(
-        once({ message, members: [], removed: [], data: new Uint8Array(), end: false, sender: unknown }),
+        once({ message, members: [], removed: [], dropped: [], data: new Uint8Array(), end: false, sender: unknown }),
       ),
       /is a worker, and only managers take part in the Raft group/,
     )

@@ -1,7 +1,13 @@
 import { strict as assert } from 'node:assert'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import { roleManagerLoop, roleStep, type RaftMember, type RaftMembership } from '#manager/membership/role-manager.js'
+import {
+  isAbsentManager,
+  roleManagerLoop,
+  roleStep,
+  type RaftMember,
+  type RaftMembership,
+} from '#manager/membership/role-manager.js'
 import type { Node } from '#model/node.js'
 import { settle } from '../../../support/clocks/manual-clock.js'
 import { createTestStore } from '../../../support/cluster/memory-cluster.js'
@@ -10,6 +16,7 @@ import { node } from '../../../support/cluster/objects.js'
 class FakeRaft implements RaftMembership {
   selfRaftId = 1
   removable = true
+  acknowledgedIndex = Infinity
   readonly calls: string[] = []
   private list: RaftMember[]
   private readonly listeners = new Set<() => void>()
@@ -23,6 +30,7 @@ class FakeRaft implements RaftMembership {
     }))
   }
   members = () => this.list
+  hasEntry = (_raftId: number, index: number) => index <= this.acknowledgedIndex
   canRemove = () => this.removable
   async removeMember(raftId: number): Promise<void> {
     this.calls.push(`remove ${raftId}`)
@@ -140,6 +148,24 @@ describe('the role manager', () => {
     )
     await run.quiet()
     assert.equal(run.get('m2').managerStatus?.reachability, 'unreachable')
+  })
+
+  it('takes a manager for absent until it has the entry that says so, whatever old messages arrive', async () => {
+    const raft = new FakeRaft('m1', 'm2')
+    await using run = await start(raft, { m1: ['manager', 'manager'], m2: ['manager', 'manager'] })
+    const heard = raft.members()
+    raft.acknowledgedIndex = run.store.view().index
+    raft.set(heard.map((member) => (member.raftId === 2 ? { ...member, reachability: 'unreachable' } : member)))
+    await run.quiet()
+    raft.set(heard)
+    await run.clock.advance(60_000)
+    await run.quiet()
+    assert.ok(isAbsentManager(run.get('m2')))
+    raft.acknowledgedIndex = run.store.view().index
+    await run.clock.advance(1000)
+    await run.quiet()
+    assert.ok(!isAbsentManager(run.get('m2')))
+    assert.ok(isAbsentManager(node('demoted')) && isAbsentManager(undefined))
   })
 
   it('corrects a reachability that lasted too briefly for the Raft group to report it', async () => {

@@ -318,12 +318,14 @@ describe('a Raft member', () => {
     // The others may join again, as new members, once their old logs are gone.
     await group.start('m4', { joinThrough: survivor.address })
     await eventually('m4 votes', () => survivor.node.members().filter((m) => !m.learner).length === 2)
+    // It knows who was dropped, and how, in case that one of them calls it.
+    const removal = group.members.get('m4')?.node.rivals.findRemoval(members[0]?.node.raftId ?? 0, [])
+    assert.deepEqual(removal, { byMajority: false })
   })
 
   it('goes on as the leader if a forced member seems back by a late message', async function () {
     this.timeout(90_000)
-    let isRecordedAway = true
-    const { group, members } = await startGroup(3, { hasOutrun: () => isRecordedAway })
+    const { group, members } = await startGroup(3, { isAbsent: () => true })
     await using _ = group
     const leader = await leaderOf(group)
     const [cutOff] = members.filter((m) => m !== leader) as [LoopbackMember]
@@ -332,8 +334,7 @@ describe('a Raft member', () => {
     await eventually('it is missed', () => leader.node.members().some((m) => m.raftId === raftId && !m.reachable))
     const { address } = await group.start(cutOff.name, undefined, { forceNewCluster: true })
     leader.node.receive([], { raftId, nodeId: cutOff.name, address })
-    isRecordedAway = false
-    await eventually('the leader disputes its removal', () => leader.node.deniers.list().length === 1)
+    await eventually('the leader disputes its removal', () => leader.node.rivals.deniers.list().length === 1)
   })
 
   it('encrypts its log, and starts only with the key', async () => {
