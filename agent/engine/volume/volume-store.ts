@@ -1,19 +1,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { rfc3339, type Clock } from '#base/clock.js'
-import {
-  conflict,
-  internal,
-  invalid,
-  kindOf,
-  messageOf,
-  notFound,
-  type StatusError,
-  unavailable,
-} from '#base/errors.js'
+import type { Clock } from '#base/clock.js'
+import { conflict, internal, invalid, messageOf, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import type { Bucket, KeyValueStore } from '#base/key-value.js'
-import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { KeyValueStore } from '#base/key-value.js'
+import type { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { LenientBucket } from '#base/lenient-bucket.js'
 import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
@@ -24,21 +15,16 @@ import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { AbsentVolumes } from './absent-volumes.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { parseMountOptions } from './mount-options.js'
-import { addPluginDetails, addPluginVolumes, findPlugin, ignoreIfGone } from './plugin-volumes.js'
+import { findPlugin, ignoreIfGone } from './plugin-volumes.js'
 import { VolumeContents, type VolumeContentsDeps } from './volume-contents.js'
 import { volumeFilesHere, type VolumeFiles } from './volume-files.js'
 import type { VolumeFolder } from './volume-folder.js'
 import { VolumeHolders } from './volume-holders.js'
+import { VolumeListing } from './volume-listing.js'
 import { VolumeMounts, type HeldVolume } from './volume-mounts.js'
 import { VolumePlugins } from './volume-plugins.js'
-import {
-  boundPathOf,
-  checkVolumeName,
-  keptAsideLabels,
-  localDriver,
-  needsMount,
-  type VolumeRecord,
-} from './volume-record.js'
+import { boundPathOf, checkVolumeName, localDriver, needsMount, type VolumeRecord } from './volume-record.js'
+import { VolumeRecords } from './volume-records.js'
 import { VolumeRenames } from './volume-renames.js'
 import { VolumeStamps } from './volume-stamps.js'
 import { MountFlag } from '../kernel/mount.js'
@@ -87,13 +73,12 @@ export class VolumeStore {
   readonly absent: AbsentVolumes
   readonly stamps: VolumeStamps
   private readonly mounts: VolumeMounts
-  private readonly bucket: Bucket<VolumeRecord>
-  private readonly records = new Map<string, VolumeRecord>()
+  private readonly records: VolumeRecords
+  private readonly listing: VolumeListing
   private readonly holders: VolumeHolders
   private readonly locks: LenientBucket<VolumeLock>
   private readonly renames: VolumeRenames
-  /** Serializes the changes of each volume. */
-  private readonly changes = new KeyedSequencer()
+  private readonly changes: KeyedSequencer
   private listener: (event: VolumeEvent) => void = () => undefined
 
   constructor(
@@ -106,17 +91,20 @@ export class VolumeStore {
     private readonly files: VolumeFiles = volumeFilesHere,
     hostId = root,
   ) {
-    this.bucket = store.bucket('volumes')
-    for (const { key, value } of this.bucket.list()) this.records.set(key, value)
     this.holders = new VolumeHolders(store)
+    const records = new VolumeRecords({
+      store,
+      holders: this.holders,
+      plugins,
+      usersOf: (name) => this.usersOf(name),
+      clock,
+    })
+    this.records = records
+    this.changes = records.changes
     this.locks = new LenientBucket(store.bucket('volume-locks'))
     const access: VolumeContentsDeps = {
-      recordOf: (name) => (this.isPlainFolder(name) ? this.record(name) : undefined),
-      change: (name, decide) =>
-        this.changes.run(name, async () => {
-          const record = await decide(this.records.get(name))
-          if (record) await this.saveRecord(name, record)
-        }),
+      recordOf: (name) => (this.isPlainFolder(name) ? this.records.require(name) : undefined),
+      change: (name, decide) => records.change(name, decide),
       folderOf: (name) => this.folder(name),
       removals: store.bucket('volume-removals'),
       files,
@@ -124,10 +112,11 @@ export class VolumeStore {
     }
     this.contents = new VolumeContents(access)
     this.stamps = new VolumeStamps({ ...access, contents: this.contents, hostId, saved: store.bucket('volume-stamps') })
-    this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: this.records })
+    this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: records.all })
+    this.listing = new VolumeListing({ ...access, records, plugins })
     this.mounts = new VolumeMounts(this.holders, plugins, files, access.folderOf)
     this.renames = new VolumeRenames(root, store, {
-      has: (name) => this.records.has(name),
+      has: (name) => this.records.all.has(name),
       add: (name, record) => this.addRecord(name, record),
       remove: (name) => this.removeRecord(name),
     })
@@ -167,9 +156,9 @@ export class VolumeStore {
     parseBackupLabels(name, labels, 'host')
     parseCopyLabels(name, labels)
     // A plugin may have a volume of that name from another host.
-    if (!anonymous) await this.lookUp(name).catch(() => undefined)
+    if (!anonymous) await this.records.lookUp(name).catch(() => undefined)
     return this.changes.run(name, async () => {
-      const known = await this.recordInDriver(name)
+      const known = await this.records.checkInDriver(name)
       // Without a driver, any volume of that name matches.
       if (known) {
         // A plugin may be named without its tag.
@@ -211,45 +200,28 @@ export class VolumeStore {
       ...(options.DriverOpts && { options: options.DriverOpts }),
       ...(options.Labels && { labels: options.Labels }),
     })
-    const shown = this.toApiVolume(name, this.record(name))
-    return (await addPluginDetails(this.plugins, shown)) ?? shown
+    return this.listing.describe(name)
   }
 
   /** Throws `notFound`, also if the plugin does not have the volume any more. */
-  async inspect(name: string): Promise<Volume> {
-    const volume = await addPluginDetails(this.plugins, this.toApiVolume(name, await this.lookUp(name)))
-    if (!volume) throw noVolume(name)
-    return volume
+  inspect(name: string): Promise<Volume> {
+    return this.listing.inspect(name)
   }
 
   /** Ordered by name. `usage` adds the size and containers of each. */
-  async list(options: { usage: boolean }): Promise<Volume[]> {
-    const users = this.engine.users()
-    const names = [...this.records.keys()].sort()
-    const volumes: Volume[] = []
-    for (const name of names) {
-      const record = this.records.get(name)
-      if (!record) continue
-      const shown = this.toApiVolume(name, record)
-      if (options.usage && record.driver !== localDriver)
-        shown.UsageData = { Size: -1, RefCount: users.get(name)?.length ?? 0 }
-      else if (options.usage)
-        shown.UsageData = { Size: await this.bytesOf(name), RefCount: users.get(name)?.length ?? 0 }
-      volumes.push(shown)
-    }
-    await addPluginVolumes(this.plugins, volumes)
-    return volumes.sort((a, b) => ((a.Name ?? '') < (b.Name ?? '') ? -1 : 1))
+  async list({ usage }: { usage: boolean }): Promise<Volume[]> {
+    return this.listing.list(usage ? this.engine.users() : undefined)
   }
 
   /** Throws `conflict` while a container uses it, and `notFound` unless `force` is set. */
   async remove(name: string, force: boolean): Promise<void> {
-    const found = await this.lookUp(name).catch((thrown: unknown) => {
+    const found = await this.records.lookUp(name).catch((thrown: unknown) => {
       if (force) return undefined
       throw thrown
     })
     if (!found) return
     await this.changes.run(name, async () => {
-      this.record(name)
+      this.records.require(name)
       this.checkUnlocked(name)
       const users = this.usersOf(name)
       if (users.length > 0) throw conflict(`remove ${name}: volume is in use - [${users.join(', ')}]`)
@@ -273,7 +245,7 @@ export class VolumeStore {
 
   /** See `VolumeContents.confirm`. Throws `notFound`, and `conflict` during a move or a restore. */
   async confirmLoss(name: string, isDryRun: boolean): Promise<ConfirmedLoss> {
-    this.record(name)
+    this.records.require(name)
     if (!isDryRun) this.checkUnlocked(name)
     return this.contents.confirm(name, isDryRun)
   }
@@ -284,7 +256,7 @@ export class VolumeStore {
 
   /** Whether there are volumes of this driver. */
   usesDriver(driver: string): boolean {
-    return [...this.records.values()].some((record) => record.driver === driver)
+    return [...this.records.all.values()].some((record) => record.driver === driver)
   }
 
   /** Whether containers have volumes of this driver mounted. */
@@ -325,7 +297,7 @@ export class VolumeStore {
 
   /** Whether this host knows the volume. Plugins are not asked. */
   has(name: string): boolean {
-    return this.records.has(name)
+    return this.records.all.has(name)
   }
 
   /** Whether it is a directory in the data root, and not a mount or a plugin's. */
@@ -427,12 +399,12 @@ export class VolumeStore {
 
   /** What a copy of the volume inherits. Throws `notFound`. */
   labelsOf(name: string): Record<string, string> {
-    return this.record(name).labels
+    return this.records.require(name).labels
   }
 
   /** Distinguishes the volume from an earlier one of its name. A move keeps it. Throws `notFound`. */
   createdMsOf(name: string): number {
-    return this.record(name).createdMs
+    return this.records.require(name).createdMs
   }
 
   /** Throws `notFound`. */
@@ -442,12 +414,12 @@ export class VolumeStore {
 
   /** The labels of all volumes, by their names. */
   listLabels(): Map<string, Record<string, string>> {
-    return new Map([...this.records].map(([name, { labels }]) => [name, labels]))
+    return new Map([...this.records.all].map(([name, { labels }]) => [name, labels]))
   }
 
   /** Throws `notFound`. */
   changeLabels(name: string, change: (labels: Record<string, string>) => Record<string, string>): Promise<void> {
-    return this.changes.run(name, async () => this.saveLabels(name, change(this.record(name).labels)))
+    return this.changes.run(name, async () => this.saveLabels(name, change(this.records.require(name).labels)))
   }
 
   /**
@@ -493,7 +465,7 @@ export class VolumeStore {
   async removeExpired(): Promise<void> {
     const isExpired = (name: string): boolean =>
       (this.records.get(name)?.keptAside?.untilMs ?? Infinity) <= this.clock.nowMs()
-    for (const name of [...this.records.keys()].filter(isExpired))
+    for (const name of [...this.records.all.keys()].filter(isExpired))
       await this.changes.run(name, async () => {
         if (isExpired(name) && !this.locks.get(name) && this.usersOf(name).length === 0) await this.drop(name)
       })
@@ -505,17 +477,16 @@ export class VolumeStore {
   }
 
   private async hold(name: string, containerId: string): Promise<HeldVolume> {
-    await this.lookUp(name)
+    await this.records.lookUp(name)
     if (!this.lockOf(name)) await this.absent.ensureStandIn(name)
     return this.changes.run(name, async () => {
       this.checkUnlocked(name)
-      const record = this.record(name)
+      const record = this.records.require(name)
       // Somebody has taken the old copy into use, so it may get data that no other copy has.
       if (record.keptAside?.untilMs !== undefined) {
-        await this.bucket.put(name, { ...record, keptAside: { name: record.keptAside.name } })
-        delete record.keptAside.untilMs
+        await this.records.save(name, { ...record, keptAside: { name: record.keptAside.name } })
       }
-      return this.mounts.hold(name, record, containerId)
+      return this.mounts.hold(name, this.records.require(name), containerId)
     })
   }
 
@@ -548,14 +519,14 @@ export class VolumeStore {
   }
 
   private async addRecord(name: string, record: VolumeRecord): Promise<void> {
-    await this.saveRecord(name, { ...record, stamps: this.stamps.begin() })
+    await this.records.save(name, { ...record, stamps: this.stamps.begin() })
     this.listener({ action: 'create', name, attributes: { driver: record.driver } })
   }
 
   private async removeRecord(name: string): Promise<void> {
-    const { driver, labels } = this.record(name)
+    const { driver, labels } = this.records.require(name)
     if (!(anonymousLabel in labels)) await this.contents.noteRemoval(name)
-    await this.deleteRecord(name)
+    await this.records.delete(name)
     this.listener({ action: 'destroy', name, attributes: { driver } })
   }
 
@@ -564,90 +535,7 @@ export class VolumeStore {
     return join(this.root, name, '_data')
   }
 
-  private record(name: string): VolumeRecord {
-    const record = this.records.get(name)
-    if (!record) throw noVolume(name)
-    return record
-  }
-
-  private toApiVolume(name: string, record: VolumeRecord): Volume {
-    return {
-      Name: name,
-      Driver: record.driver,
-      Mountpoint: record.driver === localDriver ? this.folder(name) : '',
-      CreatedAt: rfc3339(record.createdMs),
-      Labels: { ...record.labels, ...keptAsideLabels(record) },
-      Scope: 'local',
-      Options: record.options,
-    }
-  }
-
-  /** -1, which clients show as unknown, for a disk that does not answer. The others are still counted. */
-  private bytesOf(name: string): Promise<number> {
-    return this.files.folderBytes(this.folder(name)).catch((thrown: unknown) => {
-      if (kindOf(thrown) !== 'deadline') throw thrown
-      return -1
-    })
-  }
-
   private saveLabels(name: string, labels: Record<string, string>): Promise<void> {
-    return this.saveRecord(name, { ...this.record(name), labels })
-  }
-
-  private async saveRecord(name: string, record: VolumeRecord): Promise<void> {
-    await this.bucket.put(name, record)
-    this.records.set(name, record)
-  }
-
-  private async deleteRecord(name: string): Promise<void> {
-    await this.holders.deleteSaved(name)
-    await this.bucket.delete(name)
-    this.records.delete(name)
-  }
-
-  /**
-   * The volume's record, which is removed first if its plugin does not have the volume any more. Throws `conflict` if
-   * containers have such a volume.
-   */
-  private async recordInDriver(name: string): Promise<VolumeRecord | undefined> {
-    const record = this.records.get(name)
-    if (!record || record.driver === localDriver) return record
-    const { driver } = record
-    try {
-      if (await (await this.plugins.find(driver)).get(name)) return record
-    } catch {
-      // The plugin could not say whether the volume exists, so the record is kept.
-      return record
-    }
-    const users = this.usersOf(name)
-    if (users.length > 0)
-      throw conflict(
-        `create ${name}: conflict: found references to volume '${name}' in driver '${driver}' but the volume was not found in the driver -- you may need to remove containers referencing this volume or force remove the volume to re-create it`,
-      )
-    await this.deleteRecord(name)
-    return undefined
-  }
-
-  /** The volume's record. A plugin's volume without one gets a new record. Throws `notFound`. */
-  private async lookUp(name: string): Promise<VolumeRecord> {
-    const known = this.records.get(name)
-    if (known) return known
-    for (const plugin of await this.plugins.all()) {
-      const found = await plugin.get(name).catch(() => undefined)
-      if (!found) continue
-      return this.changes.run(name, async () => {
-        const record: VolumeRecord = this.records.get(name) ?? {
-          driver: plugin.name,
-          options: {},
-          labels: {},
-          createdMs: Date.parse(found.createdAt) || this.clock.nowMs(),
-        }
-        await this.saveRecord(name, record)
-        return record
-      })
-    }
-    return this.record(name)
+    return this.records.save(name, { ...this.records.require(name), labels })
   }
 }
-
-const noVolume = (name: string): StatusError => notFound(`get ${name}: no such volume`)
