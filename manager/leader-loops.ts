@@ -11,6 +11,7 @@ import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { backupLoop } from './data/backups/backup-loop.js'
+import { forgottenCopiesLoop } from './data/copies/forgotten-copies.js'
 import { protectionRecorderLoop } from './data/copies/protection-recorder.js'
 import { volumeLoop } from './data/csi/volume-loop.js'
 import { directoryRecorderLoop } from './data/locations/directory-recorder.js'
@@ -125,6 +126,7 @@ export function leaderLoops({
     locationRecorderLoop(orchestration),
     locationCheckerLoop(asking),
     protectionRecorderLoop(orchestration),
+    forgottenCopiesLoop(asking),
     moveLoop({ ...asking, allowImage }),
     failoverLoop(asking),
     standbyLoop({ ...asking, allowImage }),

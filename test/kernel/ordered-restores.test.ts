@@ -5,6 +5,7 @@ import { delimiter, join } from 'node:path'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { supersededLabel } from '#model/data/kept-volume.js'
+import { nextSeries } from '#model/data/backup-lineage.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -30,6 +31,10 @@ describe('a node that is asked for the volumes of a restored swarm', function ()
       clock: systemClock,
       markSuperseded: (...args) => markSuperseded({ volumes, environment }, ...args),
     })
+  const start = (name: string): Promise<BackupHost> => {
+    const identity = { engineId: name, hostname: name, swarm: { id: 'ours', nodeId: name } }
+    return new BackupHost(join(root, name), identity, { PATH: [root, process.env['PATH']].join(delimiter) }).start()
+  }
 
   async function ask(
     node: OrderedRestores,
@@ -46,10 +51,6 @@ describe('a node that is asked for the volumes of a restored swarm', function ()
     root = mkdtempSync('/tmp/skep-restores-')
     const restic = execFileSync('sh', ['-c', 'command -v restic'], { encoding: 'utf8' }).trim()
     writeFileSync(join(root, 'restic'), resticScript(restic), { mode: 0o755 })
-    const start = (name: string): Promise<BackupHost> => {
-      const identity = { engineId: name, hostname: name, swarm: { id: 'ours', nodeId: name } }
-      return new BackupHost(join(root, name), identity, { PATH: [root, process.env['PATH']].join(delimiter) }).start()
-    }
     old = await start('old')
     fresh = await start('fresh')
     source = { volume: 'data', repository: join(root, 'repository'), credentials: 'RESTIC_PASSWORD=correct horse' }
@@ -86,5 +87,15 @@ describe('a node that is asked for the volumes of a restored swarm', function ()
     const { momentMs } = await ask(open(old), 'old', { sources: [{ ...source, series }] })
     assert.equal(momentMs, Date.parse(time))
     assert.deepEqual([old.read('data'), listAside(old).sort()], ['newest data', ['newer data', 'saved wal']])
+  })
+
+  it('finds the series that a promotion has begun since the backup of the swarm', async () => {
+    const series = old.volumes.labelsOf('data')[backupSeriesLabel] ?? ''
+    const promoted = await start('promoted')
+    await promoted.write('data', 'promoted data')
+    await promoted.volumes.setLabel('data', backupSeriesLabel, nextSeries(series, 'promotion'))
+    await promoted.backups.backUp({ ...source, signal })
+    await ask(open(old), 'old', { sources: [{ ...source, series }] })
+    assert.equal(old.read('data'), 'promoted data')
   })
 })

@@ -14,8 +14,10 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { Restorer } from '#agent/data/backups/restorer.js'
-import { momentService } from '#agent/data/standby/standby-deps.js'
+import { momentService, type CopyDetails } from '#agent/data/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import { wentBackLabel } from '#model/data/volume-stamp.js'
 import type { StandbyReport } from '#model/data/volume-standby-steps.js'
 import { systemClock } from '#sys/system-clock.js'
 import { mountDisk } from '../lab/lab-disk.js'
@@ -65,7 +67,10 @@ describe('a standby copy on its nodes', function () {
   const inspect = async () => (await primary.finishStandbyStep({ standbyId, step: 'inspect', volumes })).originals ?? []
 
   /** Returns the rest of the round. */
-  async function capture(): Promise<() => Promise<StandbyReport>> {
+  async function capture({
+    passesStamps = true,
+    change = (details: unknown) => details,
+  } = {}): Promise<() => Promise<StandbyReport>> {
     const round = { standbyId, roundId: `round${++rounds}` }
     const { stamps = [] } = await standby.finishStandbyStep({ ...round, step: 'prepare' })
     const { afterMs = 0, details } = await primary.finishStandbyStep({
@@ -73,11 +78,18 @@ describe('a standby copy on its nodes', function () {
       step: 'capture',
       volumes,
       targetId: 'standby',
-      stamps,
+      ...(passesStamps && { stamps }),
     })
     const originals = await inspect()
     return () =>
-      standby.finishStandbyStep({ ...round, step: 'receive', primaryId: 'primary', afterMs, details, originals })
+      standby.finishStandbyStep({
+        ...round,
+        step: 'receive',
+        primaryId: 'primary',
+        afterMs,
+        details: change(details),
+        originals,
+      })
   }
 
   const copy = async (): Promise<StandbyReport> => (await capture())()
@@ -108,7 +120,8 @@ describe('a standby copy on its nodes', function () {
       assert.equal(read('data.old-round1'), rows)
     })
 
-  it('keeps the newer copy aside after the whole primary has returned from a snapshot', async () => {
+  /** The standby has "two", and the primary is back at "one". */
+  async function bootFromSnapshot(): Promise<void> {
     await copy()
     const snapshot = await new MoveNode('snapshot', join(root, 'snapshot'), swarm, clock).start()
     await primary.store.copyTo(snapshot.store)
@@ -117,10 +130,38 @@ describe('a standby copy on its nodes', function () {
     await copy()
     await snapshot.store.copyTo(primary.store)
     execFileSync('cp', ['-aT', snapshot.root, primary.root])
+    await clock.advance(60_000)
     await primary.start()
+  }
+
+  it('keeps the newer copy aside after the whole primary has returned from a snapshot', async () => {
+    await bootFromSnapshot()
     assert.deepEqual((await copy()).kept, ['data.old-round2', 'logs.old-round2'])
     assert.equal(read('data.old-round2'), 'two')
     assert.equal((await copy()).kept?.length, 2)
+  })
+
+  it('does so too under a leader that passes no stamps', async () => {
+    await bootFromSnapshot()
+    const passNone = { passesStamps: false }
+    await assert.rejects((await capture(passNone))(), /no longer the one that was captured/)
+    assert.deepEqual((await (await capture(passNone))()).kept, ['data.old-round2', 'logs.old-round2'])
+    assert.equal(read('data.old-round2'), 'two')
+    assert.ok(volumes.every((name) => wentBackLabel in primary.volumes.labelsOf(name)))
+  })
+
+  it('keeps its copy aside if the primary is back at a release without stamps', async () => {
+    await copy()
+    const change = (details: unknown) => (details as CopyDetails[]).map(({ stamp: _, ...rest }) => rest)
+    for (let turn = 0; turn < 2; turn++)
+      assert.deepEqual((await (await capture({ change }))()).kept, ['data.old-round1', 'logs.old-round1'])
+  })
+
+  it('gives a promoted volume that backs itself up a series which shows its origin', async () => {
+    await primary.volumes.changeLabels('data', () => ({ 'skep.backup.schedule': '@daily', [backupSeriesLabel]: 's1' }))
+    await copy()
+    await adopt()
+    assert.equal(standby.volumes.labelsOf('data')[backupSeriesLabel], 's1_promotion')
   })
 
   for (const fileSystem of ['ext4', 'xfs'] as const)

@@ -11,7 +11,7 @@ import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { grantCommand } from '#model/access/grant.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
 import { unusableTextsOf } from '#model/data/backup-status.js'
-import { followSeries } from '#model/data/backup-lineage.js'
+import { followSeries, haveOneOrigin, nextSeries } from '#model/data/backup-lineage.js'
 import {
   backedUpWithLabel,
   backupSeriesLabel,
@@ -182,12 +182,16 @@ export class HostBackups implements VolumeBackups {
     this.checkMayReplace(request, names)
     const isSuccessor =
       !backup.Foreign && (request.takesOver || chosen.engineId === (await this.deps.identity()).engineId)
-    const continuesSeries = (name: string): boolean =>
-      isSuccessor || this.labelsOf(name)[backupSeriesLabel] === seriesOf(chosen, name)
+    /** Undefined if the backup is of another volume. */
+    const findSeries = (name: string): string | undefined => {
+      const [own, saved] = [this.labelsOf(name)[backupSeriesLabel], seriesOf(chosen, name)]
+      if (isSuccessor) return saved
+      return haveOneOrigin(own, saved) ? own : undefined
+    }
     for (const name of names) {
       checkVolumeName(name)
       this.restorer.checkReplaceable(name)
-      if (this.deps.volumes.has(name) && !continuesSeries(name) && !backup.Foreign && request.id === undefined)
+      if (this.deps.volumes.has(name) && findSeries(name) === undefined && !backup.Foreign && request.id === undefined)
         throw conflict(
           `the backup is of the volume ${name} on ${backup.Hostname}, and this host has another of that name: replace it all the same with --id ${backup.ID.slice(0, 8)}`,
         )
@@ -198,7 +202,8 @@ export class HostBackups implements VolumeBackups {
     const hasRival = request.takesOver === true && described.some(({ labels }) => asksForBackups(labels))
     const volumes = described.map((one) => {
       // A copy beside the original must not forget the original's backups.
-      const series = (!hasRival && continuesSeries(one.name) && seriesOf(chosen, one.name)) || this.newSeries()
+      const continued = findSeries(one.name) || this.newSeries()
+      const series = hasRival ? nextSeries(continued, this.newSeries()) : continued
       const labels = { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series }
       // A backup from before a loss ends it.
       return { ...one, labels: withLossesOf(labels, one.labels) }

@@ -15,6 +15,7 @@ import {
 } from '#model/data/volume-backup.js'
 import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
+import type { HeldStamp } from '#model/data/volume-stamp.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'
@@ -68,6 +69,19 @@ export class HostCopies {
       ...(movedTo !== undefined && { movedTo }),
       ...(repository !== undefined && { repository }),
     }
+  }
+
+  listStamps(): HeldStamp[] {
+    const { volumes, standbys } = this.deps
+    const copied = standbys.list().flatMap(({ key: standbyId, value: { good } }) =>
+      (good?.volumes ?? []).map(({ name: volume, createdMs, stamp = '' }) => ({
+        volume,
+        createdMs,
+        stamp,
+        standbyId,
+      })),
+    )
+    return [...copied, ...[...volumes.listLabels().keys()].flatMap((name) => volumes.stamps.findArrival(name) ?? [])]
   }
 
   async listBackups({ volume, access: given }: BackupsQuestion): Promise<ListedBackup[]> {

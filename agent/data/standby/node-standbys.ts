@@ -137,7 +137,7 @@ export class NodeStandbys {
 
   private listStamps(standbyId: string): Pick<Result, 'stamps'> {
     const volumes = this.deps.records.get(standbyId)?.good?.volumes ?? []
-    const stamps = volumes.flatMap(({ name, stamp }) => (stamp === undefined ? [] : { volume: name, stamp }))
+    const stamps = volumes.flatMap(({ name, stamp }) => (stamp ? { volume: name, stamp } : []))
     return stamps.length > 0 ? { stamps } : {}
   }
 

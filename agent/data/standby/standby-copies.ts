@@ -9,6 +9,7 @@ import { checkRsync } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
 import { isEmptyFolder, measureTree, type TreeSize } from '#engine/volume/tree-size.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
+import { nextSeries } from '#model/data/backup-lineage.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { StandbyReport, VolumeMark } from '#model/data/volume-standby-steps.js'
@@ -66,7 +67,7 @@ export class StandbyCopies {
 
   async receive(incoming: Incoming, signal: AbortSignal): Promise<void> {
     const { prepared } = this
-    const { roundId, details, originals } = incoming
+    const { roundId, primaryId, details, originals } = incoming
     this.prepared = undefined
     if (prepared?.roundId !== roundId) throw unavailable('the round was broken off')
     const { good } = this.record
@@ -78,9 +79,17 @@ export class StandbyCopies {
         `volume ${emptied.name} has become empty, so the last good copy stays. Setting the copies to 1 makes a volume of that copy. If the volume is meant to be empty, put a file into it`,
       )
     await this.fillSpare(signal, (guarded) => this.receiveAll(incoming, prepared.canShare, guarded))
-    const next = { name: this.spare, volumes: details, momentMs: prepared.timeMs + incoming.afterMs, roundId }
+    const next = {
+      name: this.spare,
+      volumes: details,
+      momentMs: prepared.timeMs + incoming.afterMs,
+      roundId,
+      primaryId,
+    }
     const others = originals.filter(({ name }) => !details.some((volume) => volume.name === name))
-    await this.replaceGood(next, [...details, ...others])
+    // A primary that stamps no more has returned to a disk from before its upgrade.
+    const isOlder = good?.primaryId === primaryId && hasStamps(good.volumes) && !hasStamps(details)
+    await this.replaceGood(next, isOlder ? [] : [...details, ...others])
     if (prepared.canShare) await this.remove(this.spare)
   }
 
@@ -141,7 +150,7 @@ export class StandbyCopies {
         this.checkUnused(name)
         await volumes.setAside(name, asideName(name, adoption.moveId), untilMs)
       }
-      await volumes.adopt(name, this.sourceOf(good, name), withoutOwnSeries(labels), createdMs)
+      await volumes.adopt(name, this.sourceOf(good, name), withOwnSeries(labels, adoption.moveId), createdMs)
     }
     await this.deps.onAdopted(good.volumes.map(({ name }) => name))
     await this.save({ kept, adoption: { ...adoption, isDone: true } })
@@ -209,8 +218,9 @@ export class StandbyCopies {
       bytes: count * wanted.bytes - present.bytes,
       inodes: count * wanted.inodes - present.inodes,
     })
+    const stamps = Object.fromEntries((this.record.good?.volumes ?? []).map(({ name, stamp = '' }) => [name, stamp]))
     for (const volume of details) {
-      const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name }
+      const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name, stamps }
       await this.spareOf(volume.name).receive(volume, {
         folder: this.pathOf(spare, volume.name, '_data'),
         snapshots: this.pathOf(receivedFolder, volume.name),
@@ -293,9 +303,14 @@ export class StandbyCopies {
 }
 
 /** A primary that is only cut off goes on with the backups that the volume's own labels ask for, in its series. */
-function withoutOwnSeries(labels: Record<string, string>): Record<string, string> {
-  const { [backupSeriesLabel]: _, ...others } = labels
-  return asksForBackups(labels) ? others : labels
+function withOwnSeries(labels: Record<string, string>, moveId: string): Record<string, string> {
+  const series = labels[backupSeriesLabel]
+  if (series === undefined || !asksForBackups(labels)) return labels
+  return { ...labels, [backupSeriesLabel]: nextSeries(series, moveId) }
+}
+
+function hasStamps(volumes: readonly CopyDetails[]): boolean {
+  return volumes.some(({ stamp }) => stamp !== undefined)
 }
 
 function sumOf(sizes: readonly TreeSize[]): TreeSize {

@@ -13,7 +13,7 @@ export interface CopyDetails extends VolumeMark, TreeSize {
   /** These two are those of the `Moment`. A primary of an older release gives neither. */
   version?: string
   isFullyCompared?: boolean
-  /** See `CopyStamp`. */
+  /** See `CopyStamp`. Empty if the primary's disk refuses it. A primary of an older release gives none. */
   stamp?: string
 }
 
@@ -26,6 +26,7 @@ export interface Generation {
   /** By this node's clock, and never later than the true moment. */
   momentMs: number
   roundId: string
+  primaryId?: string
 }
 
 /** A node stores this for each standby copy, under the id of the swarm's record. */
@@ -47,6 +48,8 @@ export interface MomentRequest {
   standbyId: string
   roundId: string
   volume: string
+  /** By volume, of the copy that this one is to replace. A leader of an older release does not pass them. */
+  stamps?: Record<string, string>
 }
 
 export interface StandbyDeps extends CaptureDeps {

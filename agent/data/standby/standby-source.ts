@@ -7,20 +7,25 @@ import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
-import { shape, text } from '#model/schema/json-check.js'
+import { mapOf, shape, text } from '#model/schema/json-check.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import type { CopyDetails, MomentRequest, StandbyDeps } from './standby-deps.js'
 
 /** A moment that nobody reads for so long belongs to a round whose leader is gone. */
 const idleMaxMs = 10 * 60_000
 
-const momentRequest = shape<Partial<MomentRequest>>({ standbyId: text, roundId: text, volume: text })
+const momentRequest = shape<Partial<MomentRequest>>({
+  standbyId: text,
+  roundId: text,
+  volume: text,
+  stamps: mapOf(text),
+})
 
 /** A moment that one node may read. */
 interface Offer {
   roundId: string
   targetId: string
-  volumes: readonly string[]
+  volumes: readonly VolumeMark[]
   moment: Moment
   /** Cuts the streams of the offer. */
   revoked: AbortController
@@ -81,20 +86,19 @@ export class StandbySource {
         details.push({ name, createdMs, isEmpty, labels: volumes.labelsOf(name), ...size })
       }
       const stamp = await volumes.stamps.issue(names)
-      const stamped = stamp !== undefined && { stamp }
       // A volume was replaced or has lost its content, and nobody knows whether before the moment or after it.
       if (before.some(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)) {
         await moment[Symbol.asyncDispose]()
         return this.capture(step, signal)
       }
       signal.throwIfAborted()
-      const offer = { roundId, targetId, volumes: names, moment, revoked: new AbortController() }
+      const offer = { roundId, targetId, volumes: details, moment, revoked: new AbortController() }
       this.offers.set(standbyId, offer)
       this.releaseWhenIdle(standbyId, offer)
       return {
         afterMs: Math.max(0, afterMs),
-        details: details.map((one) => ({ ...one, version, isFullyCompared, ...stamped })),
-        ...stamped,
+        details: details.map((one) => ({ ...one, version, isFullyCompared, stamp: stamp ?? '' })),
+        ...(stamp !== undefined && { stamp }),
         pauseMs,
         method,
         ...(mismatch !== undefined && { mismatch }),
@@ -107,13 +111,14 @@ export class StandbySource {
 
   /** Sends a volume of a moment to the node that it was captured for. */
   async serve(call: PeerCall): Promise<void> {
-    const { standbyId = '', roundId = '', volume = '' } = momentRequest(call.request, 'request')
+    const { standbyId = '', roundId = '', volume = '', stamps } = momentRequest(call.request, 'request')
     const offer = this.offers.get(standbyId)
     const wanted = wantedCopy(call.request, 'request')
     if (offer?.roundId !== roundId || (wanted.version !== undefined && wanted.version !== offer.moment.version))
       throw unavailable('the primary no longer has the moment of this copy')
-    if (offer.targetId !== call.nodeId || !offer.volumes.includes(volume))
+    if (offer.targetId !== call.nodeId || !offer.volumes.some(({ name }) => name === volume))
       throw new StatusError('forbidden', 'the volume was not offered to this node')
+    if (stamps) await this.compare(offer, stamps)
     const { moment, revoked } = offer
     moment.signal.throwIfAborted()
     using signal = anySignal(call.signal, revoked.signal, moment.signal)
@@ -143,6 +148,15 @@ export class StandbySource {
 
   async releaseAll(): Promise<void> {
     await Promise.all([...this.offers.keys()].map((standbyId) => this.release(standbyId)))
+  }
+
+  /** Throws if a volume turns out to have gone back. With its new identity, the next round keeps the copy aside. */
+  private async compare(offer: Offer, stamps: Record<string, string>): Promise<void> {
+    const { volumes } = this.deps
+    const copied = offer.volumes.filter(({ name }) => Object.hasOwn(stamps, name) && volumes.has(name))
+    for (const { name } of copied) await volumes.stamps.check(name, [stamps[name] ?? ''])
+    const changed = copied.find(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)
+    if (changed) throw unavailable(`volume ${changed.name} is no longer the one that was captured`)
   }
 
   private releaseWhenIdle(standbyId: string, offer: Offer): void {

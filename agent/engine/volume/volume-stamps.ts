@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
-import { parseStamp, setbackOf, withSetback, type CopyStamp } from '#model/data/volume-stamp.js'
+import { parseStamp, setbackOf, withSetback, type CopyStamp, type HeldStamp } from '#model/data/volume-stamp.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import type { VolumeContents, VolumeContentsDeps } from './volume-contents.js'
 import type { VolumeRecord } from './volume-record.js'
@@ -68,6 +68,19 @@ export class VolumeStamps {
   isUnbroken(name: string): boolean {
     const open = this.open.get(name)
     return open !== undefined && Math.abs(open.offsetMs - this.readOffsetMs()) < clockJumpMinMs
+  }
+
+  /** Undefined unless the volume has come here from another host, so long after its creation that clocks show it. */
+  findArrival(name: string): HeldStamp | undefined {
+    const { createdMs = 0, stamps } = this.deps.recordOf(name) ?? {}
+    if (!stamps || stamps.floorMs <= createdMs + clockSkewMaxMs) return undefined
+    return { volume: name, createdMs, stamp: `${this.host}-${stamps.floorMs}` }
+  }
+
+  /** As `check`, for what another node holds of a volume with this identity. */
+  async compare({ volume, createdMs, stamp, standbyId }: HeldStamp): Promise<void> {
+    if (this.deps.recordOf(volume)?.createdMs !== createdMs) return
+    await this.check(volume, [stamp], standbyId === undefined ? [stamp] : [])
   }
 
   async checkAll(names: readonly string[], copies: readonly CopyStamp[] = []): Promise<void> {

@@ -66,7 +66,7 @@ export class StandbyRound {
     const { clock, ids } = this.deps
     const { id, primaryId, targetId, targetName, volumes } = this.record
     const roundId = ids.objectId()
-    const prepared = await this.runStep(targetId, { step: 'prepare', roundId })
+    const prepared = await this.prepare(roundId)
     let captured: StandbyReport
     let received: StandbyReport
     let momentMs = clock.nowMs()
@@ -132,6 +132,33 @@ export class StandbyRound {
     })
   }
 
+  /**
+   * A node of an older release keeps no stamps. If its copy is newer than the store knows, the store may have gone back
+   * together with the primary, so that copy is kept aside.
+   */
+  private async prepare(roundId: string): Promise<StandbyReport> {
+    const { targetId, last, everyMs } = this.record
+    const prepared = await this.runStep(targetId, { step: 'prepare', roundId })
+    if (prepared.stamps || last?.stamp === undefined || last.nodeId !== targetId) return prepared
+    const askedMs = this.deps.clock.nowMs()
+    const { copy } = await this.runStep(targetId, { step: 'describe' }).catch((thrown: unknown): StandbyReport => {
+      if (!['notFound', 'conflict'].includes(kindOf(thrown))) throw thrown
+      return { isDone: true }
+    })
+    if (!copy || askedMs - copy.ageMs < last.momentMs + everyMs / 2) return prepared
+    await this.forgetLast(targetId)
+    await this.runStep(targetId, { step: 'discard', originals: [] })
+    return this.runStep(targetId, { step: 'prepare', roundId })
+  }
+
+  /** Call it before a node gives up its copy, so that the store never names a copy that is gone. */
+  private forgetLast(nodeId: string): Promise<void> {
+    return this.change((tx) => {
+      const { last, ...record } = tx.get('volumeStandby', this.record.id) as VolumeStandby
+      if (last?.nodeId === nodeId) tx.update('volumeStandby', record)
+    })
+  }
+
   /** Whether this round ends copies that it does not replace. Only they need an inspection, which walks the volumes. */
   private hasOtherCopies(): boolean {
     const { holderIds, targetId, volumes, last } = this.record
@@ -174,11 +201,7 @@ export class StandbyRound {
     // Without originals, the node keeps its copy anyway.
     const { stamps } = known.length > 0 ? await this.runStep(nodeId, { step: 'inspect', volumes: [] }) : {}
     const originals = stamps ? ((await this.inspectPrimary(stamps)).originals ?? []) : known
-    // First, so that the store never names a copy that is gone.
-    await this.change((tx) => {
-      const { last, ...record } = tx.get('volumeStandby', id) as VolumeStandby
-      if (last?.nodeId === nodeId) tx.update('volumeStandby', record)
-    })
+    await this.forgetLast(nodeId)
     const notice = describeKept(nodeName(node), await this.runStep(nodeId, { step: 'discard', originals }))
     await this.change((tx) =>
       changeStandby(tx, id, ({ holderIds }) => ({

@@ -49,6 +49,8 @@ export class DaemonCopies implements CopiesBackend {
       clock,
     })
     answers.set(questions.volumeCopies, (volume) => this.here.list(volume))
+    answers.set(questions.heldStamps, () => this.here.listStamps())
+    answers.set(questions.compareStamp, (held) => parts.volumes.stamps.compare(held))
     answers.set(questions.volumeBackups, (question) => this.here.listBackups(question))
     answers.set(questions.copyRestore, (order) => this.here.restore(order))
     answers.set(questions.repositoryPlace, (path) => this.locateRepository(path))

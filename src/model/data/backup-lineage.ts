@@ -6,8 +6,20 @@ export function seriesIn({ Volumes }: Pick<VolumeBackup, 'Volumes'>, volume: str
   return Volumes.find(({ Name }) => Name === volume)?.Series
 }
 
+/** The series of a volume that takes over from one with this series. It is `FIRST_ID`, so that it shows its origin. */
+export function nextSeries(series: string, id: string): string {
+  return `${firstSeriesOf(series)}_${id.replace(/\W/g, '').slice(0, 16)}`
+}
+
+/** Whether both series are of one volume, before or after it was taken over. */
+export function haveOneOrigin(a: string | undefined, b: string | undefined): boolean {
+  return a !== undefined && b !== undefined && firstSeriesOf(a) === firstSeriesOf(b)
+}
+
+const firstSeriesOf = (series: string): string => series.replace(/(?<=.)_.*/, '')
+
 /**
- * The series and those that follow it in the list. A volume that is removed and made anew begins another series, on the
+ * The series, those with its origin, and those that follow them in the list. A volume that is removed and made anew begins another series, on the
  * node that has made its last backup. A volume of that name on any other node is a stranger. Give the newest backup first
  * to find the series that came before.
  */
@@ -19,8 +31,11 @@ export function followSeries(
   const followed = new Set([series])
   let nodeId: string | undefined
   for (const backup of backups) {
-    if (backup.NodeID === nodeId) followed.add(seriesIn(backup, volume))
-    else if (followed.has(seriesIn(backup, volume))) nodeId = backup.NodeID
+    const own = seriesIn(backup, volume)
+    const isKnown = followed.has(own) || [...followed].some((other) => haveOneOrigin(own, other))
+    if (!isKnown && backup.NodeID !== nodeId) continue
+    followed.add(own)
+    nodeId = backup.NodeID
   }
   return followed
 }

@@ -13,6 +13,13 @@ export interface CopyStamp {
   stamp: string
 }
 
+/** A node's standby copy of a volume, or a volume that has come from another node. That has the stamp of its arrival. */
+export interface HeldStamp extends CopyStamp {
+  /** The identity of the volume. */
+  createdMs: number
+  standbyId?: string
+}
+
 /** Undefined for anything but a stamp. */
 export function parseStamp(stamp: string | undefined): { host: string; ms: number } | undefined {
   const [, host, ms] = /^([\da-f]{12})-(\d{1,15})$/.exec(stamp ?? '') ?? []

@@ -1,5 +1,6 @@
 import type { RepositoryAccess } from '../data/volume-backup.js'
 import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '../data/volume-copy.js'
+import type { HeldStamp } from '../data/volume-stamp.js'
 import { complete, flag, fraction, listOf, mapOf, maybe, oneOf, text } from '../schema/json-check.js'
 
 /* The checks of the questions about the copies of a volume. The types explain the fields. */
@@ -20,6 +21,8 @@ export const heldCopies = complete<HeldCopies>({
   repository: maybe(text),
   labels: maybe(mapOf(text)),
 })
+
+export const heldStamp = complete<HeldStamp>({ volume: text, stamp: text, createdMs: fraction, standbyId: maybe(text) })
 
 export const backupsQuestion = complete<BackupsQuestion>({
   volume: text,

@@ -133,6 +133,14 @@ export const questions = {
     body: json(text),
     answer: json(copies.heldCopies, 256 * 1024),
   }),
+  heldStamps: question({
+    kind: 'held-stamps',
+    since: '0.4.0',
+    body: nothing,
+    answer: json(listOf(copies.heldStamp), 1024 * 1024),
+  }),
+  /** Has the node notice if its volume is older than what another node holds. */
+  compareStamp: question({ kind: 'compare-stamp', since: '0.4.0', body: json(copies.heldStamp), answer: nothing }),
   volumeBackups: question({
     kind: 'volume-backups',
     timeoutMs: 35_000,

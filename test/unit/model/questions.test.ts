@@ -57,6 +57,8 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '[{"kind":"local","data":{"createdMs":1,"bytes":2,"hasVanished":false}}]',
   ],
   volumeCopies: ['volume-copies', '"data"', '{"copies":[{"kind":"kept","id":"data.old-1","timeMs":5}],"movedTo":"h3"}'],
+  heldStamps: ['held-stamps', '', '[{"volume":"a","stamp":"0-1","createdMs":1,"standbyId":"s"}]'],
+  compareStamp: ['compare-stamp', '{"volume":"a","stamp":"0-1","createdMs":1}', ''],
   volumeBackups: ['volume-backups', '{"volume":"data","access":{"repository":"/r","credentials":"c"}}', '[]'],
   copyRestore: [
     'copy-restore',

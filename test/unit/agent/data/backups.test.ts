@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { planNextShare, type CheckRecord } from '#agent/data/backups/repository-checks.js'
+import { nextSeries } from '#model/data/backup-lineage.js'
 import { chooseBackup, type StoredBackup } from '#agent/data/backups/snapshots.js'
 import { findUnmountedDisk } from '#agent/data/backups/unmounted-disk.js'
 import { explainStrayText, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
@@ -123,6 +124,18 @@ describe('the backup that a restore takes', () => {
     const list = [stored('a1', 10, 'a'), promoted, stored('b1', 13, 'b')]
     const atMs = Date.parse('2026-03-01T12:00Z')
     assert.throws(() => chooseBackup(list, { volume: 'data', atMs }, 'b', Infinity), /2 different volumes .* --id/)
+  })
+
+  it('is found by its time on either side of a promotion', () => {
+    const promoted = stored('p1', 11, nextSeries('a', 'move1'))
+    promoted.backup.NodeID = 'other'
+    const last = nextSeries(nextSeries('a', 'move1'), 'move2')
+    const list = [stored('a1', 10, 'a'), promoted, stored('b1', 13, last)]
+    for (const series of ['a', last, undefined]) {
+      const at = (hour: number): string =>
+        chooseBackup(list, { volume: 'data', atMs: Date.parse(`2026-03-01T${hour}:30Z`) }, series, Infinity).backup.ID
+      assert.deepEqual([at(10), at(12), at(13)], ['a1', 'p1', 'b1'])
+    }
   })
 
   it('has to be named if the last is dated in the future', () => {

@@ -104,6 +104,20 @@ describe("a volume's stamps", () => {
     assert.equal(await hasGoneBack([later], [later]), true)
   })
 
+  it('show that the volume has arrived on another host later than here', async () => {
+    const ids = idSource(seededRng(2))
+    const other = new VolumeStore(join(root, 'other'), new MortalStore(), ids, clock, { users: () => new Map() })
+    await clock.advance(hourMs)
+    mkdirSync(join(other.root, '.incoming', '_data'), { recursive: true })
+    await other.adopt(name, '.incoming', {}, volumes.createdMsOf(name))
+    const arrival = must(other.stamps.findArrival(name), 'it has come in a move')
+    assert.equal(volumes.stamps.findArrival(name), undefined)
+    await volumes.stamps.compare({ ...arrival, createdMs: 1 })
+    assert.equal(await hasGoneBack([]), false, 'that is another volume of this name')
+    await volumes.stamps.compare(arrival)
+    assert.equal(await hasGoneBack([]), true)
+  })
+
   it('raise no alarm when two copies stamp the same volumes at once after a restart', async () => {
     await volumes.ensure({ name: 'wal' })
     await stamp()

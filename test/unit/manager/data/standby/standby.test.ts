@@ -3,7 +3,7 @@ import { standbyMetrics } from '#daemon/metrics/standby-metrics.js'
 import { listCopyStamps } from '#manager/data/rules/copy-stamps.js'
 import { mismatchFaults } from '#manager/monitoring/problems/round-faults.js'
 import { describeStandbyFault, standbyStatusOf } from '#model/data/standby-status.js'
-import { goodCopyOf } from '#model/data/volume-standby.js'
+import { goodCopyOf, type StandbyCopy } from '#model/data/volume-standby.js'
 import { StandbyFixture, twoCopies, withLabels } from './fixture.js'
 import type { MoveFixture } from '../moves/fixture.js'
 
@@ -41,6 +41,25 @@ describe('the loop for standby copies', () => {
     })
     const stampsFor = (nodeId: string) => listCopyStamps(swarm.manager.store.view(), nodeId, ['data'])
     assert.deepEqual([stampsFor('n1'), stampsFor('n3')], [[{ volume: 'data', stamp }], []])
+  })
+
+  it('has a node without stamps keep a copy aside that is newer than the store knows', async () => {
+    await standby.deploy()
+    const { store } = swarm.manager
+    const putBack = (last: StandbyCopy | undefined) =>
+      store.update((tx) => {
+        tx.update('volumeStandby', {
+          ...standby.record,
+          ...(last && { last: { ...last, stamp: `${'0'.repeat(12)}-1` } }),
+        })
+      })
+    const older = standby.record.last
+    await putBack(older)
+    await standby.pass(60_000)
+    assert.equal(swarm.node('n2').keptAside.length, 0)
+    await putBack(older)
+    await standby.pass(60_000)
+    assert.deepEqual([swarm.node('n2').keptAside.length, standby.record.last?.nodeId], [1, 'n2'])
   })
 
   it('chooses a node that meets the constraints, and says so if there is none', async () => {
