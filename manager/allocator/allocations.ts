@@ -7,13 +7,14 @@ import type { Cluster } from '#model/cluster.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import type { IpamConfig, Network } from '#model/network.js'
 import type { Node } from '#model/node.js'
-import { givenUpPorts, type Endpoint, type PortConfig, type Service } from '#model/service.js'
+import { givenUpPorts, type Endpoint, type PortConfig, type Service, type SlotAddresses } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
 import { familyOf } from '#base/ip-family.js'
 import type { ReadTx } from '../store/store.js'
 import { hostSubnetsOf, addressRestMs, Ipam } from './ipam.js'
 import { PortSpace } from './ports.js'
+import { SharedAddresses } from './shared-addresses.js'
 import { endpointSpecOf, isAllocated, isReady } from './vip.js'
 import { VniPool } from './vni.js'
 
@@ -29,6 +30,9 @@ export class Allocations {
   readonly ports: PortSpace
   /** Networks on which a task did not get its addresses. The caller empties this. */
   readonly shortages = new Set<string>()
+  /** Networks that have no free address, and none that is about to be. The caller empties this too. */
+  readonly full = new Set<string>()
+  private readonly shared: SharedAddresses
   private readonly vnis = new VniPool()
   private readonly vniOf = new Map<string, number>()
   /** Removed networks whose tasks still hold addresses. */
@@ -37,6 +41,7 @@ export class Allocations {
   constructor(cluster: Cluster | undefined) {
     this.ports = new PortSpace(cluster?.isBesideDocker ? defaults.dynamicPortFirstBesideDocker : undefined)
     this.ipam = new Ipam(poolsOf(cluster), subnetSizeOf(cluster))
+    this.shared = new SharedAddresses(this.ipam)
   }
 
   setCluster(cluster: Cluster): void {
@@ -61,6 +66,10 @@ export class Allocations {
           this.ipam.claim(networkId, address, serviceOwner(service.id)),
         )
       }
+      for (const { networkId, addresses } of service.slotAddresses?.kept ?? [])
+        attempt(log, `slot of service ${service.spec.name}`, () =>
+          this.shared.hold(networkId, addresses, serviceOwner(service.id)),
+        )
     }
     this.restoreTasks(tasks, clock, log)
   }
@@ -148,7 +157,7 @@ export class Allocations {
           if (kept) return kept
           const [address] =
             ipamPluginOf(network.spec) === undefined
-              ? this.ipam.allocate(id, owner, nowMs, [family])
+              ? this.allocateIn(id, owner, nowMs, [family])
               : [leased && this.ipam.claim(id, leased(network, family), owner)]
           if (address === undefined) return []
           const vip = { networkId: id as string, address }
@@ -205,6 +214,22 @@ export class Allocations {
       this.ipam.release(networkId, address, serviceOwner(service.id), nowMs)
       this.settle(networkId)
     }
+    this.releaseSlots(service.id, service.slotAddresses?.kept ?? [], nowMs)
+  }
+
+  /** The task's slot keeps the addresses of this attachment from now on. */
+  keepForSlot(task: Task, { network, addresses }: NetworkAttachment, nowMs: number): void {
+    for (const address of addresses) this.ipam.release(network.id, address, taskOwner(task.id), nowMs)
+    for (const holder of [taskOwner(task.id), serviceOwner(task.serviceId)])
+      this.shared.hold(network.id, addresses, holder)
+  }
+
+  /** The slots give up their addresses, which are free once their tasks have ended too. */
+  releaseSlots(serviceId: string, slots: readonly SlotAddresses[], nowMs: number): void {
+    for (const { networkId, addresses } of slots) {
+      this.shared.release(networkId, addresses, serviceOwner(serviceId), nowMs)
+      this.settle(networkId)
+    }
   }
 
   /**
@@ -224,10 +249,12 @@ export class Allocations {
         const { id } = attachment.network
         const addresses = asked[at] ?? []
         if (!isAllocated(attachment.network)) attached.push({ ...attachment, addresses: [] })
+        else if (attachment.isSlotAddress)
+          attached.push({ ...attachment, addresses: this.shared.hold(id, addresses, owner) })
         else if (addresses.length > 0)
           attached.push({ ...attachment, addresses: addresses.map((one) => this.ipam.claim(id, one, owner)) })
         else if (ipamPluginOf(attachment.network.spec) !== undefined) attached.push({ ...attachment, addresses: [] })
-        else attached.push({ ...attachment, addresses: this.ipam.allocate(id, owner, nowMs) })
+        else attached.push({ ...attachment, addresses: this.allocateIn(id, owner, nowMs) })
       })
       return attached
     } catch (thrown) {
@@ -240,9 +267,20 @@ export class Allocations {
 
   /** The task has ended: its addresses become free after a rest. */
   detach(taskId: string, attachments: readonly NetworkAttachment[], nowMs: number): void {
-    for (const { network, addresses } of attachments) {
-      for (const address of addresses) this.ipam.release(network.id, address, taskOwner(taskId), nowMs)
+    for (const { network, addresses, isSlotAddress } of attachments) {
+      if (isSlotAddress) this.shared.release(network.id, addresses, taskOwner(taskId), nowMs)
+      else for (const address of addresses) this.ipam.release(network.id, address, taskOwner(taskId), nowMs)
       this.settle(network.id)
+    }
+  }
+
+  private allocateIn(networkId: string, owner: string, nowMs: number, families?: readonly (4 | 6)[]): string[] {
+    try {
+      return this.ipam.allocate(networkId, owner, nowMs, families)
+    } catch (thrown) {
+      if (this.ipam.subnets(networkId).every((subnet) => subnet.nextFreeAtMs(nowMs) === undefined))
+        this.full.add(networkId)
+      throw thrown
     }
   }
 
@@ -254,13 +292,14 @@ export class Allocations {
     this.vniOf.set(network.id, vni)
   }
 
-  private restoreAttachment(task: Task, { network, addresses }: NetworkAttachment): void {
+  private restoreAttachment(task: Task, { network, addresses, isSlotAddress }: NetworkAttachment): void {
     if (!this.ipam.has(network.id)) {
       // The network was removed before its tasks stopped.
       this.restoreNetwork(network)
       this.lingering.add(network.id)
     }
-    for (const address of addresses) this.ipam.claim(network.id, address, taskOwner(task.id))
+    if (isSlotAddress) this.shared.hold(network.id, addresses, taskOwner(task.id))
+    else for (const address of addresses) this.ipam.claim(network.id, address, taskOwner(task.id))
   }
 
   private settle(networkId: string): void {

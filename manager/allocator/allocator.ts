@@ -2,11 +2,19 @@ import { messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { canJoinHttpNetwork } from '#model/http/http-network.js'
 import { isPluginDriver, type Network } from '#model/network.js'
+import { NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { overlaps, parseSubnet } from '#model/networks/subnet.js'
 import { emptyEndpointOf } from '#model/networks/empty-endpoint.js'
 import { TaskState } from '#model/task-state.js'
-import { isWithdrawn, pendingScheduling, type NetworkAttachment, type Task, type TaskStatus } from '#model/task.js'
+import {
+  hasSlotAddress,
+  isWithdrawn,
+  pendingScheduling,
+  type NetworkAttachment,
+  type Task,
+  type TaskStatus,
+} from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -19,6 +27,7 @@ import { findNetwork, isUnused } from './network-lookup.js'
 import { hasLeasedAddresses, PluginAddresses } from './plugin-addresses.js'
 import { PluginNetworks, type NetworkPluginCalls } from './plugin-networks.js'
 import type { ReleasedAddresses } from './released-addresses.js'
+import { checkAddressesAreFree, keptAddressesOf, SlotKeeper } from './slot-keeper.js'
 import { takenAttachments, withoutStrandedAddresses } from './stranded-addresses.js'
 import { attachmentConfigs, endpointSpecOf, isAllocated, isReady, publishesIngress, virtualIpNetworks } from './vip.js'
 
@@ -44,6 +53,7 @@ const retryPeriodMs = 5_000
 class Allocator implements LoopHandler {
   readonly name = 'allocator'
   private state = new Allocations(undefined)
+  private slots = new SlotKeeper(this.state)
   private readonly networks = new Set<string>()
   private readonly services = new Set<string>()
   private readonly tasks = new Set<string>()
@@ -81,6 +91,7 @@ class Allocator implements LoopHandler {
     this.problems.clear()
     this.stuckTasks.clear()
     this.state = new Allocations(tx.list('cluster')[0])
+    this.slots = new SlotKeeper(this.state)
     const plugins = new PluginNetworks(this.deps.networkPlugins, (id) => {
       // An answer for an earlier state is worth nothing: the plugin is asked again.
       if (this.plugins !== plugins) return
@@ -136,7 +147,7 @@ class Allocator implements LoopHandler {
     } else if (change.table === 'cluster' && change.action !== 'remove') {
       this.state.setCluster(change.object)
       this.retry()
-    }
+    } else if (change.table === 'node' && change.object.status.state === NodeState.down) this.retryTasks()
   }
 
   async run(): Promise<void> {
@@ -163,9 +174,19 @@ class Allocator implements LoopHandler {
       // Services and tasks wait too, because they may need the networks that are left.
       if (!isReady(network) && ++searches >= searchesMax) return
     }
-    for (const id of take(this.services, this.budget)) this.allocateService(tx, id)
-    for (const id of take(this.tasks, this.budget)) this.allocateTask(tx, id)
+    const nowMs = this.deps.clock.monotonicMs()
+    for (const id of take(this.services, this.budget)) {
+      this.allocateService(tx, id)
+      for (const task of this.slots.reconcileService(tx, id, nowMs)) this.tasks.add(task.id)
+    }
+    for (const id of take(this.tasks, this.budget)) {
+      // A slot that is new to a cluster keeps the addresses of its old task, if it has one, or else of this one.
+      this.slots.reconcileSlot(tx, id, nowMs)
+      this.allocateTask(tx, id)
+      this.slots.reconcileSlot(tx, id, nowMs)
+    }
     this.reclaimAddresses(tx)
+    this.slots.releaseSpare(tx, nowMs, this.deps.log)
   }
 
   /** Takes addresses that tasks wait for from nodes that are down. They are free once that is committed. */
@@ -320,7 +341,9 @@ class Allocator implements LoopHandler {
     for (const { target, addresses, ...settings } of attachmentConfigs(task.spec, service)) {
       const network = findNetwork(tx, target)
       if (!network) throw new Error(`network ${target} not found`)
-      add(network, settings, addresses)
+      const kept = keptAddressesOf(service, task, network.id, addresses)
+      if (kept) checkAddressesAreFree(tx, task)
+      add(network, { ...settings, ...(kept && { isSlotAddress: true }) }, kept ?? addresses)
     }
     const http = service && canJoinHttpNetwork(wanted) ? httpNetworkFor(tx, service) : undefined
     if (http) add(http, { aliases: [], driverOptions: {} }, [])
@@ -356,8 +379,8 @@ class Allocator implements LoopHandler {
     this.checkRemovedNetworks(task)
     if (!task.networks.some(({ network }) => isAllocated(network))) return
     this.state.detach(task.id, task.networks, nowMs)
-    // A fixed address is free for the next task at once.
-    if (task.spec.networks.some(({ addresses }) => addresses.length > 0)) this.retryTasks()
+    // A fixed address, or a slot's, is free for the next task at once.
+    if (hasSlotAddress(task) || task.spec.networks.some(({ addresses }) => addresses.length > 0)) this.retryTasks()
     // The address is free only after its rest: the timer retries.
     if (this.stuckTasks.size > 0) this.schedule()
   }

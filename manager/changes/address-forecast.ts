@@ -8,6 +8,7 @@ import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { Allocations } from '../allocator/allocations.js'
 import { addressRestMs } from '../allocator/ipam.js'
+import { keptAddressesOf } from '../allocator/slot-keeper.js'
 import { attachmentConfigs, endpointSpecOf, isReady, publishesIngress, virtualIpNetworks } from '../allocator/vip.js'
 import { httpNetwork } from '../http/rules/http-network.js'
 import type { NewTask } from '../orchestrator/task-factory.js'
@@ -75,14 +76,20 @@ export class AddressForecast {
         : []
       const asked = attachmentConfigs(task.spec, service).flatMap(({ target, addresses }) => {
         const network = this.after.get('network', target)
-        return network ? [{ network, addresses }] : []
+        const kept = keptAddressesOf(service, task, target, addresses)
+        return network ? [{ network, addresses: kept ?? addresses, isSlotAddress: kept !== undefined }] : []
       })
-      const wanted = [...ingress.map((network) => ({ network, addresses: [] })), ...asked]
+      const wanted = [...ingress.map((network) => ({ network, addresses: [], isSlotAddress: false })), ...asked]
       const http = httpRoutesOf(service.spec.labels).length > 0 ? httpNetwork(this.after) : undefined
-      if (http) wanted.push({ network: http, addresses: [] })
+      if (http) wanted.push({ network: http, addresses: [], isSlotAddress: false })
       task.networks = this.allocations.attach(
         task.id,
-        wanted.map(({ network }) => ({ network: this.readyNetwork(network), aliases: [], driverOptions: {} })),
+        wanted.map(({ network, isSlotAddress }) => ({
+          network: this.readyNetwork(network),
+          aliases: [],
+          driverOptions: {},
+          isSlotAddress,
+        })),
         wanted.map(({ addresses }) => addresses),
         this.nowMs,
       )

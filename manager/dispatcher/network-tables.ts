@@ -2,6 +2,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import { httpLabel } from '#model/http/http-route.js'
 import type { NetworkId, NodeId } from '#model/ids.js'
+import { stripPrefixLength } from '#model/networks/address-text.js'
 import type { Network } from '#model/network.js'
 import {
   proxyProtocolPorts,
@@ -17,12 +18,15 @@ import { EndpointMode, type Service } from '#model/service.js'
 import { sleepStateOf } from '#model/services/sleep.js'
 import { ownPortsOf } from '#model/http/task-routes.js'
 import { TaskState } from '#model/task-state.js'
-import { isPlaced, taskName, type Task } from '#model/task.js'
+import { hasSlotAddress, isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { trafficCheckOf } from '#model/services/traffic.js'
+import { yieldsAddress } from '../orchestrator/rules/slot-addresses.js'
+import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import { HttpTable } from './http-table.js'
+import { addTaskNames, listsStartingTasks, serviceNamesOf } from './name-rows.js'
 import { applyTrafficCheck, listRivals } from './traffic-rows.js'
 
 /** One cluster network with its rows, by task and by service. */
@@ -40,10 +44,10 @@ export interface TableChange {
   change: NetworkChange
   /**
    * Set for the usual steps that take no backend away: a new service or a new task that does not serve yet is `added`, a
-   * task starts `serving`, and a task that no longer serves has `ended`. Not set for the task that ends an outage of its
+   * task is `named` by its container, starts `serving`, and a task that no longer serves has `ended`. Not set for the task that ends an outage of its
    * service, because requests fail until nodes know it.
    */
-  step?: 'added' | 'serving' | 'ended' | undefined
+  step?: 'added' | 'named' | 'serving' | 'ended' | undefined
 }
 
 /**
@@ -111,7 +115,7 @@ export class NetworkTables {
         return [...this.setService(id, tx.get('service', id)), ...tasks.flatMap((one) => this.setTask(tx, one.id, one))]
       }
       case 'task':
-        return hasNetworks(event) ? this.setTask(tx, event.object.id, tx.get('task', event.object.id)) : []
+        return hasNetworks(event) ? this.setTaskAndSlot(tx, event.object) : []
       case 'node': {
         const { id } = event.object
         const changes = this.setPeer(id, tx.get('node', id))
@@ -237,17 +241,39 @@ export class NetworkTables {
     ]
   }
 
+  /** The change of a task may pass its slot's addresses to another one. */
+  private setTaskAndSlot(tx: ReadTx, task: Task): TableChange[] {
+    const tasks = hasSlotAddress(task) ? [task, ...othersInSlot(tx, task)] : [task]
+    return tasks.flatMap(({ id }) => this.setTask(tx, id, tx.get('task', id)))
+  }
+
+  /**
+   * Removes the rows of earlier users of these rows' addresses, whose events may be yet to come. A node that got such a
+   * removal later would drop the forwarding entries of the new user.
+   */
+  private removeEarlierUsers(tx: ReadTx, rows: readonly NetworkEndpoint[]): TableChange[] {
+    return rows.flatMap(({ networkId, taskId, addresses }) => {
+      const { endpoints } = this.networks.get(networkId) ?? {}
+      if (!endpoints || endpoints.has(taskId)) return []
+      return [...endpoints.values()]
+        .filter((other) => other.addresses[0] === addresses[0])
+        .flatMap((other) => this.setTask(tx, other.taskId, tx.get('task', other.taskId)))
+    })
+  }
+
   private setTask(tx: ReadTx, id: string, task: Task | undefined): TableChange[] {
     if (!task || !isPlaced(task)) this.leaving.delete(id)
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
-    const endpoints = task && !away ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
-    if (task && isListedAsStarting(tx, task)) for (const row of endpoints) row.starting = true
+    const endpoints =
+      task && !away && !yieldsAddress(tx, task) ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
+    if (task) addTaskNames(tx, task, endpoints)
     if (task) applyTrafficCheck(tx, task, endpoints)
     if (task) addOwnPorts(tx, task, endpoints)
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
-    const ofNetworks = task && rows.size > 0 ? this.addNetworksOf(tx, task) : []
+    const before = task && rows.size > 0 ? this.addNetworksOf(tx, task) : []
+    if (task && hasSlotAddress(task)) before.push(...this.removeEarlierUsers(tx, endpoints))
     const wasServing = this.isServing(id)
     const changes = this.replaceRows(
       id,
@@ -256,10 +282,10 @@ export class NetworkTables {
       (action, endpoint) => ({ action, endpoint }),
     )
     const serviceId = changes[0]?.change.endpoint?.serviceId ?? ''
-    if (this.isServing(id) === wasServing || !tx.get('service', serviceId)) return ofNetworks.concat(changes)
+    if (this.isServing(id) === wasServing || !tx.get('service', serviceId)) return before.concat(changes)
     const count = this.backendCounts.get(serviceId)
     this.backendCounts.set(serviceId, Math.max(0, (count ?? 0) + (wasServing ? -1 : 1)))
-    return ofNetworks.concat(count === 0 ? changes.map((change) => ({ ...change, step: undefined })) : changes)
+    return before.concat(count === 0 ? changes.map((change) => ({ ...change, step: undefined })) : changes)
   }
 
   private setService(id: string, service: Service | undefined): TableChange[] {
@@ -316,12 +342,13 @@ function stepOf<Row extends NetworkEndpoint | NetworkService>(
   if (serves(before)) return undefined
   if (!before) return serves(after) ? undefined : 'added'
   if (!after) return 'serving' in before ? 'ended' : undefined
-  return serves(after) ? 'serving' : undefined
+  if (serves(after)) return 'serving'
+  return 'hostname' in after && !('hostname' in before) ? 'named' : undefined
 }
 
 /** Whether the rows of a service's tasks may differ after this change of the service. */
 function concernsTaskRows(old: Service, next: Service): boolean {
-  if (listsStartingTasks(old.spec.labels) !== listsStartingTasks(next.spec.labels)) return true
+  if (listsStartingTasks(old.spec) !== listsStartingTasks(next.spec)) return true
   return old.specVersion !== next.specVersion && next.spec.labels[httpLabel] !== undefined
 }
 
@@ -341,13 +368,6 @@ export function hasNetworks({ object, old }: { object: Task; old?: Task | undefi
 /** Whether the task accepts new connections. `running` is reported only after the health check has passed. */
 function isServing({ status, desiredState }: Task): boolean {
   return status.state === TaskState.running && desiredState < TaskState.shutdown
-}
-
-/** It is listed before its container runs, so that a program finds itself among the tasks from its first moment. */
-function isListedAsStarting(tx: ReadTx, { status, desiredState, serviceId }: Task): boolean {
-  if (status.state >= TaskState.running || desiredState < TaskState.running || desiredState >= TaskState.shutdown)
-    return false
-  return listsStartingTasks(tx.get('service', serviceId)?.spec.labels ?? {})
 }
 
 /** The cluster networks a task is on. */
@@ -429,6 +449,7 @@ export function servicesOf(service: Service): NetworkService[] {
     preferLocal: valueOf(serviceSettings.prefer, spec.labels) === 'local',
     proxyProtocolPorts: proxyPortsOf(spec.labels),
     ...(sleep && { sleep }),
+    ...serviceNamesOf(service, networkId),
   }))
 }
 
@@ -439,12 +460,4 @@ function proxyPortsOf(labels: Readonly<Record<string, string>>): number[] {
   } catch {
     return []
   }
-}
-
-function stripPrefixLength(cidr: string): string {
-  return cidr.split('/', 1)[0] as string
-}
-
-function listsStartingTasks(labels: Record<string, string>): boolean {
-  return valueOf(serviceSettings.startingTasks, labels) === true
 }

@@ -34,6 +34,7 @@ import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
 import type { Steps } from '../store/steps.js'
+import { takeSlotAddresses } from '../orchestrator/rules/slot-addresses.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
@@ -354,6 +355,7 @@ export class Scheduler implements LoopHandler {
       ...(volumes.length > 0 && { volumes: { attachments: volumes } }),
       ...(decision.inPlace && { inPlace: true }),
     })
+    takeSlotAddresses(tx, task.id)
     return true
   }
 

@@ -15,6 +15,7 @@ import type { Check, CheckContext, FormCheck } from './check.js'
 import { checkCopyLabels } from './copies.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures } from './features.js'
+import { hostnameWarnings } from './hostnames.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { olderSecretWarnings } from './older-secrets.js'
@@ -130,13 +131,22 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   return {
     spec,
     losses,
-    warnings: [...losses, ...lastingWarnings(tx, spec).filter((warning) => !said.includes(warning)), ...kept],
+    warnings: [
+      ...losses,
+      ...lastingWarnings(tx, spec, rest.alongside).filter((warning) => !said.includes(warning)),
+      ...kept,
+    ],
   }
 }
 
 /** These hold as long as the spec does, so only the write that brings their cause gets them. */
-function lastingWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
-  return [...settingWarnings(spec), ...sharedVolumeWarnings(tx, spec), ...routeWarnings(tx, spec)]
+function lastingWarnings(tx: ReadTx, spec: ServiceSpec, alongside?: CheckContext['alongside']): string[] {
+  return [
+    ...settingWarnings(spec),
+    ...hostnameWarnings(spec, { tx, alongside }),
+    ...sharedVolumeWarnings(tx, spec),
+    ...routeWarnings(tx, spec),
+  ]
 }
 
 /** Whether a spec can be read at all, for work that comes before its admission. */

@@ -354,6 +354,16 @@ export interface Service {
   stopWait?: { message: string; members: string[]; sinceMs: number }
   /** The members of its cluster, by name, that a user has told skep not to wait for. */
   excused?: { members: string[] }
+  /** The addresses that the slots of a cluster keep from task to task. Absent without any. */
+  slotAddresses?: { kept: SlotAddresses[] }
+}
+
+export interface SlotAddresses {
+  /** As in `{{.Task.Slot}}`: a number, or the node's id for a global service. */
+  slot: string
+  networkId: string
+  /** CIDR notation, at most one of each family. */
+  addresses: string[]
 }
 
 /**

@@ -122,6 +122,13 @@ export interface NetworkAttachment {
   /** Absent: derived from the IPv4 address. */
   macAddress?: string
   gatewayPriority?: number
+  /** The addresses belong to the task's slot. Its predecessor and its replacement have them too, but only one of them runs. */
+  isSlotAddress?: boolean
+}
+
+/** Whether the task shares addresses with the other tasks of its slot, and so cannot run beside one. */
+export function hasSlotAddress({ networks }: Pick<Task, 'networks'>): boolean {
+  return networks.some(({ isSlotAddress }) => isSlotAddress === true)
 }
 
 /** A task's name for users: `web.2`, or `web.<node id>` for a global service. */

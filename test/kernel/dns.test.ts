@@ -369,6 +369,23 @@ describe('names in containers', function () {
     assert.equal(codeOf(await ask('web', 'A', { flags: 4 << 11 })), codes.notImplemented)
   })
 
+  it('of a member without a task are not asked outside, nor with a search domain', async () => {
+    const asked = await upstream(one, (query) => ({
+      answers: [address(query.questions?.[0]?.name ?? '', '203.0.113.7')],
+    }))
+    await serveNames([one])
+    const slots = [{ slot: '2', hostname: 'db-2', addresses: [] }]
+    const names = { slots, listsStarting: false, isInCluster: false, isMember: false }
+    await cluster.apply('incremental', [{ action: 'update', service: serviceRow('back', 'db', '', { names }) }], 4789)
+    for (const name of ['db-2', 'db.2']) {
+      assert.deepEqual(dataOf(await ask(name)), [])
+      assert.equal(codeOf(await ask(`${name}.example.org`)), codes.noSuchName)
+    }
+    assert.deepEqual(asked, [])
+    await hosts.clock.advance(1_000)
+    assert.deepEqual(dataOf(await ask('db-2.example.org')), ['203.0.113.7'], 'by itself, it is an outside name')
+  })
+
   it('names of one part are left to search domains when the container asks for dots', async () => {
     const asked = await upstream(one, (query) => ({
       answers: [address(query.questions?.[0]?.name ?? '', '203.0.113.7')],

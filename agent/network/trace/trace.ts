@@ -12,7 +12,7 @@ import type {
 } from '#model/networks/service-trace.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import { clusterScope } from '../tables/cluster-names.js'
+import { clusterScope } from '../tables/cluster-scope.js'
 import { vniOption } from '#model/network.js'
 import { preferReachable, type ClusterNetwork, type RefusedPort } from '../tables/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
@@ -299,7 +299,8 @@ async function resolveNames(
 /** All addresses that the service's names may have on a network. */
 function expectedAddresses(table: ClusterNetwork, service: NetworkService): string[] {
   const tasks = [...(table.byService.get(service.serviceId) ?? [])].flatMap(({ addresses }) => addresses)
-  return [service.virtualIp, service.virtualIpv6, ...tasks].filter((one) => one !== '')
+  const kept = service.names?.slots.flatMap(({ addresses }) => addresses) ?? []
+  return [service.virtualIp, service.virtualIpv6, ...tasks, ...kept].filter((one) => one !== '')
 }
 
 async function tracePorts(

@@ -1,7 +1,7 @@
 import { NodeState } from '#model/node.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
-import { isPlaced, writtenSources, type Task } from '#model/task.js'
+import { hasSlotAddress, isPlaced, writtenSources, type Task } from '#model/task.js'
 import { isGivenUpEarly } from './early-replacement.js'
 import type { ReadTx } from '../../store/store.js'
 import { othersInSlot } from '../rules/slot-tasks.js'
@@ -22,7 +22,8 @@ export function isAwaitable(tx: ReadTx, task: Task): boolean {
 export function taskToAwait(tx: ReadTx, task: NewTask): Task | undefined {
   const service = tx.get('service', task.serviceId)
   if (!service) return undefined
-  const stopsFirst = task.inPlace === true || rolloutConfigOf(service).order === UpdateOrder.stopFirst
+  const stopsFirst =
+    task.inPlace === true || hasSlotAddress(task) || rolloutConfigOf(service).order === UpdateOrder.stopFirst
   const isBlocking = (old: Task): boolean => {
     if (!isAwaitable(tx, old)) return false
     if (old.serviceId !== service.id) return tx.get('service', old.serviceId) === undefined

@@ -20,6 +20,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
 import { countRestart } from '../rules/restart-count.js'
+import { takeSlotAddresses } from '../rules/slot-addresses.js'
 import { wantedBeside } from '../rules/slot-tasks.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
 import { newTask, serviceForReplacement, serviceInVersionOf, type NewTask, type TaskFactory } from '../task-factory.js'
@@ -223,6 +224,7 @@ export class RestartSupervisor {
       }
       const desiredState = task.jobIteration === undefined ? TaskState.running : TaskState.complete
       tx.update('task', { ...task, desiredState })
+      takeSlotAddresses(tx, taskId)
       started++
     }
     return { started, ended }

@@ -3,7 +3,7 @@ import { UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#mode
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isBack } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
-import { noFreeAddressIn, waitsForPredecessor, type Task } from '#model/task.js'
+import { hasSlotAddress, noFreeAddressIn, waitsForPredecessor, type Task } from '#model/task.js'
 import { byCreation, isWanted, type Slot } from '../slots.js'
 
 /** The settings by which the service's tasks are replaced now. Members of a cluster stop first, and within their budget. */
@@ -17,7 +17,12 @@ export function rolloutConfigOf({ spec, updateStatus }: Pick<Service, 'spec' | '
 
 /** Whether a new task may start while the old one runs. Until it has a node, nobody knows if there is room for both. */
 export function startsBesideOld(task: Task, { order }: UpdateConfig): boolean {
-  return order === UpdateOrder.startFirst && task.status.state >= TaskState.assigned && !task.inPlace
+  return (
+    order === UpdateOrder.startFirst &&
+    task.status.state >= TaskState.assigned &&
+    !task.inPlace &&
+    !hasSlotAddress(task)
+  )
 }
 
 /** Whether a new task is not prepared yet and has met no obstacle. The old tasks of its slot then run on. */

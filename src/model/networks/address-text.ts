@@ -35,3 +35,8 @@ export function isSubnet(text: string): boolean {
 export function isMacAddress(text: string): boolean {
   return /^[0-9a-f]{2}(:[0-9a-f]{2}){5}$|^[0-9a-f]{2}(-[0-9a-f]{2}){5}$/i.test(text)
 }
+
+/** `10.0.1.5/24` becomes `10.0.1.5`. */
+export function stripPrefixLength(cidr: string): string {
+  return cidr.split('/', 1)[0] as string
+}

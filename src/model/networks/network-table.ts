@@ -25,10 +25,14 @@ export interface NetworkEndpoint {
   aliases: string[]
   /** Whether it gets new connections: it runs, is healthy, and is not about to stop. */
   serving: boolean
-  /** `tasks.NAME` lists it although it does not serve yet, because its service asks for that. */
+  /** `tasks.NAME` lists it although it does not serve, because it fails a traffic check, or its service lists starting tasks. */
   starting?: boolean
   /** Set if its traffic check selects a primary. When a task stops being that, nodes close the connections to it. */
   role?: 'primary' | 'replica'
+  /** It has been told to stop, so its replacement gets the names that they share. */
+  stopping?: boolean
+  /** In lower case. Absent for a standalone container, which has it among its aliases. */
+  hostname?: string
   /** Absent: derived from the IPv4 address. */
   macAddress?: string
   /** Only on the network of the HTTP proxies, and only if a route has got another port since the task's version. */
@@ -62,6 +66,27 @@ export interface NetworkService {
   http?: ServiceRoutes
   /** Absent for a service that never sleeps. */
   sleep?: SleepState
+  /** Absent if its tasks' rows say all about its names. */
+  names?: ServiceNames
+}
+
+export interface ServiceNames {
+  /** The slots that have a host name or an address even without a task. */
+  slots: NetworkSlot[]
+  /** Without a virtual IP, its name lists the same tasks as `tasks.NAME`. */
+  listsStarting: boolean
+  isInCluster: boolean
+  /** It is one member of a cluster, so its name leads straight to its task. */
+  isMember: boolean
+}
+
+export interface NetworkSlot {
+  /** As in `{{.Task.Slot}}`. */
+  slot: string
+  /** Empty if it cannot be known without a task. */
+  hostname: string
+  /** Empty unless the slot keeps its addresses. */
+  addresses: string[]
 }
 
 /** `asleep`: no task gets new connections, and nodes ask the leader to wake the service. `failed`: it could not wake. */

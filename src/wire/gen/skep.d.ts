@@ -608,6 +608,9 @@ export namespace skep {
             /** Service excused. */
             excused?: (skep.v1.ExcusedMembers.$Properties|null);
 
+            /** Service slotAddresses. */
+            slotAddresses?: (skep.v1.KeptAddresses.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -711,6 +714,9 @@ export namespace skep {
 
                 /** Service excused */
                 excused?: (skep.v1.ExcusedMembers.$Properties|null);
+
+                /** Service slotAddresses */
+                slotAddresses?: (skep.v1.KeptAddresses.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -860,6 +866,148 @@ export namespace skep {
 
             /** Shape of an ExcusedMembers. */
             type $Shape = skep.v1.ExcusedMembers.$Properties;
+        }
+
+        /**
+         * Properties of a KeptAddresses.
+         * @deprecated Use skep.v1.KeptAddresses.$Properties instead.
+         */
+        interface IKeptAddresses extends skep.v1.KeptAddresses.$Properties {
+        }
+
+        /** Represents a KeptAddresses. */
+        class KeptAddresses {
+
+            /**
+             * Constructs a new KeptAddresses.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KeptAddresses.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeptAddresses kept. */
+            kept: skep.v1.SlotAddresses.$Properties[];
+
+            /**
+             * Creates a new KeptAddresses instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptAddresses instance
+             */
+            static create(properties: skep.v1.KeptAddresses.$Shape): skep.v1.KeptAddresses & skep.v1.KeptAddresses.$Shape;
+            static create(properties?: skep.v1.KeptAddresses.$Properties): skep.v1.KeptAddresses;
+
+            /**
+             * Encodes the specified KeptAddresses message. Does not implicitly {@link skep.v1.KeptAddresses.verify|verify} messages.
+             * @param message KeptAddresses message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KeptAddresses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptAddresses message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KeptAddresses & skep.v1.KeptAddresses.$Shape} KeptAddresses
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptAddresses & skep.v1.KeptAddresses.$Shape;
+        }
+
+        namespace KeptAddresses {
+
+            /** Properties of a KeptAddresses. */
+            interface $Properties {
+
+                /** KeptAddresses kept */
+                kept?: (skep.v1.SlotAddresses.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeptAddresses. */
+            type $Shape = skep.v1.KeptAddresses.$Properties;
+        }
+
+        /**
+         * Properties of a SlotAddresses.
+         * @deprecated Use skep.v1.SlotAddresses.$Properties instead.
+         */
+        interface ISlotAddresses extends skep.v1.SlotAddresses.$Properties {
+        }
+
+        /** Represents a SlotAddresses. */
+        class SlotAddresses {
+
+            /**
+             * Constructs a new SlotAddresses.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SlotAddresses.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SlotAddresses slot. */
+            slot: string;
+
+            /** SlotAddresses networkId. */
+            networkId: string;
+
+            /** SlotAddresses addresses. */
+            addresses: string[];
+
+            /**
+             * Creates a new SlotAddresses instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SlotAddresses instance
+             */
+            static create(properties: skep.v1.SlotAddresses.$Shape): skep.v1.SlotAddresses & skep.v1.SlotAddresses.$Shape;
+            static create(properties?: skep.v1.SlotAddresses.$Properties): skep.v1.SlotAddresses;
+
+            /**
+             * Encodes the specified SlotAddresses message. Does not implicitly {@link skep.v1.SlotAddresses.verify|verify} messages.
+             * @param message SlotAddresses message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SlotAddresses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SlotAddresses message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SlotAddresses & skep.v1.SlotAddresses.$Shape} SlotAddresses
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SlotAddresses & skep.v1.SlotAddresses.$Shape;
+        }
+
+        namespace SlotAddresses {
+
+            /** Properties of a SlotAddresses. */
+            interface $Properties {
+
+                /** SlotAddresses slot */
+                slot?: (string|null);
+
+                /** SlotAddresses networkId */
+                networkId?: (string|null);
+
+                /** SlotAddresses addresses */
+                addresses?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SlotAddresses. */
+            type $Shape = skep.v1.SlotAddresses.$Properties;
         }
 
         /**
@@ -2013,6 +2161,9 @@ export namespace skep {
             /** NetworkAttachment gatewayPriority. */
             gatewayPriority?: (number|null);
 
+            /** NetworkAttachment isSlotAddress. */
+            isSlotAddress?: (boolean|null);
+
             /**
              * Creates a new NetworkAttachment instance using the specified properties.
              * @param [properties] Properties to set
@@ -2062,6 +2213,9 @@ export namespace skep {
 
                 /** NetworkAttachment gatewayPriority */
                 gatewayPriority?: (number|null);
+
+                /** NetworkAttachment isSlotAddress */
+                isSlotAddress?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23467,6 +23621,12 @@ export namespace skep {
             /** NetworkEndpoint role. */
             role?: (string|null);
 
+            /** NetworkEndpoint hostname. */
+            hostname?: (string|null);
+
+            /** NetworkEndpoint stopping. */
+            stopping?: (boolean|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -23537,6 +23697,12 @@ export namespace skep {
 
                 /** NetworkEndpoint role */
                 role?: (string|null);
+
+                /** NetworkEndpoint hostname */
+                hostname?: (string|null);
+
+                /** NetworkEndpoint stopping */
+                stopping?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23672,6 +23838,9 @@ export namespace skep {
             /** NetworkService sleep. */
             sleep?: (string|null);
 
+            /** NetworkService names. */
+            names?: (skep.v1.ServiceNames.$Properties|null);
+
             /**
              * Creates a new NetworkService instance using the specified properties.
              * @param [properties] Properties to set
@@ -23740,12 +23909,175 @@ export namespace skep {
                 /** NetworkService sleep */
                 sleep?: (string|null);
 
+                /** NetworkService names */
+                names?: (skep.v1.ServiceNames.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NetworkService. */
             type $Shape = skep.v1.NetworkService.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceNames.
+         * @deprecated Use skep.v1.ServiceNames.$Properties instead.
+         */
+        interface IServiceNames extends skep.v1.ServiceNames.$Properties {
+        }
+
+        /** Represents a ServiceNames. */
+        class ServiceNames {
+
+            /**
+             * Constructs a new ServiceNames.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceNames.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceNames slots. */
+            slots: skep.v1.NetworkSlot.$Properties[];
+
+            /** ServiceNames listsStarting. */
+            listsStarting: boolean;
+
+            /** ServiceNames isInCluster. */
+            isInCluster: boolean;
+
+            /** ServiceNames isMember. */
+            isMember: boolean;
+
+            /**
+             * Creates a new ServiceNames instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceNames instance
+             */
+            static create(properties: skep.v1.ServiceNames.$Shape): skep.v1.ServiceNames & skep.v1.ServiceNames.$Shape;
+            static create(properties?: skep.v1.ServiceNames.$Properties): skep.v1.ServiceNames;
+
+            /**
+             * Encodes the specified ServiceNames message. Does not implicitly {@link skep.v1.ServiceNames.verify|verify} messages.
+             * @param message ServiceNames message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceNames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceNames message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceNames & skep.v1.ServiceNames.$Shape} ServiceNames
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceNames & skep.v1.ServiceNames.$Shape;
+        }
+
+        namespace ServiceNames {
+
+            /** Properties of a ServiceNames. */
+            interface $Properties {
+
+                /** ServiceNames slots */
+                slots?: (skep.v1.NetworkSlot.$Properties[]|null);
+
+                /** ServiceNames listsStarting */
+                listsStarting?: (boolean|null);
+
+                /** ServiceNames isInCluster */
+                isInCluster?: (boolean|null);
+
+                /** ServiceNames isMember */
+                isMember?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceNames. */
+            type $Shape = skep.v1.ServiceNames.$Properties;
+        }
+
+        /**
+         * Properties of a NetworkSlot.
+         * @deprecated Use skep.v1.NetworkSlot.$Properties instead.
+         */
+        interface INetworkSlot extends skep.v1.NetworkSlot.$Properties {
+        }
+
+        /** Represents a NetworkSlot. */
+        class NetworkSlot {
+
+            /**
+             * Constructs a new NetworkSlot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NetworkSlot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NetworkSlot slot. */
+            slot: string;
+
+            /** NetworkSlot hostname. */
+            hostname: string;
+
+            /** NetworkSlot addresses. */
+            addresses: string[];
+
+            /**
+             * Creates a new NetworkSlot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NetworkSlot instance
+             */
+            static create(properties: skep.v1.NetworkSlot.$Shape): skep.v1.NetworkSlot & skep.v1.NetworkSlot.$Shape;
+            static create(properties?: skep.v1.NetworkSlot.$Properties): skep.v1.NetworkSlot;
+
+            /**
+             * Encodes the specified NetworkSlot message. Does not implicitly {@link skep.v1.NetworkSlot.verify|verify} messages.
+             * @param message NetworkSlot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NetworkSlot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NetworkSlot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NetworkSlot & skep.v1.NetworkSlot.$Shape} NetworkSlot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkSlot & skep.v1.NetworkSlot.$Shape;
+        }
+
+        namespace NetworkSlot {
+
+            /** Properties of a NetworkSlot. */
+            interface $Properties {
+
+                /** NetworkSlot slot */
+                slot?: (string|null);
+
+                /** NetworkSlot hostname */
+                hostname?: (string|null);
+
+                /** NetworkSlot addresses */
+                addresses?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NetworkSlot. */
+            type $Shape = skep.v1.NetworkSlot.$Properties;
         }
 
         /**

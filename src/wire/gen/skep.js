@@ -818,6 +818,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.rollouts = null;
             Service.prototype.stopWait = null;
             Service.prototype.excused = null;
+            Service.prototype.slotAddresses = null;
 
             let $oneOfFields;
 
@@ -898,6 +899,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StopWait.encode(message.stopWait, writer.uint32(562).fork(), _depth + 1).ldelim();
                 if (message.excused != null)
                     $root.skep.v1.ExcusedMembers.encode(message.excused, writer.uint32(570).fork(), _depth + 1).ldelim();
+                if (message.slotAddresses != null)
+                    $root.skep.v1.KeptAddresses.encode(message.slotAddresses, writer.uint32(666).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1082,6 +1085,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.excused = $root.skep.v1.ExcusedMembers.decode(reader, reader.size(), $undefined, _depth + 1, message.excused);
+                            continue;
+                        }
+                    case 83: {
+                            if (wireType !== 2)
+                                break;
+                            message.slotAddresses = $root.skep.v1.KeptAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.slotAddresses);
                             continue;
                         }
                     }
@@ -1300,6 +1309,204 @@ export const skep = $root.skep = (() => {
             };
 
             return ExcusedMembers;
+        })();
+
+        v1.KeptAddresses = (function() {
+
+            const KeptAddresses = function (properties) {
+                this.kept = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeptAddresses.prototype.kept = $util.emptyArray;
+
+            KeptAddresses.create = function(properties) {
+                return new KeptAddresses(properties);
+            };
+
+            KeptAddresses.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kept != null && message.kept.length)
+                    for (let i = 0; i < message.kept.length; ++i)
+                        $root.skep.v1.SlotAddresses.encode(message.kept[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeptAddresses.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.KeptAddresses();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.kept && message.kept.length))
+                                message.kept = [];
+                            message.kept.push($root.skep.v1.SlotAddresses.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeptAddresses;
+        })();
+
+        v1.SlotAddresses = (function() {
+
+            const SlotAddresses = function (properties) {
+                this.addresses = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SlotAddresses.prototype.slot = "";
+            SlotAddresses.prototype.networkId = "";
+            SlotAddresses.prototype.addresses = $util.emptyArray;
+
+            SlotAddresses.create = function(properties) {
+                return new SlotAddresses(properties);
+            };
+
+            SlotAddresses.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slot != null && message.slot !== "")
+                    writer.uint32(10).string(message.slot);
+                if (message.networkId != null && message.networkId !== "")
+                    writer.uint32(18).string(message.networkId);
+                if (message.addresses != null && message.addresses.length)
+                    for (let i = 0; i < message.addresses.length; ++i)
+                        writer.uint32(26).string(message.addresses[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SlotAddresses.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SlotAddresses();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.networkId = value;
+                            else
+                                delete message.networkId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.addresses && message.addresses.length))
+                                message.addresses = [];
+                            message.addresses.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SlotAddresses;
         })();
 
         v1.Rollouts = (function() {
@@ -2986,6 +3193,7 @@ export const skep = $root.skep = (() => {
             NetworkAttachment.prototype.driverOptions = $util.emptyObject;
             NetworkAttachment.prototype.macAddress = null;
             NetworkAttachment.prototype.gatewayPriority = null;
+            NetworkAttachment.prototype.isSlotAddress = null;
 
             let $oneOfFields;
 
@@ -2998,6 +3206,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkAttachment.prototype, "_gatewayPriority", {
                 get: $util.oneOfGetter($oneOfFields = ["gatewayPriority"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkAttachment.prototype, "_isSlotAddress", {
+                get: $util.oneOfGetter($oneOfFields = ["isSlotAddress"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3027,6 +3241,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(42).string(message.macAddress);
                 if (message.gatewayPriority != null)
                     writer.uint32(48).int64(message.gatewayPriority);
+                if (message.isSlotAddress != null)
+                    writer.uint32(56).bool(message.isSlotAddress);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3130,6 +3346,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.gatewayPriority = reader.int64();
                             message._gatewayPriority = "gatewayPriority";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.isSlotAddress = reader.bool();
+                            message._isSlotAddress = "isSlotAddress";
                             continue;
                         }
                     }
@@ -35935,6 +36158,8 @@ export const skep = $root.skep = (() => {
             NetworkEndpoint.prototype.starting = null;
             NetworkEndpoint.prototype.ownPorts = null;
             NetworkEndpoint.prototype.role = null;
+            NetworkEndpoint.prototype.hostname = null;
+            NetworkEndpoint.prototype.stopping = null;
 
             let $oneOfFields;
 
@@ -35953,6 +36178,18 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkEndpoint.prototype, "_role", {
                 get: $util.oneOfGetter($oneOfFields = ["role"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkEndpoint.prototype, "_hostname", {
+                get: $util.oneOfGetter($oneOfFields = ["hostname"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkEndpoint.prototype, "_stopping", {
+                get: $util.oneOfGetter($oneOfFields = ["stopping"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35995,6 +36232,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.OwnPorts.encode(message.ownPorts, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.role != null)
                     writer.uint32(106).string(message.role);
+                if (message.hostname != null)
+                    writer.uint32(162).string(message.hostname);
+                if (message.stopping != null)
+                    writer.uint32(168).bool(message.stopping);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36132,6 +36373,20 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.role = reader.stringVerify();
                             message._role = "role";
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostname = reader.stringVerify();
+                            message._hostname = "hostname";
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            message.stopping = reader.bool();
+                            message._stopping = "stopping";
                             continue;
                         }
                     }
@@ -36334,6 +36589,7 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.proxyProtocolPorts = $util.emptyArray;
             NetworkService.prototype.http = null;
             NetworkService.prototype.sleep = null;
+            NetworkService.prototype.names = null;
 
             let $oneOfFields;
 
@@ -36380,6 +36636,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ServiceRoutes.encode(message.http, writer.uint32(90).fork(), _depth + 1).ldelim();
                 if (message.sleep != null)
                     writer.uint32(98).string(message.sleep);
+                if (message.names != null)
+                    $root.skep.v1.ServiceNames.encode(message.names, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36519,6 +36777,12 @@ export const skep = $root.skep = (() => {
                             message._sleep = "sleep";
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.names = $root.skep.v1.ServiceNames.decode(reader, reader.size(), $undefined, _depth + 1, message.names);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -36537,6 +36801,240 @@ export const skep = $root.skep = (() => {
             };
 
             return NetworkService;
+        })();
+
+        v1.ServiceNames = (function() {
+
+            const ServiceNames = function (properties) {
+                this.slots = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ServiceNames.prototype.slots = $util.emptyArray;
+            ServiceNames.prototype.listsStarting = false;
+            ServiceNames.prototype.isInCluster = false;
+            ServiceNames.prototype.isMember = false;
+
+            ServiceNames.create = function(properties) {
+                return new ServiceNames(properties);
+            };
+
+            ServiceNames.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slots != null && message.slots.length)
+                    for (let i = 0; i < message.slots.length; ++i)
+                        $root.skep.v1.NetworkSlot.encode(message.slots[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.listsStarting != null && message.listsStarting !== false)
+                    writer.uint32(16).bool(message.listsStarting);
+                if (message.isInCluster != null && message.isInCluster !== false)
+                    writer.uint32(24).bool(message.isInCluster);
+                if (message.isMember != null && message.isMember !== false)
+                    writer.uint32(32).bool(message.isMember);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ServiceNames.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ServiceNames();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.slots && message.slots.length))
+                                message.slots = [];
+                            message.slots.push($root.skep.v1.NetworkSlot.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.listsStarting = value;
+                            else
+                                delete message.listsStarting;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isInCluster = value;
+                            else
+                                delete message.isInCluster;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isMember = value;
+                            else
+                                delete message.isMember;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ServiceNames;
+        })();
+
+        v1.NetworkSlot = (function() {
+
+            const NetworkSlot = function (properties) {
+                this.addresses = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NetworkSlot.prototype.slot = "";
+            NetworkSlot.prototype.hostname = "";
+            NetworkSlot.prototype.addresses = $util.emptyArray;
+
+            NetworkSlot.create = function(properties) {
+                return new NetworkSlot(properties);
+            };
+
+            NetworkSlot.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slot != null && message.slot !== "")
+                    writer.uint32(10).string(message.slot);
+                if (message.hostname != null && message.hostname !== "")
+                    writer.uint32(18).string(message.hostname);
+                if (message.addresses != null && message.addresses.length)
+                    for (let i = 0; i < message.addresses.length; ++i)
+                        writer.uint32(26).string(message.addresses[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NetworkSlot.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NetworkSlot();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.addresses && message.addresses.length))
+                                message.addresses = [];
+                            message.addresses.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NetworkSlot;
         })();
 
         v1.ServiceRoutes = (function() {

@@ -46,4 +46,33 @@ describe('the main path of overlay networks', function () {
       assert.match(page, /^version 1 /)
     }
   })
+
+  it('reaches a member by its own names, and at the same address on the next host', async () => {
+    const serve = 'hostname >/tmp/index.html; exec httpd -f -h /tmp'
+    const flags = ['--cluster', 'true', '--hostname', 'db-{{.Task.Slot}}-{{.Node.Hostname}}', '--stop-signal', 'KILL']
+    await createService('db', worker, ...flags, 'busybox', 'sh', '-c', serve)
+    const inClient = (...command: string[]): Promise<string> => manager.skep('service', 'exec', 'client', ...command)
+    const answers = (name: string, host: LabHost): Promise<unknown> =>
+      eventually(
+        `${name} answers on ${host.name}`,
+        async () => (await inClient('timeout', '5', 'wget', '-qO-', `http://${name}/`)).trim() === `db-1-${host.name}`,
+        { timeoutMs: 60_000 },
+      )
+    for (const name of [`db-1-${worker.name}`, 'db.1']) await answers(name, worker)
+    const [, address = ''] = /Name:.*\nAddress: (\S+)/.exec(await inClient('nslookup', '-type=a', 'db.1.')) ?? []
+    assert.match(await inClient('nslookup', address), new RegExp(`name = db-1-${worker.name}\\.back`))
+    for (const [from, to] of [
+      [worker, manager],
+      [manager, worker],
+    ] as const) {
+      const constraints = [
+        '--constraint-rm',
+        `node.hostname==${from.name}`,
+        '--constraint-add',
+        `node.hostname==${to.name}`,
+      ]
+      await manager.skep('service', 'update', '-d', ...constraints, 'db')
+      await answers(address, to)
+    }
+  })
 })

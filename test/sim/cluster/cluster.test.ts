@@ -13,7 +13,7 @@ import {
 } from './repeated-writes.js'
 import { pausesAtTakenPort } from './refused-rollback.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
-import { allocatesAtNewLeader } from './reused-addresses.js'
+import { allocatesAtNewLeader, keepsSlotAddresses } from './reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from './slow-stops.js'
 
 describe('a simulated swarm', () => {
@@ -64,6 +64,8 @@ describe('a simulated swarm', () => {
   it('gives a node no more tasks than it has room for', fillsNode)
 
   it('lets released addresses rest under the next leader', allocatesAtNewLeader)
+
+  it('keeps the addresses of a cluster through an update, a cut and a power cut', keepsSlotAddresses)
 
   it('opens a volume only after its old task has stopped, on a node that returns', returnsWithVolume)
 

@@ -57,7 +57,7 @@ export class CommittedState {
     this.source = undefined
     this.owners.clear()
     for (const task of view.list('task')) if (task.status.state <= TaskState.running) this.claimFor(task)
-    for (const service of view.list('service')) this.claimForService(service)
+    for (const service of view.list('service')) this.claimForService(view, service)
   }
 
   private observe(store: Store, event: StoreEvent): void {
@@ -88,7 +88,7 @@ export class CommittedState {
     const decisions = decisionsSince(old?.decisions, service.decisions)
     for (const { kind, reason } of decisions) this.deps.note(`service ${service.spec.name}: ${kind}: ${reason}`)
     if (decisions.length > 0 || old?.sleep?.kind !== service.sleep?.kind) this.steps++
-    this.claimForService(service)
+    this.claimForService(view, service)
     if (!deepEqual(old?.spec, service.spec)) this.checkSpecs(view)
   }
 
@@ -125,10 +125,10 @@ export class CommittedState {
     }
     if ((old?.status.state ?? 0) < TaskState.assigned && task.status.state === TaskState.assigned)
       this.checkPlace(view, task)
-    for (const { network, addresses } of old ? takenAttachments(old, task) : []) {
+    for (const { network, addresses, isSlotAddress } of old ? takenAttachments(old, task) : []) {
       if (task.desiredState <= TaskState.complete) this.deps.violation(`${nameOf(task)} is wanted, and lost an address`)
       this.stranded.add(task.id)
-      for (const address of addresses) this.free(`${network.id} ${address}`)
+      if (!isSlotAddress) for (const address of addresses) this.free(`${network.id} ${address}`)
     }
     if (task.status.state === TaskState.orphaned) this.stranded.add(task.id)
     if (task.status.state > TaskState.running) this.release(task.id)
@@ -178,13 +178,20 @@ export class CommittedState {
   }
 
   private claimFor(task: Task): void {
-    for (const { network, addresses } of task.networks)
-      for (const address of addresses) this.claim(`${network.id} ${address}`, task.id)
+    for (const { network, addresses, isSlotAddress } of task.networks)
+      if (!isSlotAddress) for (const address of addresses) this.claim(`${network.id} ${address}`, task.id)
   }
 
-  private claimForService(service: Service): void {
+  private claimForService(view: ReadTx, service: Service): void {
+    const ofSlots = (service.slotAddresses?.kept ?? []).flatMap(({ networkId, addresses }) =>
+      addresses.map((address) => `${networkId} ${address}`),
+    )
+    // A service that becomes a cluster takes over the addresses of its tasks.
+    for (const claim of ofSlots)
+      if (view.get('task', this.owners.get(claim) ?? '')?.serviceId === service.id) this.owners.delete(claim)
     const { virtualIps = [], ports = [] } = service.endpoint ?? {}
     const wanted = new Set([
+      ...ofSlots,
       ...virtualIps.map(({ networkId, address }) => `${networkId} ${address}`),
       ...ports
         .filter(({ publishMode, publishedPort }) => publishMode === PublishMode.ingress && publishedPort !== 0)

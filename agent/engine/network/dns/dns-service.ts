@@ -28,6 +28,7 @@ import { localScope, withLinks } from './names.js'
 import type { NameScope } from './names.js'
 import type { OverlayNames } from './overlay-names.js'
 import type { LocalNames } from './saved-names.js'
+import { VacantNames } from './vacant-names.js'
 import { resolve, type Resolved } from './zone.js'
 
 /** The sockets and names that the name server takes over from the previous daemon. */
@@ -67,6 +68,7 @@ interface Client {
   restarts: Backoff
   /** The number of forwarded queries in progress. */
   forwarding: number
+  vacant: VacantNames
   gone: AbortController
 }
 
@@ -113,6 +115,7 @@ export class DnsService implements SandboxWatcher, Disposable {
       opened: undefined,
       restarts: new Backoff(this.deps.rng, restartFirstMs, restartMaxMs),
       forwarding: 0,
+      vacant: new VacantNames(this.deps.clock),
       gone: new AbortController(),
     }
     // Each forwarded query listens to it.
@@ -225,7 +228,10 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   private lookUp(client: Client, { question }: Query): Resolved {
-    return resolve({ scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.deps.rng }, question)
+    const zone = { scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.deps.rng }
+    const found = resolve(zone, question)
+    if (found.kind === 'answer' && found.isVacant) client.vacant.add(question.name)
+    return found.kind === 'forward' && client.vacant.isSearch(question.name) ? { kind: 'absent' } : found
   }
 
   private overlayScopeOf(networkId: string): NameScope | undefined {

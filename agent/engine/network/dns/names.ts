@@ -1,11 +1,20 @@
 import type { Endpoint } from '../endpoint.js'
 
+/**
+ * If several networks of a container have a name, the lowest rank wins, and then the first network. So a host name on a
+ * shared network hides no service, and two stacks from one file find their own members.
+ */
+export const NameRank = { name: 0, hostname: 1, sharedHostname: 2 } as const
+export type NameRank = (typeof NameRank)[keyof typeof NameRank]
+
 /** The addresses of a name on one network. */
 export interface NamedAddresses {
   /** The addresses of both families. */
   addresses: string[]
   /** Whether to shuffle the addresses for each answer. */
   shuffle: boolean
+  /** Absent: `name`. */
+  rank?: NameRank
 }
 
 /** One target of a service's port: the data of an SRV record. */
@@ -20,8 +29,8 @@ export interface NameScope {
   networkName: string
   /** Undefined for an unknown name. */
   lookup(name: string): NamedAddresses | undefined
-  /** The name of an address, without the network's name. */
-  reverse(address: string): string | undefined
+  /** The full names of an address, the main one first. */
+  reverse(address: string): string[]
   /** `_http._tcp.web`. Undefined without such a service or port. */
   lookupSrv(port: string, protocol: string, name: string): ServedPort[] | undefined
 }
@@ -39,7 +48,10 @@ export function localScope(networkName: string, endpoints: readonly Endpoint[]):
       const found = findByName(name)
       return found.length === 0 ? undefined : { addresses: found.flatMap(addressesOf), shuffle: true }
     },
-    reverse: (address) => endpoints.find((endpoint) => addressesOf(endpoint).includes(address))?.containerName,
+    reverse: (address) =>
+      endpoints
+        .filter((endpoint) => addressesOf(endpoint).includes(address))
+        .map(({ containerName }) => `${containerName}.${networkName}`),
     lookupSrv: () => undefined,
   }
 }
@@ -48,7 +60,12 @@ export function localScope(networkName: string, endpoints: readonly Endpoint[]):
 export function withLinks(scope: NameScope, links: Readonly<Record<string, string>>): NameScope {
   const targets = new Map(Object.entries(links).map(([alias, name]) => [alias.toLowerCase(), name.toLowerCase()]))
   if (targets.size === 0) return scope
-  return { ...scope, lookup: (name) => scope.lookup(targets.get(name) ?? name) }
+  return {
+    networkName: scope.networkName,
+    lookup: (name) => scope.lookup(targets.get(name) ?? name),
+    reverse: (address) => scope.reverse(address),
+    lookupSrv: (port, protocol, name) => scope.lookupSrv(port, protocol, name),
+  }
 }
 
 function addressesOf({ ipv4Address, ipv6Address }: Endpoint): string[] {

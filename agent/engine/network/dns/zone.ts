@@ -3,13 +3,16 @@ import type { Answer, Question } from 'dns-packet'
 import { formatAddress } from '../../kernel/address-bytes.js'
 import type { Rng } from '#base/rng.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
-import type { NameScope, NamedAddresses } from './names.js'
+import { NameRank, type NameScope, type NamedAddresses } from './names.js'
 
 /**
  * The result for a question: `forward` if another server must answer, `absent` if the name is ours but does not exist.
+ * `isVacant` if the name is ours, and has no address of either family at the moment.
  */
 export type Resolved =
-  { kind: 'answer'; answers: Answer[]; additionals: Answer[] } | { kind: 'absent' } | { kind: 'forward' }
+  | { kind: 'answer'; answers: Answer[]; additionals: Answer[]; isVacant?: true }
+  | { kind: 'absent' }
+  | { kind: 'forward' }
 
 /** The names that a container can look up. */
 export interface Zone {
@@ -45,6 +48,7 @@ const nothing: Resolved = { kind: 'answer', answers: [], additionals: [] }
 function addresses(zone: Zone, name: string, { type, name: asked }: Question): Resolved {
   const found = find(zone, name)
   if (!found) return { kind: 'forward' }
+  if (found.addresses.length === 0) return { kind: 'answer', answers: [], additionals: [], isVacant: true }
   const family = type === 'AAAA' ? 6 : 4
   const list = found.addresses.filter((address) => isIP(address) === family)
   const ordered = found.shuffle ? shuffle(list, zone.rng) : list
@@ -60,10 +64,10 @@ function resolveReverse(zone: Zone, name: string, { name: asked }: Question): Re
   if (address === undefined) return { kind: 'forward' }
   for (const scope of zone.scopes) {
     const found = scope.reverse(address)
-    if (found !== undefined)
+    if (found.length > 0)
       return {
         kind: 'answer',
-        answers: [{ type: 'PTR', name: asked, ttl: ttlSeconds, data: `${found}.${scope.networkName}` }],
+        answers: found.map((data) => ({ type: 'PTR', name: asked, ttl: ttlSeconds, data })),
         additionals: [],
       }
   }
@@ -98,14 +102,18 @@ function resolveSrv(zone: Zone, name: string, { name: asked }: Question): Resolv
 }
 
 function find(zone: Zone, name: string): NamedAddresses | undefined {
+  let best: NamedAddresses | undefined
   for (const scope of zone.scopes) {
     for (const candidate of candidates(name, scope)) {
       const found = scope.lookup(candidate)
-      if (found) return found
+      if (found && rankOf(found) === NameRank.name) return found
+      if (found && (!best || rankOf(found) < rankOf(best))) best = found
     }
   }
-  return undefined
+  return best
 }
+
+const rankOf = ({ rank = NameRank.name }: NamedAddresses): NameRank => rank
 
 /** A name may end with its network's name: `web.backend`. */
 function candidates(name: string, { networkName }: NameScope): string[] {

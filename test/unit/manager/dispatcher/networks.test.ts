@@ -73,7 +73,7 @@ describe('the network tables of a node', () => {
       tx.update('service', { ...web, spec: { ...web.spec, labels: { 'skep.dns.starting-tasks': 'true' } } })
     })
     await state('t1', TaskState.starting)
-    assert.deepEqual(rows(await reader.takeAll()), ['incremental +t1?'])
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental +web +t1?'])
     await state('t1', TaskState.running)
     assert.deepEqual(rows(await reader.takeAll()), ['incremental +t1!'])
     await state('t2', TaskState.starting)

@@ -40,7 +40,7 @@ describe('links', () => {
         asked.push(name)
         return undefined
       },
-      reverse: () => undefined,
+      reverse: () => [],
       lookupSrv: () => undefined,
     }
     assert.equal(withLinks(scope, {}), scope)

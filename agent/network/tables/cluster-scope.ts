@@ -1,0 +1,193 @@
+import type { NetworkEndpoint, NetworkService } from '#model/networks/network-table.js'
+import { NameRank, type NamedAddresses, type NameScope, type ServedPort } from '#engine/network/dns/names.js'
+import { preferReachable, type ClusterNetwork } from './cluster-tables.js'
+
+/** The names of a cluster network, for one version of its table. */
+interface ClusterIndex {
+  version: number
+  /** By name and by alias. */
+  services: Map<string, NetworkService[]>
+  /** By the name of the container. */
+  tasks: Map<string, NetworkEndpoint[]>
+  byHostname: Map<string, NetworkEndpoint[]>
+  /** The slots that have a host name, whether or not they have a task. */
+  slotsByHostname: Map<string, { serviceId: string; addresses: string[] }[]>
+  byAddress: Map<string, NetworkEndpoint | NetworkService>
+}
+
+const indexes = new WeakMap<ClusterNetwork, ClusterIndex>()
+
+/**
+ * The names on a cluster network, in the order in which they count: services and their aliases, `tasks.<service>`, tasks
+ * and standalone containers, `<service>.<slot>`, and host names.
+ */
+export function clusterScope(table: ClusterNetwork): NameScope {
+  return new ClusterScope(table)
+}
+
+class ClusterScope implements NameScope {
+  readonly networkName: string
+  private readonly index: ClusterIndex
+
+  constructor(private readonly table: ClusterNetwork) {
+    this.networkName = table.network.spec.name
+    this.index = indexOf(table)
+  }
+
+  lookup(name: string): NamedAddresses | undefined {
+    const addresses =
+      this.findService(name) ??
+      this.findAllTasks(name) ??
+      this.index.tasks.get(name)?.flatMap(addressesOf) ??
+      this.findSlot(name)
+    return addresses ? { addresses, shuffle: true } : this.findHostname(name)
+  }
+
+  /** Most programs read the first name. The task's name stays for those that look for its service and slot. */
+  reverse(address: string): string[] {
+    const row = this.index.byAddress.get(address)
+    if (!row) return []
+    if (!('taskName' in row)) return [`${row.name}.${this.networkName}`]
+    const { hostname, taskName, serviceId } = row
+    const ofTask = `${taskName}.${this.networkName}`
+    if (hostname === undefined || !this.isOwnHostname(hostname, row)) return [ofTask]
+    // A default host name, the container's id, says less than the task's name.
+    if (/^[0-9a-f]{12}$/.test(hostname)) return [ofTask]
+    const ofHost = hostname.includes('.') ? hostname : `${hostname}.${this.networkName}`
+    // musl reads the last name, and members must know each other by host name with any C library.
+    return this.table.services.get(serviceId)?.names?.isInCluster ? [ofHost] : [ofHost, ofTask]
+  }
+
+  lookupSrv(port: string, protocol: string, name: string): ServedPort[] | undefined {
+    const found = (this.index.services.get(name) ?? []).flatMap((service) => {
+      const target = service.ports.find(
+        (one) => one.protocol === protocol && (one.name.toLowerCase() === port || String(one.targetPort) === port),
+      )?.targetPort
+      if (target === undefined) return []
+      return this.backendsOf(service).map(({ taskName, addresses }) => ({
+        target: `${taskName}.${this.networkName}`,
+        port: target,
+        addresses,
+      }))
+    })
+    return found.length === 0 ? undefined : found
+  }
+
+  private findService(name: string): string[] | undefined {
+    const services = this.index.services.get(name)
+    // Other members use this name as the member's own. An alias that several services share is one for clients.
+    if (services?.length === 1 && services[0]?.names?.isMember) return this.ownAddresses(services[0], () => true)
+    return services?.flatMap((service) => {
+      const { virtualIp, virtualIpv6, names } = service
+      if (virtualIp === '' && virtualIpv6 === '')
+        return names?.listsStarting ? this.listedAddresses(service) : this.backendsOf(service).flatMap(addressesOf)
+      if (names?.isMember && this.backendsOf(service).length === 0) return []
+      return [virtualIp, virtualIpv6].filter((one) => one !== '')
+    })
+  }
+
+  private findAllTasks(name: string): string[] | undefined {
+    const services = name.startsWith('tasks.') ? this.index.services.get(name.slice('tasks.'.length)) : undefined
+    return services?.flatMap((service) => this.listedAddresses(service))
+  }
+
+  /** No outside name ends in a number, so such a name is ours even if the service has no such slot. */
+  private findSlot(name: string): string[] | undefined {
+    const [, service = '', slot = ''] = /^(.+)\.([^.]+)$/.exec(name) ?? []
+    const found = this.index.services.get(service)?.flatMap((one) => this.ownAddresses(one, (its) => its === slot))
+    return found && (found.length > 0 || /^\d+$/.test(slot)) ? found : undefined
+  }
+
+  private findHostname(name: string): NamedAddresses | undefined {
+    const tasks = this.index.byHostname.get(name) ?? []
+    const slots = this.index.slotsByHostname.get(name) ?? []
+    const serviceIds = new Set([...tasks, ...slots].map(({ serviceId }) => serviceId))
+    if (serviceIds.size === 0) return undefined
+    return {
+      addresses: (tasks.length > 0 ? this.currentOf(tasks) : slots).flatMap(addressesOf),
+      shuffle: true,
+      rank: serviceIds.size === 1 ? NameRank.hostname : NameRank.sharedHostname,
+    }
+  }
+
+  /** Whether the name leads back to the task, and no other slot has it. Servers check that (RFC 8601, section 3). */
+  private isOwnHostname(hostname: string, task: NetworkEndpoint): boolean {
+    const isOfSlot = (other: NetworkEndpoint): boolean =>
+      other.serviceId === task.serviceId && slotOf(other) === slotOf(task)
+    if (!this.index.byHostname.get(hostname)?.every(isOfSlot)) return false
+    return this.lookup(hostname)?.addresses.some((address) => task.addresses.includes(address)) === true
+  }
+
+  /** The addresses of some slots, whatever their tasks' checks say. Without a task, a slot has only those that it keeps. */
+  private ownAddresses(service: NetworkService, isMeant: (slot: string) => boolean): string[] {
+    const tasks = this.tasksOf(service).filter((task) => isMeant(slotOf(task)))
+    if (tasks.length > 0) return this.currentOf(tasks).flatMap(addressesOf)
+    return (service.names?.slots ?? []).filter(({ slot }) => isMeant(slot)).flatMap(addressesOf)
+  }
+
+  /** Of tasks with one name, such as a task and its replacement, those that are the most likely to answer. */
+  private currentOf(tasks: readonly NetworkEndpoint[]): readonly NetworkEndpoint[] {
+    const best = [tasks.filter(({ serving }) => serving), tasks.filter(({ stopping }) => !stopping)]
+    return preferReachable(best.find(({ length }) => length > 0) ?? tasks, this.table.lost)
+  }
+
+  private listedAddresses(service: NetworkService): string[] {
+    return [...this.backendsOf(service), ...this.tasksOf(service).filter(({ starting }) => starting)].flatMap(
+      addressesOf,
+    )
+  }
+
+  private backendsOf(service: NetworkService): readonly NetworkEndpoint[] {
+    return preferReachable(
+      this.tasksOf(service).filter(({ serving }) => serving),
+      this.table.lost,
+    )
+  }
+
+  private tasksOf({ serviceId }: NetworkService): NetworkEndpoint[] {
+    return [...(this.table.byService.get(serviceId) ?? [])]
+  }
+}
+
+const addressesOf = ({ addresses }: { addresses: string[] }): string[] => addresses
+
+/** A task's name is `<service>.<slot>.<id>`, with its node's id as the slot of a global service. */
+function slotOf({ taskName }: NetworkEndpoint): string {
+  return taskName.split('.').at(-2) ?? ''
+}
+
+function indexOf(table: ClusterNetwork): ClusterIndex {
+  const present = indexes.get(table)
+  if (present?.version === table.version) return present
+  const index: ClusterIndex = {
+    version: table.version,
+    services: new Map(),
+    tasks: new Map(),
+    byHostname: new Map(),
+    slotsByHostname: new Map(),
+    byAddress: new Map(),
+  }
+  for (const service of table.services.values()) {
+    for (const name of new Set([service.name, ...service.aliases].map((one) => one.toLowerCase())))
+      append(index.services, name, service)
+    for (const address of [service.virtualIp, service.virtualIpv6])
+      if (address !== '') index.byAddress.set(address, service)
+    for (const { hostname, addresses } of service.names?.slots ?? [])
+      if (hostname !== '') append(index.slotsByHostname, hostname, { serviceId: service.serviceId, addresses })
+  }
+  for (const endpoint of table.endpoints.values()) {
+    // Aliases of a service's tasks belong to the service, and lead to its virtual IP.
+    const names = endpoint.serviceId === '' ? [endpoint.taskName, ...endpoint.aliases] : [endpoint.taskName]
+    for (const name of new Set(names.map((one) => one.toLowerCase()))) append(index.tasks, name, endpoint)
+    if (endpoint.hostname !== undefined) append(index.byHostname, endpoint.hostname, endpoint)
+    for (const address of endpoint.addresses) index.byAddress.set(address, endpoint)
+  }
+  indexes.set(table, index)
+  return index
+}
+
+function append<T>(map: Map<string, T[]>, key: string, value: T): void {
+  const list = map.get(key)
+  if (list) list.push(value)
+  else map.set(key, [value])
+}
