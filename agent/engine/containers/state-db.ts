@@ -2,8 +2,10 @@ import { chmodSync, existsSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { serialize } from 'node:v8'
 import { open, type Database, type RootDatabase } from 'lmdb'
+import { withTimeout } from '#base/clock.js'
 import { StatusError, messageOf } from '#base/errors.js'
 import { WriteRefusedError, type Bucket, type KeyValueStore } from '#base/key-value.js'
+import { systemClock } from '#sys/system-clock.js'
 import { StateReserve } from './state-reserve.js'
 
 /** ENOSPC */
@@ -15,6 +17,15 @@ const ownersAlone = { permissionsMode: 0o600 }
 
 /** The most buckets in one database file. */
 const bucketsMax = 64
+
+/**
+ * The address space of the file's map, which takes no memory. lmdb would begin with 128 KiB, and map the file again
+ * whenever a write needs more. A file system that has failed refuses that, and lmdb then crashes the process.
+ */
+const mapSize = 2 ** 30
+
+/** How long lmdb may take to name the cause of a failed commit. */
+const causeWaitMs = 250
 
 /** A write copies the pages on its path through the tree, may split them, and changes the list of free pages. */
 const pagesPerWrite = 12
@@ -51,7 +62,10 @@ export class StateDb implements KeyValueStore {
       // The contents are private, such as environments of containers and keys of plugins. Earlier daemons made the file
       // readable.
       for (const file of [path, `${path}-lock`]) if (existsSync(file)) chmodSync(file, 0o600)
-      return new StateDb(open({ path, maxDbs: bucketsMax, noSubdir: true, encoding: 'msgpack', ...ownersAlone }), path)
+      return new StateDb(
+        open({ path, maxDbs: bucketsMax, mapSize, noSubdir: true, encoding: 'msgpack', ...ownersAlone }),
+        path,
+      )
     } catch (thrown) {
       throw new StatusError('internal', `cannot open the state database ${path}: ${messageOf(thrown)}`, {
         cause: thrown,
@@ -71,8 +85,11 @@ export class StateDb implements KeyValueStore {
   /** Waits for current writes, then closes the file. Later writes are refused with `unavailable`. */
   async close(): Promise<void> {
     await this.writes.end()
-    await this.root.flushed
-    await this.root.close()
+    // lmdb would wait for ever for a failed commit to be flushed, so the file then stays open until the process ends.
+    if (!this.writes.hasLastFailed) {
+      await this.root.flushed
+      await this.root.close()
+    }
     this.reserve[Symbol.dispose]()
   }
 }
@@ -84,6 +101,8 @@ export class StateDb implements KeyValueStore {
 class Writes {
   private readonly pendingWrites = new Set<Promise<unknown>>()
   private ended = false
+  /** Whether lmdb's latest commit has failed. */
+  hasLastFailed = false
 
   constructor(
     private readonly reserve: StateReserve,
@@ -98,7 +117,9 @@ class Writes {
     this.pendingWrites.add(made)
     try {
       await made
+      this.hasLastFailed = false
     } catch (thrown) {
+      this.hasLastFailed = (thrown as { commitError?: unknown }).commitError !== undefined
       throw await writeFailure(thrown)
     } finally {
       this.pendingWrites.delete(made)
@@ -111,11 +132,15 @@ class Writes {
   }
 }
 
-/** lmdb puts the cause of a failed commit into a promise on its error, such as `No space left on device: …`. */
+/**
+ * lmdb puts the cause of a failed commit into a promise on its error, such as `No space left on device: …`. If commits
+ * overlap, that promise may stay pending until the next one fails.
+ */
 async function writeFailure(thrown: unknown): Promise<Error> {
   let cause = thrown
   try {
-    await (thrown as { commitError?: Promise<never> }).commitError
+    const { commitError } = thrown as { commitError?: Promise<never> }
+    if (commitError) await withTimeout(systemClock, causeWaitMs, commitError, () => thrown as Error)
   } catch (reason) {
     cause = reason
   }

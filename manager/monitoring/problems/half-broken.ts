@@ -8,13 +8,14 @@ import { diskObstacleOf, nodeName, type Node } from '#model/node.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import type { NodeAnswers } from './node-answers.js'
+import { isWanted } from './task-faults.js'
 
-/* Nodes that are neither well nor dead: their faults, and the other faults that these explain. */
+/* The faults of nodes with a failed disk, a link that keeps dropping or too much load, and the faults that these cause. */
 
-/** An outage that lasts longer is news, also on a node that is known to flap. */
+/** `node-flapping` covers an outage for this long. A longer outage gets its own `node-down` alert. */
 export const flapMaxMs = 60_000
 
-/** What a disk that takes no writes stops. Faults that mean lost data are never hidden behind it. */
+/** The faults that a full or failed data directory causes on its node. Faults that mean lost data keep their own alert. */
 const effectsOfDisk = new Set<ProblemCode>([
   'manager-unreachable',
   'quorum-at-risk',
@@ -33,14 +34,20 @@ const effectsOfDisk = new Set<ProblemCode>([
   'standby-late',
 ])
 
-/** A host may be busy for days, so it explains only failures that show its shortage. By the key of `host-busy`. */
+/** The faults of a service whose tasks fail. */
+const taskFailures: readonly ProblemCode[] = ['service-down', 'service-restarting', 'job-failed']
+
+/**
+ * For each resource of `host-busy`, the words in the message of a failure that its shortage has caused. A host may be busy
+ * for days, so other failures there keep their own alert.
+ */
 const signsOfPressure: Record<string, RegExp> = {
   cpu: /health check/,
   memory: /out of memory|ENOMEM|cannot allocate memory/i,
   pids: /EAGAIN|resource temporarily unavailable/i,
 }
 
-/** The faults that the records of nodes show, which also holds for those that cannot be asked. */
+/** Finds failed disks and flapping links in the nodes' records, so it also works for nodes that do not answer. */
 export function halfBrokenFaults(nodes: readonly Node[], answers: NodeAnswers, nowMs: number): Fault[] {
   const faults: Fault[] = []
   for (const node of nodes) {
@@ -63,13 +70,13 @@ export function halfBrokenFaults(nodes: readonly Node[], answers: NodeAnswers, n
   return faults
 }
 
-/** The texts of `node-silent` for a node whose last answer was that it is busy. */
+/** Adds the likely reason and its remedy to `node-silent`, if the node was busy when it last answered. */
 export function explainSilence(tx: ReadTx, { message, nodeId }: Fault): Pick<Fault, 'message' | 'remedy'> {
   const busy = tx.byIdPrefix('problem', `host-busy/${nodeId}/`, Infinity).find(isOpenProblem)
   return busy ? { message: `${message} ${busy.message.replace(/^\S+: /, '')}`, remedy: busy.remedy } : { message }
 }
 
-/** Pairs of a fault and the one that explains it. A cause that has a cause itself is listed with that first. */
+/** Pairs each fault with its cause. If A causes B and B causes C, the pair of B and A comes before that of C and B. */
 export function findHalfBrokenCauses(
   tx: ReadTx,
   faults: readonly JudgedFault[],
@@ -86,8 +93,15 @@ export function findHalfBrokenCauses(
       if (cause && cause !== fault) pairs.push([fault, cause])
     }
   }
-  // All managers notice a lost quorum, and one load may fill all hosts. The oldest problem stands for the others.
   const explained = new Set(pairs.map(([effect]) => effect))
+  pairs.push(
+    ...findDataDiskCauses(
+      tx,
+      lasting.filter((fault) => !explained.has(fault)),
+    ),
+  )
+  // Every manager reports a lost quorum, and one service may overload every host. To send one alert, one of these equal
+  // problems counts as the cause of the others: the one that has an alert already, or else the oldest.
   const shared = lasting.filter(
     (fault) =>
       ['quorum-flapping', 'host-busy'].includes(fault.code) && fault.level === 'problem' && !explained.has(fault),
@@ -103,6 +117,30 @@ export function findHalfBrokenCauses(
   return pairs
 }
 
+/** Pairs the faults of services with the full or failed disk that has their data, if they fail on that disk's node. */
+function findDataDiskCauses(tx: ReadTx, faults: readonly JudgedFault[]): [JudgedFault, JudgedFault][] {
+  const disks = faults.filter(({ level, finding }) => level === 'problem' && finding?.ServiceIDs)
+  return faults.flatMap((fault): [JudgedFault, JudgedFault][] => {
+    if (disks.length === 0 || (fault.code !== 'route-failing' && !taskFailures.includes(fault.code))) return []
+    const serviceId = fault.subject.id
+    const nodeId = fault.nodeId || lastCrashNodeOf(tx, fault) || onlyNodeOf(tx, serviceId)
+    const disk = disks.find((one) => one.nodeId === nodeId && one.finding?.ServiceIDs?.includes(serviceId))
+    return disk ? [[fault, disk]] : []
+  })
+}
+
+/** The node of all current tasks of a service. Undefined if they are on several. */
+function onlyNodeOf(tx: ReadTx, serviceId: string): string | undefined {
+  const nodeIds = new Set(
+    tx
+      .tasksByService(serviceId)
+      .filter(isWanted)
+      .map(({ nodeId }) => nodeId),
+  )
+  return nodeIds.size === 1 ? [...nodeIds][0] : undefined
+}
+
+/** The cause of a fault among the faults of its node. */
 function findCause(
   node: Node,
   fault: JudgedFault,
@@ -120,8 +158,7 @@ function findCause(
   if (isDeadHost(node)) return undefined
   const disk = find('disk-failed') ?? (diskObstacleOf(node) === undefined ? undefined : find('disk-filling'))
   if (disk && effectsOfDisk.has(code)) return disk
-  if (!['health-unknown', 'start-failing', 'service-down', 'service-restarting', 'job-failed'].includes(code))
-    return undefined
+  if (!['health-unknown', 'start-failing', ...taskFailures].includes(code)) return undefined
   return ofNode.find(
     (busy) =>
       busy.code === 'host-busy' &&
@@ -131,10 +168,12 @@ function findCause(
   )
 }
 
-/** A service's fault names no node while its tasks fail on one that takes them. */
+/**
+ * The node on which a service's tasks crash. Such a fault has no `nodeId`, so this takes the node of the last restart,
+ * provided that the fault's message names it.
+ */
 function lastCrashNodeOf(tx: ReadTx, { subject, code, message }: Fault): string | undefined {
-  if (subject.kind !== 'service' || !['service-down', 'service-restarting', 'job-failed'].includes(code))
-    return undefined
+  if (subject.kind !== 'service' || !taskFailures.includes(code)) return undefined
   const node = tx.get('node', tx.get('serviceRestarts', subject.id)?.recent.at(-1)?.nodeId ?? '')
   return node && new RegExp(` on ${nodeName(node).replaceAll(/\W/g, '\\$&')}[. ]`).test(message) ? node.id : undefined
 }

@@ -7,7 +7,7 @@ import { getOrCreate } from '#base/get-or-create.js'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import type { Container } from '#engine/containers/container.js'
-import { diskOf, type Disk, type Space } from '#engine/containers/files/own-disk.js'
+import { diskOf, hasExt4Failed, type Disk, type Space } from '#engine/containers/files/own-disk.js'
 import type { UserFiles } from '#engine/containers/files/user-files.js'
 import { listMounts } from '#engine/kernel/mount.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
@@ -29,9 +29,22 @@ export interface DiskWatchDeps {
 /** A directory of skep's own, and its disk. */
 type OwnDirectory = Disk & { path: string }
 
+/** A path that a container writes to. */
+interface WrittenPath {
+  /** Changes with each start of the container. */
+  key: string
+  path: string
+  /** The name of the service, or of a container without one. */
+  owner: string
+  serviceId: string | undefined
+}
+
 /** How long the disks of skep's own directories count as known. Those of a container are looked up with each start. */
 const ownDisksKeptMs = 5 * 60_000
 const findingsMax = 15
+const serviceIdsMax = 500
+/** With less than this free, programs fail. */
+const fullBytes = 2 ** 20
 
 /** Watches the room on the disks beside the data directory's: those with skep's other files, and with containers' data. */
 export class DiskWatch {
@@ -45,11 +58,13 @@ export class DiskWatch {
 
   constructor(private readonly deps: DiskWatchDeps) {}
 
-  /** At rest, it makes two system calls for each further disk. */
+  /** At rest, it makes a few system calls for each further disk. */
   async listFindings(): Promise<Finding[]> {
     const directories = await this.findOwnDirectories()
-    const ofOwn = await Promise.all(directories.slice(1).map((one) => this.checkOwn(one)))
-    const ofData = await this.checkData(new Set(directories.map(({ device }) => device)))
+    const users = await this.findUsers(directories[0]?.device)
+    const ofOwn = await Promise.all(directories.slice(1).map((one) => this.checkOwn(one, users.get(one.device) ?? [])))
+    for (const { device } of directories) users.delete(device)
+    const ofData = await this.checkData(users)
     const all = [...ofOwn.flat(), ...ofData]
     return (['problem', 'warning', 'ok'] as const)
       .flatMap((level) => all.filter(({ Level }) => Level === level))
@@ -72,17 +87,22 @@ export class DiskWatch {
     return this.own.directories
   }
 
-  private async checkOwn({ path, mountPoint }: OwnDirectory): Promise<Finding[]> {
+  private async checkOwn(
+    { path, device, mountPoint }: OwnDirectory,
+    users: readonly WrittenPath[],
+  ): Promise<Finding[]> {
     const stats = await statfs(path).catch(() => undefined)
     if (!stats) return []
     const errno = await access(path, constants.W_OK).catch(errnoOf)
-    if (errno === 'EROFS') return [describeReadOnly(mountPoint, `skep's directory ${path}`)]
+    if (errno === 'EROFS' || hasExt4Failed(device, stats))
+      return [describeReadOnly(mountPoint, `skep's directory ${path}`, users)]
     const finding = diskFinding(path, stats, { limitsTasks: path === this.deps.execRoot })
     const Remedy = `Free some space in ${mountPoint}, or enlarge it.`
     return [finding.Level === 'ok' ? finding : withCode('disk-filling', { ...finding, Remedy }, path)]
   }
 
-  private async checkData(ownDevices: ReadonlySet<string>): Promise<Finding[]> {
+  /** The paths that containers write to, by device. The data directory's own device is left out. */
+  private async findUsers(dataRootDevice: string | undefined): Promise<Map<string, (WrittenPath & Disk)[]>> {
     const { files, clock } = this.deps
     const uses = listWrittenPaths(this.deps.listContainers())
     const known = this.disks
@@ -96,10 +116,14 @@ export class DiskWatch {
     )
     const onOthers = uses.flatMap((use) => {
       const disk = this.disks.get(use.key)?.value ?? this.lastDisks.get(use.path)
-      return disk && !ownDevices.has(disk.device) ? { ...use, ...disk } : []
+      return disk && disk.device !== dataRootDevice ? { ...use, ...disk } : []
     })
     this.lastDisks = new Map(onOthers.map(({ path, device, mountPoint }) => [path, { device, mountPoint }]))
-    const byDevice = groupBy(onOthers, ({ device }) => device)
+    return groupBy(onOthers, ({ device }) => device)
+  }
+
+  private async checkData(byDevice: ReadonlyMap<string, readonly (WrittenPath & Disk)[]>): Promise<Finding[]> {
+    const { files, clock } = this.deps
     this.spaces = new Map([...this.spaces].filter(([device]) => byDevice.has(device)))
     await waitBriefly(
       clock,
@@ -110,8 +134,7 @@ export class DiskWatch {
     return [...byDevice].flatMap(([device, users]) => {
       const stats = this.spaces.get(device)?.value
       const [mountPoint = ''] = users.map((one) => one.mountPoint).sort()
-      const owners = [...new Set(users.map(({ owner }) => owner))].sort()
-      return stats ? describeDataDisk(mountPoint, owners, stats) : []
+      return stats ? describeDataDisk({ device, mountPoint }, users, stats) : []
     })
   }
 }
@@ -121,24 +144,34 @@ function unlessSilent(thrown: unknown): undefined {
   if (kindOf(thrown) === 'deadline') throw thrown
 }
 
-function describeDataDisk(mountPoint: string, owners: readonly string[], stats: Space): Finding {
-  if (stats.isReadOnly) return describeReadOnly(mountPoint, `data of ${listSome(owners)}`)
+function describeDataDisk({ device, mountPoint }: Disk, users: readonly WrittenPath[], stats: Space): Finding {
+  const content = `data of ${listSome([...new Set(users.map(({ owner }) => owner))].sort())}`
+  if (stats.isReadOnly || hasExt4Failed(device, stats)) return describeReadOnly(mountPoint, content, users)
   const { check: Check } = problemCodes['data-disk-filling']
   const finding = { ...diskFinding(mountPoint, stats, { limitsTasks: false }), Check }
   if (finding.Level === 'ok') return finding
-  const Message = `${finding.Message} It holds data of ${listSome(owners)}.`
+  const Message = `${finding.Message} It holds ${content}.`
   const Remedy = `Free some space in ${mountPoint}, or enlarge it.`
-  return withCode('data-disk-filling', { ...finding, Message, Remedy }, mountPoint)
+  const isFull = stats.bavail * stats.bsize < fullBytes || (stats.files > 0 && stats.ffree === 0)
+  return withCode(
+    'data-disk-filling',
+    { ...finding, Message, Remedy, ...(isFull && { ServiceIDs: serviceIdsOf(users) }) },
+    mountPoint,
+  )
 }
 
-function describeReadOnly(mountPoint: string, content: string): Finding {
+function describeReadOnly(mountPoint: string, content: string, users: readonly WrittenPath[]): Finding {
   const { check, remedy } = problemCodes['data-disk-failed']
   const finding = problem(check, `${mountPoint} is read-only. It holds ${content}.`, remedy)
-  return withCode('data-disk-failed', finding, mountPoint)
+  return withCode('data-disk-failed', { ...finding, ServiceIDs: serviceIdsOf(users) }, mountPoint)
+}
+
+function serviceIdsOf(users: readonly WrittenPath[]): string[] {
+  return [...new Set(users.flatMap(({ serviceId }) => serviceId ?? []))].slice(0, serviceIdsMax)
 }
 
 /** A full disk often ends the task, so a service without a running container counts with its newest one. */
-function listWrittenPaths(containers: readonly WatchedContainer[]): { key: string; path: string; owner: string }[] {
+function listWrittenPaths(containers: readonly WatchedContainer[]): WrittenPath[] {
   const serviceOf = ({ record }: WatchedContainer): string => record.config.Labels?.[TaskLabel.serviceName] ?? ''
   if (containers.every(({ record }) => record.mounts.length === 0)) return []
   return [...groupBy(containers, serviceOf)].flatMap(([service, all]) => {
@@ -149,7 +182,12 @@ function listWrittenPaths(containers: readonly WatchedContainer[]): { key: strin
       record.mounts
         .filter(({ type, readWrite }) => readWrite && (type === 'bind' || type === 'volume'))
         .filter(({ source }) => source.startsWith('/') && !/^\/(dev|proc|sys)(\/|$)/.test(source))
-        .map(({ source }) => ({ key: `${record.state.startedMs} ${source}`, path: source, owner: service || name })),
+        .map(({ source }) => ({
+          key: `${record.state.startedMs} ${source}`,
+          path: source,
+          owner: service || name,
+          serviceId: record.config.Labels?.[TaskLabel.serviceId],
+        })),
     )
   })
 }

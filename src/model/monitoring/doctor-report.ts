@@ -35,6 +35,8 @@ export interface Finding {
   Subject?: SubjectJson
   /** Tells apart a node's findings with the same code and subject, such as two ports. */
   Key?: string
+  /** The services whose failures on this node it explains, such as those with data on a failed disk. */
+  ServiceIDs?: string[]
   /** When the problem began, in RFC 3339. Absent unless the leader has recorded it. */
   Since?: string
 }

@@ -47,6 +47,7 @@ const reportFields = shape<Partial<HostReport>>({
       Code: maybe(anyWord()),
       Subject: maybe(complete<SubjectJson>({ Kind: anyWord(), ID: text, Name: text })),
       Key: maybe(text),
+      ServiceIDs: maybe(texts),
       Since: maybe(text),
     }),
   ),

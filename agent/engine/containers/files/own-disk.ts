@@ -1,4 +1,14 @@
-import { accessSync, constants, realpathSync, statfsSync, statSync, type StatsFs } from 'node:fs'
+import {
+  accessSync,
+  constants,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  statfsSync,
+  statSync,
+  type StatsFs,
+} from 'node:fs'
+import { basename } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import { listMounts, type MountInfo } from '../../kernel/mount.js'
 
@@ -69,6 +79,22 @@ export function readSpaceOf(path: string): Space {
     space.isReadOnly = errnoOf(thrown) === 'EROFS'
   }
   return space
+}
+
+/**
+ * Whether ext4 on this device has stopped writing after an error. Newer kernels then leave it mounted `rw`, so that
+ * access(2) succeeds, and add a mount option: see `_ext4_show_options` in fs/ext4/super.c. The file that is read here
+ * lists the options of one device, which costs far less than listing all mounts (Documentation/admin-guide/ext4.rst).
+ */
+export function hasExt4Failed(device: string, { type }: StatsFs): boolean {
+  if (type !== diskFileSystems['ext4']) return false
+  try {
+    const name = basename(readlinkSync(`/sys/dev/block/${device}`))
+    return /^(emergency_ro|shutdown)$/m.test(readFileSync(`/proc/fs/ext4/${name}/options`, 'utf8'))
+  } catch {
+    // It was unmounted meanwhile.
+    return false
+  }
 }
 
 /** Undefined unless the path is a directory on a writable file system. Blocks as `isDirectoryOnOwnDisk` does. */

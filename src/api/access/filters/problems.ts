@@ -84,7 +84,7 @@ export function filterFindings<T extends Finding>(scope: Scope, findings: T[]): 
     if (Check === 'name') return [finding]
     const visibility = visibilityOf(scope, Code, Subject)
     if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, finding)] : []
-    return [{ ...finding, ...generalTexts(Code, Subject), Key: undefined }]
+    return [{ ...finding, ...generalTexts(Code, Subject), Key: undefined, ServiceIDs: undefined }]
   })
   return filterTexts(scope, seen)
 }

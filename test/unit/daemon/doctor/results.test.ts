@@ -76,6 +76,16 @@ describe('the room on the disks of containers', () => {
     assert.deepEqual(calls, ['find /mnt/extra/db', 'find /mnt/extra/queue', 'read', 'read', 'read'])
   })
 
+  it('explains the failures of its services only when it is full or read-only', async () => {
+    const listExplained = async (change: Partial<Space>): Promise<string[]> => {
+      space = { ...roomy, ...change }
+      return (await watch.listFindings()).flatMap(({ ServiceIDs = [] }) => ServiceIDs)
+    }
+    assert.deepEqual(await listExplained({ bavail: 10 }), [])
+    for (const change of [{ bavail: 0 }, { ffree: 0 }, { isReadOnly: true }])
+      assert.deepEqual(await listExplained(change), ['db', 'queue'])
+  })
+
   it('counts for a task that it has ended, until a newer one has left the disk', async () => {
     space = { ...roomy, bavail: 0 }
     containers = [task('db', { status: 'exited' }, '/mnt/extra/db')]

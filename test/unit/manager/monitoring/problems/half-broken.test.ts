@@ -3,6 +3,7 @@ import { must } from '#base/assert.js'
 import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { NodeDescription } from '#model/node.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from './fixture.js'
 
 describe('the problems of a node that is half broken or busy', () => {
@@ -84,6 +85,32 @@ describe('the problems of a node that is half broken or busy', () => {
     assert.match(swarm.row('disk-failed/n2').remedy, /--availability drain n2/)
     await lose()
     assert.ok(open().includes('node-down/n2 < disk-failed/n2'))
+  })
+
+  it('has one cause for a failed data disk and the services that fail on it, but not for other services or nodes', async () => {
+    const { manager } = swarm
+    for (const name of ['db', 'elsewhere', 'web']) {
+      const placement = {
+        constraints: [`node.id==${name === 'elsewhere' ? 'n3' : 'n2'}`],
+        preferences: [],
+        maxReplicas: 0,
+        platforms: [],
+      }
+      await manager.create(name, { mode: { kind: 'replicated', replicas: 1 }, task: taskSpec({ placement }) })
+    }
+    swarm.findings.set('n2', [
+      { ...finding('data-disk-failed', 'read-only', 'extra'), ServiceIDs: ['db', 'elsewhere'] },
+    ])
+    for (let crashes = 0; crashes < 2; crashes++) {
+      for (const name of ['db', 'elsewhere', 'web']) await swarm.crash(name)
+      await swarm.pass(15)
+    }
+    assert.deepEqual(open(), [
+      'data-disk-failed/n2/extra',
+      'service-restarting/db < data-disk-failed/n2/extra',
+      'service-restarting/elsewhere',
+      'service-restarting/web',
+    ])
   })
 
   it('has one cause for a quorum that all managers keep losing, and for a load on all hosts', async () => {
