@@ -11,6 +11,7 @@ import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { findTrouble, nextEvacuationStep, startEvacuation } from './evacuations.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
+import { hasGivenUpLastPass } from './interrupted-failovers.js'
 import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
@@ -175,7 +176,9 @@ function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number): num
   const specs = [...tasks.filter(isGivenUp).map(({ spec }) => spec), ...slots.map(({ service }) => service.spec.task)]
   // A promotion loses the latest writes, and a host that reboots is expected back with them.
   const graceMs = isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
-  return Math.max(graceMs, ...specs.map((spec) => stoppedAfterMs({ spec }) ?? Infinity))
+  const stoppedMs = Math.max(...specs.map((spec) => stoppedAfterMs({ spec }) ?? Infinity))
+  // The failed move has seen the tasks stop, and the node may be back before the usual time is over.
+  return Math.max(graceMs, stoppedMs < Infinity && hasGivenUpLastPass(tx, standby) ? 0 : stoppedMs)
 }
 
 /** The loop behind the label `skep.promote=auto`. Start it while leading. */

@@ -3,9 +3,10 @@ import { kindOf, messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { Availability, NodeState } from '#model/node.js'
+import { outlastsOutage } from './interrupted-failovers.js'
 import { MoveSteps, type Progress, type StepDeps } from './steps.js'
 import { awaitsWriters } from './takeovers.js'
-import { completePhase, failMove, outlastsOutage, reconcileMove, undoSwitch } from './transitions.js'
+import { completePhase, failMove, reconcileMove, undoSwitch } from './transitions.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -20,6 +21,8 @@ const keptMs = 3_600_000
 /** How long after a takeover a source that was removed is recognised if it joins again. */
 const awaitSourceMs = 90 * 24 * 3_600_000
 const expiryPeriodMs = 300_000
+/** How often a move that waits for its source checks whether it has waited long enough. */
+const outageCheckPeriodMs = 1_000
 /** Each report of progress is a write to the Raft log. */
 const progressPeriodMs = 1_900
 /** The texts come from nodes. */
@@ -66,6 +69,7 @@ class MoveLoop implements LoopHandler {
     const { store, clock } = this.deps
     if (!this.isDue) return
     this.isDue = false
+    const startMs = clock.nowMs()
     const moves = store.view().list('volumeMove')
     moves.sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
     await batch(store, moves, (tx, { id }) => {
@@ -76,9 +80,11 @@ class MoveLoop implements LoopHandler {
       if (isExpired && !keepsTasksOnDrainedNode(tx, move)) tx.remove('volumeMove', id)
       else reconcileMove(tx, this.deps, move)
     })
-    const wanted = wantedJobs(store.view())
+    const wanted = wantedJobs(store.view(), startMs)
     this.jobs.cancelWhere((_, key) => !wanted.has(key))
     for (const [key, job] of wanted) this.jobs.start(key, job)
+    if (moves.some((move) => outlastsOutage(store.view(), move, startMs)))
+      this.loop.wakeWithin('outage', outageCheckPeriodMs, () => (this.isDue = true))
     if (moves.length > 0) this.loop.wakeWithin('expiry', expiryPeriodMs, () => (this.isDue = true))
   }
 
@@ -139,12 +145,12 @@ function keepsTasksOnDrainedNode(tx: ReadTx, move: VolumeMove): boolean {
 }
 
 /** By a key that changes with the phase. */
-function wantedJobs(tx: ReadTx): Map<string, Job> {
+function wantedJobs(tx: ReadTx, nowMs: number): Map<string, Job> {
   const jobs = new Map<string, Job>()
   const stateOf = (nodeId: string): NodeState | undefined => tx.get('node', nodeId)?.status.state
   for (const move of tx.list('volumeMove')) {
     const { id, phase } = move
-    if (awaitsWriters(tx, move) || outlastsOutage(tx, move)) continue
+    if (awaitsWriters(tx, move) || outlastsOutage(tx, move, nowMs)) continue
     if (hasEnded(move)) {
       for (const nodeId of move.uncleanNodeIds)
         if (stateOf(nodeId) === NodeState.ready) jobs.set(`${id} ${nodeId}`, { move, nodeId })

@@ -4,8 +4,8 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded, isBeforeSwitch, type PlannedMove, type VolumeMove } from '#model/data/volume-move.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
+import { outlastsOutage } from './interrupted-failovers.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -95,7 +95,8 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
     return
   }
   if (move.phase === 'switched') return awaitTarget(tx, deps, move)
-  if (outlastsOutage(tx, move) && tx.get('node', move.targetId)?.status.state === NodeState.ready) return
+  const isTargetReady = tx.get('node', move.targetId)?.status.state === NodeState.ready
+  if (isTargetReady && outlastsOutage(tx, move, deps.clock.nowMs())) return
   const starts = move.phase === 'queued' && hasTurn(tx, move)
   const isPaused = move.phase === 'stopping' || move.phase === 'finishing'
   const problem = starts || isPaused ? findProblem(tx, move) : findLostNode(tx, move)
@@ -103,17 +104,6 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   else if (starts) tx.update('volumeMove', { ...move, phase: 'checking' })
   else if (move.phase === 'stopping' && tasksUsingVolumes(tx, move.sourceId, move.volumes).length === 0)
     tx.update('volumeMove', { ...move, phase: 'finishing', copiedBytes: 0 })
-}
-
-/**
- * Whether the first pass of a failover pauses while its source is down, and keeps what it has copied. That ends when the
- * tasks there are given up, which is when the standby copy is promoted as for a dead host.
- */
-export function outlastsOutage(tx: ReadTx, { cause, phase, sourceId, volumes }: VolumeMove): boolean {
-  if (cause !== 'failover' || phase !== 'copying' || tx.get('node', sourceId)?.status.state !== NodeState.down)
-    return false
-  const tasks = tasksUsingVolumes(tx, sourceId, volumes)
-  return tasks.length > 0 && tasks.every(({ spec }) => stopOnDisconnectMs(spec) !== undefined)
 }
 
 /** The nodes have done all steps of the move's phase. */

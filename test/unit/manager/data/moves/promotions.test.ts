@@ -376,6 +376,48 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover failed', 'auto-promote done'], ['n2']])
   })
 
+  /** Loses n1, and records the outage as the dispatcher does. */
+  async function dropOut(): Promise<void> {
+    const nowMs = swarm.manager.clock.nowMs()
+    const timesMs = [...(swarm.manager.store.view().get('node', 'n1')?.outages?.timesMs ?? []), nowMs]
+    await swarm.manager.setNode('n1', (node) => ({ ...node, outages: { timesMs } }))
+    await lose('n1')
+  }
+
+  async function interruptLastPass(): Promise<void> {
+    await standby.deploy(stopping('auto'))
+    swarm.stalled.add('copy last')
+    await flap(['n1'], [4, 2, 0])
+    assert.deepEqual(outcomes(), ['failover finishing'])
+    await dropOut()
+    await standby.pass(30_000)
+  }
+
+  it('goes on with the last pass after an outage, and loses no write', async () => {
+    await interruptLastPass()
+    await bringBack('n1')
+    await swarm.resume()
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done'], ['n2']])
+  })
+
+  it('promotes the standby copy as for a dead host if the node stays away in the last pass', async () => {
+    await interruptLastPass()
+    await standby.pass(20_000)
+    assert.deepEqual(outcomes(), ['failover finishing'])
+    await standby.pass(20_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover failed', 'auto-promote done'], ['n2']])
+  })
+
+  it('promotes the standby copy at once if the last pass does not fit between two outages', async () => {
+    await interruptLastPass()
+    await bringBack('n1')
+    await dropOut()
+    await standby.pass(10_000)
+    assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover failed', 'auto-promote done'], ['n2']])
+    await bringBack('n1')
+    assertTakenOver()
+  })
+
   for (const [when, nodeIds, minutesAgo] of [
     ['are weeks apart', ['n1'], [20_000, 10_000, 0]],
     ['have ended an hour ago', ['n1'], [300, 180, 60]],
