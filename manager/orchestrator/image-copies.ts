@@ -12,7 +12,7 @@ import type { Loop } from '../store/loop-scope.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
-/** What the nodes have reported. */
+/** Which nodes have which images, as the nodes have reported to this leader. */
 export interface ReportedImages {
   /** False until every node has reported. */
   readonly isComplete: boolean
@@ -28,11 +28,11 @@ interface ImageCopiesDeps extends LoopDeps, AskDeps {
 export const copiesMin = 2
 /** How often the copies are counted. */
 const checkPeriodMs = 2_000
-/** How long a node that has failed to keep an image is passed over. */
+/** A node that has failed to keep an image is not asked for it again during this time. */
 const retryAfterMs = 20_000
-/** The most images that one node is asked for at once. It answers other questions too. */
+/** The most images that one node is asked to keep at once, so that it has room for the managers' other questions. */
 const openPerNodeMax = 4
-/** After this time, a second copy that could be made is overdue. */
+/** An image that only one node has for this long, although another node could keep it, is a problem. */
 const overdueAfterMs = 10 * 60_000
 
 /** An image that a service runs, or would run after a rollback. */
@@ -44,9 +44,9 @@ interface Needed {
   /** Nodes that have not answered yet. */
   asked: Set<string>
   failedAtMs: Map<string, number>
-  /** Since when too few nodes have it. */
+  /** Since when fewer than `copiesMin` nodes have the image. */
   shortSinceMs?: number
-  /** Set while one node has it, although another is ready. */
+  /** Set while only one node has the image, although another node is ready to keep a copy. */
   lone?: { holderName: string; sinceMs: number }
 }
 
@@ -56,14 +56,15 @@ interface Question {
 }
 
 /**
- * Has two nodes, and each manager that has it anyway, keep every image that no registry has. A node releases an image
- * when it asks, before a prune, what services need. So a new leader need not know who keeps what.
+ * An image that is in no registry would be lost with its node. This loop asks two nodes to keep each such image, and also
+ * every manager that has it already. It never tells a node to release one: before a prune, the node asks which images
+ * services still need. So the store has no record of who keeps what, and a new leader simply asks again.
  */
 class ImageCopies implements LoopHandler {
   readonly name = 'image copies'
   readonly ignoresTasks = true
   private needed = new Map<string, Needed>()
-  /** In the background, because a node may have to fetch the image. */
+  /** The requests to keep an image. They run in the background, because a node may have to fetch the image first. */
   private readonly questions: Jobs<Question>
   private haveServicesChanged = false
   private isCheckDue = false
@@ -108,7 +109,7 @@ class ImageCopies implements LoopHandler {
     if (this.needed.size > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isCheckDue = true))
   }
 
-  /** One for each service, however many of its images lack a copy. */
+  /** The faults for images that lack a second copy, at most one for each service. */
   listFaults(): Fault[] {
     const { store, clock } = this.deps
     const faults = new Map<string, Fault>()
@@ -180,13 +181,13 @@ class ImageCopies implements LoopHandler {
   }
 }
 
-/** The images that services and the revisions of stacks need now, with what is `known` about them. */
+/** The images that services and the kept revisions of stacks need, by id. Entries of `known` keep their state. */
 function listNeeded(tx: ReadTx, known: ReadonlyMap<string, Needed>): Map<string, Needed> {
   const needed = new Map<string, Needed>()
   const add = (request: KeepImageRequest, serviceId: string): void => {
     if (needed.has(request.id)) return
     const old = known.get(request.id)
-    // The keepers name the service to users, so they are asked again if it is another one.
+    // A node tells users for which service it keeps an image. If that service changes, the nodes are asked again.
     const isKnown = old?.serviceId === serviceId && old.request.service === request.service
     needed.set(
       request.id,
@@ -205,7 +206,10 @@ function requestsOf({ spec, previousSpec }: Pick<Service, 'spec' | 'previousSpec
   )
 }
 
-/** Prefers a node that needs the image for a task, then one that is in service, then a manager. */
+/**
+ * Chooses the node for a further copy, among those with a sound disk. The order of preference is: a node with a task of
+ * the service, an active manager, an active worker, any other node.
+ */
 export function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Node | undefined {
   const withTask = new Set<string>(
     tx

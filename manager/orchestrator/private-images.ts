@@ -17,9 +17,12 @@ interface PrivateImagesDeps extends LoopDeps, AskDeps {
   loginUses: LoginUses
 }
 
-/** Tells the verdict on a change whether the service's login is still needed. A CI job that ends takes it along. */
+/**
+ * Knows whether the nodes still need a service's registry login. A change does not count as complete until they are done
+ * with it, because the login of a CI job expires when the job ends.
+ */
 export class LoginUses {
-  /** By service id, the image that needs the login no more, or for which it is of no use. */
+  /** By service id, the image for which the login is no longer used: a node has pulled it, or all attempts have failed. */
   ended = new Map<string, string>()
 
   isPending({ id, spec }: Service): boolean {
@@ -28,11 +31,11 @@ export class LoginUses {
   }
 }
 
-/** Time for the scheduler, so that the nodes with the service's new tasks are the ones that are asked. */
+/** The wait after a change of a service, in which the scheduler places its tasks. Their nodes are then asked first. */
 const settleMs = 200
-/** Time for a node's report of its new image, and the pause after a failure. */
+/** The wait after a job, in which a node reports the image that it has pulled. It is also the pause after a failure. */
 const recheckMs = 2_000
-/** A login that has expired does not come back, so a step is given up after this many attempts with it. */
+/** A login that has expired does not come back, so a check or pull is given up after this many attempts. */
 const attemptsMax = 5
 const jobsAtOnce = 8
 
@@ -41,7 +44,7 @@ interface Attempts {
   image: string
   registryAuth: string
   checks: number
-  /** The nodes that were asked to pull, since the image last had enough holders. */
+  /** The nodes that were asked to pull the image. It is cleared when enough nodes have it. */
   pullers: Set<string>
 }
 
@@ -52,9 +55,9 @@ interface Job {
 }
 
 /**
- * Uses the login of a service while it is valid: that of a CI job ends with the job, long before a scheduled run or a
- * node's failure needs the image. Two nodes that may run the service get the image, and pass it on later. For a
- * deployer's service, the store records that the registry has given the image to the stack.
+ * A service's registry login may expire long before a scheduled run or a node's failure needs the image. So this loop uses
+ * the login at once: it has two nodes that may run the service pull the image, and other nodes later fetch it from them.
+ * For a deployer's service, it first has a node check that the login grants access to the image, and records that.
  */
 class PrivateImages implements LoopHandler {
   readonly name = 'private images'
@@ -106,7 +109,7 @@ class PrivateImages implements LoopHandler {
     this.deps.loginUses.ended = ended
   }
 
-  /** The second copy comes from the first. */
+  /** Only the first copy needs the login, because the second node can fetch the image from the first. */
   private isLoginInUse(serviceId: string, image: string): boolean {
     const { images } = this.deps
     if (this.jobs.has(`check ${serviceId}`)) return true
@@ -148,7 +151,7 @@ class PrivateImages implements LoopHandler {
     if (!images.isComplete) return this.checkWithin(recheckMs)
     const holders = images.holdersOf(splitReference(image).digest)
     if (holders.length >= copiesMin) return pullers.clear()
-    // A node must not fetch what other nodes have only through the login of another stack.
+    // A deployer's login has to pass the check first, or the stack could get an image that another stack has pulled.
     const isAllowed = service.confinement?.exemptImages.includes(image) ?? true
     const key = `pull ${image}`
     if (!isAllowed || pullers.size >= attemptsMax || this.jobs.has(key)) return
@@ -170,7 +173,7 @@ class PrivateImages implements LoopHandler {
   }
 }
 
-/** Only a digest can be passed on without the registry. */
+/** Undefined unless the image has a login and a digest. Nodes can only pass an image on to each other by its digest. */
 function privateImageOf(container: ContainerSpec | undefined): Pick<Attempts, 'image' | 'registryAuth'> | undefined {
   const { image = '', registryAuth, pullPolicy } = container ?? {}
   return registryAuth !== undefined && image.includes('@') && pullPolicy !== 'never'

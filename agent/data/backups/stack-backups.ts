@@ -5,21 +5,28 @@ import { readManifest } from './manifest.js'
 import type { ResticRepository } from './repository.js'
 import type { StoredBackup } from './snapshots.js'
 
-/* A request with a stack reaches only the volumes and backups that have its label. Stacks may share a repository. */
+/*
+ * Several stacks may share a repository. A deployer's request names a stack, and may only reach volumes that have this
+ * stack's label, and their backups.
+ */
 
-/** A backup as a stack sees it: with only its own volumes. */
+/** A backup whose `Volumes` lists only those of one stack. */
 export interface StackBackup extends StoredBackup {
-  /** Whether it also holds volumes that are not the stack's. */
+  /** Whether the backup also has volumes that do not belong to the stack. */
   hasOthers?: boolean
 }
 
-/** Those of the complete backups in which the volume is the stack's. A stack of another swarm only shares its name. */
+/**
+ * Selects the backups in which the volume has the stack's label. `all` has only complete backups. Those of other swarms
+ * are left out, because a stack of the same name there is another stack.
+ */
 export async function selectStackBackups(
   repository: ResticRepository,
   all: readonly StoredBackup[],
   { volume, stack }: { volume: string; stack: string },
 ): Promise<StackBackup[]> {
-  // A volume keeps its stack's label, so one manifest stands for all backups of the same series.
+  // The labels are in each backup's manifest, which takes a run of restic to read. A volume's stack never changes, so
+  // only the newest manifest is read among backups of the same volumes and series.
   const ownBySeries = new Map<string, VolumeBackup['Volumes']>()
   const selected: StackBackup[] = []
   for (const stored of all.filter(({ backup }) => !backup.Foreign).toReversed()) {
@@ -38,7 +45,10 @@ export async function selectStackBackups(
   return selected.toReversed()
 }
 
-/** Throws `forbidden` unless each of these labels of volumes is the stack's. The error names no other volume. */
+/**
+ * Throws `forbidden` unless all volumes belong to the request's stack, if it has one. `labelSets` has the labels of each
+ * volume. The error names only the requested volume, because the user may not know of the others.
+ */
 export function checkOfStack(
   { volume, stack }: { volume: string; stack?: string | undefined },
   labelSets: readonly Readonly<Record<string, string>>[],

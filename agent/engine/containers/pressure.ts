@@ -3,41 +3,42 @@ import type { GroupLoad } from '../runtime/cgroup/load.js'
 
 export type Resource = 'cpu' | 'memory' | 'pids'
 
-/** A resource of which the containers together leave next to nothing. */
+/** A resource of the host that its containers together have nearly used up. */
 export interface Pressure {
   resource: Resource
   lastedMs: number
-  /** What the containers use and may use: CPUs, bytes or processes. */
+  /** How much all containers use, and how much they can use at most. The unit is CPUs, bytes or processes. */
   used: number
   capacity: number
-  /** The container that uses the most. Unknown for the CPU until it was measured twice. */
+  /** The container that uses the most. For the CPU it is known from the second measurement under pressure. */
   top?: { id: string; used: number }
 }
 
 interface PressureDeps {
-  /** The group that has all containers. Undefined while none runs. */
+  /** Reads the parent cgroup of all containers. Undefined while none runs. */
   readAll(): GroupLoad | undefined
-  /** By the container's id. Called only under pressure. */
+  /** Reads the cgroup of each container, by the container's id. That is slow, so it happens only under pressure. */
   readEach(): Map<string, GroupLoad>
   host: { cpus: number; memoryBytes: number }
   availableMemoryBytes(): number
   clock: Clock
 }
 
-/** Pressure begins at the first share of the capacity, and ends below the second. */
+/** Pressure on CPUs or process ids begins at one share of the capacity and ends below a lower one, so it does not flap. */
 const fullShares = { begin: 0.9, end: 0.75 }
-/** Memory is short below both of these, and until twice as much is available. */
+/** Memory pressure begins when the available memory is below both of these. It ends when twice as much is available. */
 const availableShareMin = 0.05
 const availableBytesMin = 512 * 2 ** 20
 const sampleGapMinMs = 5_000
-/** Outside a swarm, only "skep doctor" measures. */
+/** An older measurement is ignored. Outside a swarm only "skep doctor" measures, so the last one may be days old. */
 const sampleAgeMaxMs = 120_000
-/** Another container is named only if it uses this much more, so that equal ones do not take turns. */
+/** Another container becomes `top` only if it uses this many times as much, so that the problem's text stays the same. */
 const overtakeFactor = 1.5
 
 /**
- * Finds the pressure that this engine's containers cause. It measures their cgroup against the host or that group's own
- * limits, so the load of other programs does not count. The node's regular check of itself drives it.
+ * Finds the resources that this engine's containers have nearly used up. It compares the usage of their parent cgroup with
+ * the size of the host, or with that cgroup's limit if it is lower. So a host that other programs keep busy is not under
+ * pressure. It has no timer: the node's periodic self-check calls `measure`.
  */
 export class PressureWatch {
   private last: { atMs: number; all: GroupLoad; each: Map<string, GroupLoad> | undefined } | undefined
@@ -45,7 +46,7 @@ export class PressureWatch {
 
   constructor(private readonly deps: PressureDeps) {}
 
-  /** Whether a recent measurement has found that pressure. */
+  /** Whether a recent measurement has found pressure on the resource. */
   has(resource: Resource): boolean {
     return this.found.has(resource) && this.deps.clock.monotonicMs() - (this.last?.atMs ?? 0) < sampleAgeMaxMs
   }
@@ -93,6 +94,7 @@ export class PressureWatch {
   private isShort(resource: Resource, used: number, capacity: number): boolean {
     const lasts = this.found.has(resource)
     if (resource !== 'memory') return used >= capacity * (lasts ? fullShares.end : fullShares.begin)
+    // If the containers use less than half, other programs are to blame.
     if (used < capacity / 2) return false
     const neededBytes = Math.min(availableBytesMin, availableShareMin * capacity) * (lasts ? 2 : 1)
     return (

@@ -4,20 +4,29 @@ import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { cgroupPath } from './set-up.js'
 
-/** Begins the output of a check that says nothing about its container. */
+/* A health check that the host lacks the resources to start says nothing about the container, so it is no failure. */
+
+/** Marks such a check in the container's health log, at the start of its output. */
 export const unstartedPrefix = 'The host could not start the check, so it does not count: '
 export const startTimeoutText = 'timed out starting health check'
 
-/** A shortage, in the words of Node.js and of strerror(3). A missing program or user is the container's own fault. */
+/**
+ * The errors of a start that mean a shortage of resources, as Node.js and strerror(3) word them. Other errors, such as a
+ * missing program or user, are the container's own fault.
+ */
 const shortage =
   /\b(EAGAIN|ENOMEM|EMFILE|ENFILE|ENOSPC)\b|resource temporarily unavailable|cannot allocate memory|too many open files|no space left/i
-/** What shells and the runtimes of languages print when they get no process or thread. */
+/** What a check's shell or program prints when it cannot create a process or thread. */
 const forkFailure = /fork|thread|resource temporarily unavailable/i
-/** Some processes of the check have ended by the time that they are counted. */
+/**
+ * A container this close to its own process limit counts as having reached it, because the check's processes have ended
+ * by the time of the count.
+ */
 const ownPidsSlack = 4
+/** After so many checks in a row that could not start, the host reports a problem. */
 const unstartedInARow = 3
 
-/** Whether a failed check has failed for want of the host's resources, and not at the container's own limit. */
+/** Whether a check has failed because the host is short of resources. The container's own process limit does not count. */
 export function isFaultOfHost(
   context: EngineContext,
   container: Container,
@@ -31,13 +40,13 @@ export function isFaultOfHost(
   return !own || own.pids + ownPidsSlack < own.pidsMax
 }
 
-/** Why the latest checks in a container's log could not start. Undefined if one of them did. */
+/** The shortage that has kept the latest checks in a health log from starting. Undefined if one of them has started. */
 export function whyChecksDoNotStart(log: readonly HealthcheckResult[]): string | undefined {
   const latest = log.slice(-unstartedInARow)
   const isUnstarted = ({ ExitCode, Output = '' }: HealthcheckResult): boolean =>
     ExitCode === -1 && Output.startsWith(unstartedPrefix)
   if (latest.length < unstartedInARow || !latest.every(isUnstarted)) return undefined
   const output = latest.at(-1)?.Output?.slice(unstartedPrefix.length) ?? ''
-  // The rest of the output may be private.
+  // This goes into alerts, so it leaves out the rest of the output, which may have secrets.
   return shortage.exec(output)?.[0] ?? (output.startsWith(startTimeoutText) ? 'timeout' : 'no free process id')
 }

@@ -4,7 +4,10 @@ import type { Cgroups } from './cgroup.js'
 import { GroupFiles } from './group-files.js'
 import { parseLimit } from './stats.js'
 
-/** What a group with its children uses, and its own limits. A figure that the kernel lacks is 0, and a limit infinite. */
+/**
+ * The usage of a cgroup with all its children, and the limits of the cgroup itself. If the kernel lacks a controller, the
+ * usage is 0. A limit that is not set is infinite.
+ */
 export interface GroupLoad {
   cpuSeconds: number
   cpusMax: number
@@ -15,7 +18,7 @@ export interface GroupLoad {
   pidsMax: number
 }
 
-/** The files are those of the kernel's Documentation/admin-guide/cgroup-v2.rst and cgroup-v1/. */
+/** Undefined if the cgroup does not exist. The kernel describes the files in admin-guide/cgroup-v2.rst and cgroup-v1/. */
 export function readLoad(cgroups: Cgroups, path: string): GroupLoad | undefined {
   const usage = cgroups.usage(path)
   if (!usage) return undefined
@@ -36,7 +39,10 @@ export function readLoad(cgroups: Cgroups, path: string): GroupLoad | undefined 
 /** Containers get this share of the host's process ids. The rest lets skepd, the proxy and sshd start programs. */
 const pidsShare = 0.9
 
-/** Limits the processes of all containers together, unless the group has a limit. Throws if the kernel refuses. */
+/**
+ * Keeps process ids for the host, by a limit on the parent cgroup of all containers. A limit that is set already stays.
+ * Throws if the kernel refuses.
+ */
 export function reservePids(cgroups: Cgroups, parent: string): void {
   const folder = cgroups.support.pids ? cgroups.folderOf('pids', parent) : undefined
   if (folder === undefined) return
