@@ -1,13 +1,13 @@
 import { invalid } from '#base/errors.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
-import type { BackupRecord, LastBackup, ManualBackup } from '#model/data/backup-record.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
+import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
+import { repeatBackupsBeforeCreation, repeatBackupsBeforeLoss } from '../data/rules/lost-backups.js'
 import { withBackup } from '../data/rules/recorded-backups.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -22,7 +22,7 @@ export function checkUnusedByBackups(tx: ReadTx, name: string): void {
         )
 }
 
-/** The command that stops a service's tasks. `service scale` refuses one that scales by itself, or sleeps. */
+/** The command that stops a service's tasks. `service scale` refuses a service with autoscaling or scale to zero. */
 function stopCommandOf(spec: ServiceSpec): string {
   return autoscaleOf(spec)
     ? `skep service update --autoscale none --replicas 0 ${spec.name}`
@@ -36,7 +36,7 @@ export function findStopCommand(tx: ReadTx, volume: string): string | undefined 
   return services.map(({ spec }) => stopCommandOf(spec)).join('; ') || undefined
 }
 
-/** Notes the backup for each service that uses the volume on that node. */
+/** Records a backup that a user has made, once for each service that uses the volume on that node. */
 export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup): void {
   const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
   const locations = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
@@ -49,33 +49,14 @@ export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup
       tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })
     } else tx.create('volumeBackup', { id, ...place, ...backups, problem: '' })
   }
-  repeatLostBackups(tx, nodeId, last)
+  repeatBackupsBeforeLoss(tx, last, nodeId)
+  repeatBackupsBeforeCreation(tx, last)
 }
 
 /**
- * A repository that a run has missed and that now takes a backup was probably created anew, without the backups of other
- * volumes. Their schedules count as failed, which makes them run at once.
+ * The volumes that belong into one backup with this one: the other local volumes that its services on that node write to.
+ * It reads the services' specs, so it also works while they have no tasks.
  */
-function repeatLostBackups(tx: WriteTx, nodeId: string, { repository, timeMs }: LastBackup): void {
-  const { gone } = unusableTextsOf(repository)
-  // The same path may be another directory on each host.
-  const records = tx
-    .list('volumeBackup')
-    .filter((one) => one.schedule?.settings.repository === repository)
-    .filter((one) => one.nodeId === nodeId || !repository.startsWith('/'))
-  const missedMs = Math.max(
-    ...records.flatMap(({ schedule }) => (schedule?.error.includes(gone) ? schedule.endedMs : [])),
-  )
-  if (missedMs >= timeMs) return
-  const error = `${gone}, or was created anew since the last backup of this volume`
-  for (const record of records) {
-    const { schedule, last } = record
-    if (schedule && last && last.timeMs <= missedMs && schedule.endedMs < timeMs - 1)
-      tx.update('volumeBackup', { ...record, schedule: { ...schedule, error, tries: 0, endedMs: timeMs - 1 } })
-  }
-}
-
-/** The other local volumes that the services with this volume on that node write to, even if they have no tasks. */
 export function findVolumesBeside(tx: ReadTx, volume: string, nodeId: string): string[] {
   const names = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).flatMap((location) => {
     const service = location.nodeId === nodeId ? tx.get('service', location.serviceId) : undefined
@@ -86,12 +67,15 @@ export function findVolumesBeside(tx: ReadTx, volume: string, nodeId: string): s
   return [...new Set(names)].filter((name) => name !== volume)
 }
 
-/** Whether the last recorded backup of a volume of this name is of that series. */
+/** Whether a volume of this name has that series in its last recorded backup. See `backupSeriesLabel`. */
 export function hasSeries(tx: ReadTx, volume: string, series: string): boolean {
   return tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity).some(({ last }) => last?.series === series)
 }
 
-/** The nodes on which the stack's services have used the volume. A task starts only with a volume that it may use. */
+/**
+ * The nodes on which the stack's services have used the volume. The volume there is one that the stack may use, because
+ * nodes check that before a task starts.
+ */
 export function findStackHomes(tx: ReadTx, volume: string, stack: string): string[] {
   return tx
     .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
@@ -100,8 +84,8 @@ export function findStackHomes(tx: ReadTx, volume: string, stack: string): strin
 }
 
 /**
- * For each node with a volume of this name, the repository and secret of its schedule, or else of its last backup. With a
- * stack, the records of other stacks' services are left out.
+ * The default repository and secret for a volume of this name, on each node that has one: those of its schedule, or else
+ * those of its last backup. With `stack`, the records of other stacks' services are left out.
  */
 export function findRepositories(
   tx: ReadTx,
@@ -112,7 +96,7 @@ export function findRepositories(
   const isOfStack = ({ id }: BackupRecord): boolean =>
     id === prefix || tx.byName('service', id.slice(prefix.length))?.spec.labels[stackLabel] === stack
   const records = tx.byIdPrefix('volumeBackup', prefix, Infinity).filter((one) => stack === undefined || isOfStack(one))
-  // A later record of a node replaces an earlier one.
+  // The map below keeps each node's last record, so the preferred ones come last: with a schedule, then the newest.
   const ranked = records.toSorted(
     (a, b) => Number(!!a.schedule) - Number(!!b.schedule) || (a.last?.timeMs ?? 0) - (b.last?.timeMs ?? 0),
   )

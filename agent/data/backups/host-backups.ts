@@ -47,8 +47,11 @@ import {
 import { checkOfStack, selectStackBackups, type StackBackup } from './stack-backups.js'
 
 export interface HostBackupsDeps extends RepositoryDeps, RestorerDeps, CheckDeps {
-  /** The repositories that this host has backed up to. One that is missing later is not created again unasked. */
-  usedRepositories: Bucket<true>
+  /**
+   * The repositories that this host has backed up to. One that is missing later is not created again unasked. A number
+   * is the time at which this host has created it, perhaps in place of a lost one.
+   */
+  usedRepositories: Bucket<true | number>
   moments: Pick<VolumeMoments, 'capture'>
   identity(): Promise<BackupIdentity>
   ids: IdSource
@@ -103,7 +106,11 @@ export class HostBackups implements VolumeBackups {
       const names = moment.volumes.map(({ name }) => name)
       this.checkMayBackUp(request, names)
       for (const name of names) await volumes.contents.measure(name, moment.signal)
-      return await this.save(repository, moment, request)
+      const backup = await this.save(repository, moment, request)
+      const createdMs = this.deps.usedRepositories.get(repository.name)
+      return typeof createdMs === 'number'
+        ? { ...backup, RepositoryCreated: new Date(createdMs).toISOString() }
+        : backup
     })
   }
 
@@ -291,6 +298,7 @@ export class HostBackups implements VolumeBackups {
     const isForced = request.forceInit === true
     const wasUsed = usedRepositories.get(repository.name) !== undefined
     const isMissing = !(await repository.exists())
+    let createdMs: number | undefined
     if (isMissing) {
       if (wasUsed && !isForced)
         throw unavailable(
@@ -298,9 +306,13 @@ export class HostBackups implements VolumeBackups {
         )
       const mayRace = request.isScheduled === true && repository.isOnServer
       if (mayRace) await delay(clock, Number.parseInt(ids.hexId().slice(0, 8), 16) % creationSpreadMs, request.signal)
-      if (!mayRace || !(await repository.exists())) await repository.create(isForced)
+      if (!mayRace || !(await repository.exists())) {
+        // Each host may have its own directory at the same path, so only `--init` says that a new one replaces another.
+        if (repository.isOnServer || isForced) createdMs = clock.nowMs()
+        await repository.create(isForced)
+      }
     }
-    if (!wasUsed) await usedRepositories.put(repository.name, true)
+    if (!wasUsed || createdMs !== undefined) await usedRepositories.put(repository.name, createdMs ?? true)
     return isMissing
   }
 

@@ -15,7 +15,7 @@ import {
   unusableTextsOf,
   type BackupStatus,
 } from '#model/data/backup-status.js'
-import type { BackupCall, BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
+import { creationField, type BackupCall, type BackupRequest, type VolumeBackup } from '#model/data/volume-backup.js'
 import { stampField } from '#model/data/volume-stamp.js'
 import { deepEqual } from '#model/schema/equality.js'
 
@@ -29,7 +29,9 @@ export interface ScheduleEntry {
 
 export interface SchedulerDeps {
   backups: {
-    backUp(request: BackupRequest): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes' | 'Stamp'>>
+    backUp(
+      request: BackupRequest,
+    ): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes' | 'Stamp' | 'RepositoryCreated'>>
     check?(request: BackupCall): Promise<void>
     forget(request: BackupCall & { keep: number }): Promise<unknown>
   }
@@ -225,7 +227,8 @@ export class BackupScheduler implements AsyncDisposable {
     try {
       const call = { volume, repository, ...(await readAccess()), signal: limit.signal }
       const onCaptured = (ms: number): void => void (pauseMs = Math.round(ms))
-      const { ID: id, Time, Volumes, Stamp } = await backups.backUp({ ...call, isScheduled: true, onCaptured })
+      const made = await backups.backUp({ ...call, isScheduled: true, onCaptured })
+      const { ID: id, Time, Volumes, Stamp } = made
       const secret = started.isOfService ? credentialsFrom : ''
       last = {
         repository,
@@ -234,6 +237,7 @@ export class BackupScheduler implements AsyncDisposable {
         id,
         timeMs: Date.parse(Time),
         ...stampField(Stamp),
+        ...creationField(made),
         ...(pauseMs > 0 && { pauseMs }),
       }
       // In a damaged repository, an old backup may be the only whole one, so the check comes before forgetting.

@@ -15,6 +15,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { planBackups, type BackupPlan } from '../rules/backup-plans.js'
+import { repeatBackupsBeforeCreation } from '../rules/lost-backups.js'
 import { withBackup } from '../rules/recorded-backups.js'
 
 export interface BackupLoopDeps extends LoopDeps, AskDeps {}
@@ -149,8 +150,11 @@ class BackupLoop implements LoopHandler {
     })
     await batch(store, changed, (tx, plan) => {
       const old = tx.get('volumeBackup', plan.id)
-      if (old) tx.update('volumeBackup', { ...nextOf(tx, plan), meta: old.meta })
-      else tx.create('volumeBackup', nextOf(tx, plan))
+      const next = nextOf(tx, plan)
+      if (old) tx.update('volumeBackup', { ...next, meta: old.meta })
+      else tx.create('volumeBackup', next)
+      if (next.last && next.last.repositoryCreatedMs !== old?.last?.repositoryCreatedMs)
+        repeatBackupsBeforeCreation(tx, next.last)
     })
   }
 

@@ -30,6 +30,7 @@ export function readReports({ reports, idleMs }: BackupReports): { reports: Map<
       id: limitText(last.id, 64),
       timeMs: limitNumber(last.timeMs),
       ...stampField(last.stamp),
+      ...(last.repositoryCreatedMs !== undefined && { repositoryCreatedMs: limitNumber(last.repositoryCreatedMs) }),
       ...(last.pauseMs !== undefined && { pauseMs: limitNumber(last.pauseMs) }),
     }
     return [volume, { progress, isRunning, ...(made && { last: made }) }]

@@ -12,6 +12,7 @@ import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Lineage } from './lineage.js'
 import { findBackupSecret } from '../rules/backup-plans.js'
+import { findLostBackups } from '../rules/lost-backups.js'
 import { listRecordedBackups } from '../rules/recorded-backups.js'
 
 /** The texts come from nodes. */
@@ -112,16 +113,19 @@ function chooseReaders({ tx, answers }: Lineage, { repository, writerIds }: Sour
 }
 
 function listRecordedCopies(lineage: Lineage, record: BackupRecord): VolumeCopy[] {
-  return listRecordedBackups(record).map(({ id, repository, secret, timeMs }) => ({
-    Kind: 'backup',
-    Volume: record.volume,
-    ID: id,
-    NodeID: record.nodeId,
-    NodeName: record.nodeName,
-    HomeID: lineage.homeOfRecord(record),
-    Repository: repository,
-    ...(secret !== '' && { Secret: secret }),
-    Time: new Date(timeMs).toISOString(),
-    InReach: false,
-  }))
+  const isLost = findLostBackups(lineage.tx)
+  return listRecordedBackups(record)
+    .filter((backup) => !isLost(backup))
+    .map(({ id, repository, secret, timeMs }) => ({
+      Kind: 'backup',
+      Volume: record.volume,
+      ID: id,
+      NodeID: record.nodeId,
+      NodeName: record.nodeName,
+      HomeID: lineage.homeOfRecord(record),
+      Repository: repository,
+      ...(secret !== '' && { Secret: secret }),
+      Time: new Date(timeMs).toISOString(),
+      InReach: false,
+    }))
 }

@@ -13,6 +13,7 @@ import type { CopiesDeps } from './list-copies.js'
 import type { ReadTx } from '../../store/store.js'
 import { listBackupStatuses } from '../rules/backup-statuses.js'
 import { findFormerPassword } from '../rules/former-passwords.js'
+import { findLostBackups } from '../rules/lost-backups.js'
 import { dataOnNode, type NodeData } from '../rules/node-data.js'
 import { backupRecordsOf } from '../rules/promotion-hint.js'
 import { listProtectionGaps } from '../rules/protection-gaps.js'
@@ -97,12 +98,14 @@ class BackupJudge {
   private readonly doubts = new Map<string, Promise<string | undefined>>()
   private readonly damaged: Set<string | undefined>
   private readonly failures: ScheduleState[]
+  private readonly isLost: (backup: LastBackup) => boolean
 
   constructor(
     private readonly deps: CopiesDeps,
     private readonly tx: ReadTx,
   ) {
     this.failures = tx.list('volumeBackup').flatMap(({ schedule }) => (schedule?.error ? schedule : []))
+    this.isLost = findLostBackups(tx)
     const statuses = listBackupStatuses(tx, deps.clock.nowMs())
     this.damaged = new Set(statuses.filter(({ status }) => status.Damaged).map(({ status }) => status.Repository))
   }
@@ -144,6 +147,7 @@ class BackupJudge {
       )
     const doubt = await this.doubts.get(key)
     if (doubt !== undefined) return { text: `${text}, ${doubt}` }
+    if (this.isLost(backup)) return { text: `${text}, which was created anew after that backup` }
     const hasFailed = schedule?.error && (schedule.settings.repository === repository || backup === last)
     return { text: hasFailed ? `${text}, whose last run has failed` : text, momentMs: timeMs }
   }

@@ -2,6 +2,7 @@ import type { BackupRecord } from '#model/data/backup-record.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
+import { findLostBackups } from './lost-backups.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Continues the remedy for a volume that its node has lost, or that is lost with its node. Empty if the store knows no copy. */
@@ -20,7 +21,7 @@ export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): Bac
 
 function suggestRestore(tx: ReadTx, nodeId: string, volume: string): string {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
-  if (!last) return ''
+  if (!last || findLostBackups(tx)(last)) return ''
   const elsewhere = tx.get('node', nodeId)?.status.state === NodeState.ready ? '' : ' --node NODE'
   return `. Or run "skep volume restore ${volume}${elsewhere}" to use the backup of ${new Date(last.timeMs).toISOString()}`
 }

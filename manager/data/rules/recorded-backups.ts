@@ -13,10 +13,18 @@ export function listRecordedBackups({ last, others }: RecordedBackups): LastBack
 /** Adds a backup to those of a record. `last` always has a secret, so that the swarm can restore it by itself. */
 export function withBackup(old: RecordedBackups | undefined, made?: LastBackup): RecordedBackups {
   const all = [...listRecordedBackups(old ?? {}), ...(made ? [made] : [])].sort((a, b) => b.timeMs - a.timeMs)
-  const newest = all.filter((one, at) => !all.slice(0, at).some((newer) => replaces(newer, one)))
+  const newest = all
+    .filter((one, at) => !all.slice(0, at).some((newer) => replaces(newer, one)))
+    .map((one) => withCreation(one, all))
   const last = newest.find(({ secret }) => secret !== '')
   const backups = newest.filter((one) => one !== last).slice(0, otherBackupsMax)
   return { ...(last && { last }), ...(backups.length > 0 && { others: { backups } }) }
+}
+
+/** Only the host that has created a repository reports when, and the volume may have left that host. */
+function withCreation(backup: LastBackup, all: readonly LastBackup[]): LastBackup {
+  const timesMs = all.flatMap((one) => (one.repository === backup.repository ? (one.repositoryCreatedMs ?? []) : []))
+  return timesMs.length > 0 ? { ...backup, repositoryCreatedMs: Math.max(...timesMs) } : backup
 }
 
 /** A backup without a secret must not hide which secret opens the repository. */

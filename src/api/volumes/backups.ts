@@ -3,6 +3,7 @@ import { conflict, invalid, messageOf, unavailable } from '#base/errors.js'
 import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import {
   credentialsHeader,
+  creationField,
   generalStopCommand,
   stackBackupsSince,
   type BackupCall,
@@ -102,7 +103,11 @@ class BackupExchange {
       for (const { Name: volume, Series: series } of made.Volumes)
         await this.deps.swarm
           .control()
-          .recordBackup({ nodeId, volume, last: { ...backup, series, ...stampField(made.Stamp) } })
+          .recordBackup({
+            nodeId,
+            volume,
+            last: { ...backup, series, ...stampField(made.Stamp), ...creationField(made) },
+          })
     } catch (thrown) {
       throw unavailable(
         `backup ${made.ID.slice(0, 8)} was made, but the swarm has no record of it: ${messageOf(thrown)}`,

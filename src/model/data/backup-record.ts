@@ -31,6 +31,8 @@ export interface LastBackup {
   stamp?: string
   /** For how long a scheduled backup has frozen containers. */
   pauseMs?: number
+  /** When the repository was created, if that is known. Older backups that are recorded for it are lost. */
+  repositoryCreatedMs?: number
 }
 
 /** A backup that was made by hand. */

@@ -48,10 +48,20 @@ export interface VolumeBackup {
   NodeID: string
   /** Only in the answer that makes it: the data of the volume's services that it leaves out. */
   Warnings?: string[]
+  /** Only in the answer that makes it, from the host that has created the repository: when it did, in RFC 3339. */
+  RepositoryCreated?: string
   /** What its volumes were stamped with for it. A volume that lacks the stamp has gone back in time. */
   Stamp?: string
   /** Only scheduled backups are ever forgotten. */
   Scheduled: boolean
+}
+
+/** The field of a `LastBackup` for the creation of its repository. */
+export function creationField({ RepositoryCreated = '' }: Pick<VolumeBackup, 'RepositoryCreated'>): {
+  repositoryCreatedMs?: number
+} {
+  const repositoryCreatedMs = Date.parse(RepositoryCreated)
+  return repositoryCreatedMs > 0 ? { repositoryCreatedMs } : {}
 }
 
 export interface BackupProgress {

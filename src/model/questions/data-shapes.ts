@@ -172,6 +172,7 @@ const madeBackup = {
   id: text,
   timeMs: fraction,
   pauseMs: maybe(fraction),
+  repositoryCreatedMs: maybe(fraction),
   stamp: maybe(text),
 }
 

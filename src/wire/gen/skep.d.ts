@@ -5296,6 +5296,9 @@ export namespace skep {
             /** LastBackup stamp. */
             stamp?: (string|null);
 
+            /** LastBackup repositoryCreatedMs. */
+            repositoryCreatedMs?: (number|null);
+
             /**
              * Creates a new LastBackup instance using the specified properties.
              * @param [properties] Properties to set
@@ -5348,6 +5351,9 @@ export namespace skep {
 
                 /** LastBackup stamp */
                 stamp?: (string|null);
+
+                /** LastBackup repositoryCreatedMs */
+                repositoryCreatedMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

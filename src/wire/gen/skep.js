@@ -7971,6 +7971,7 @@ export const skep = $root.skep = (() => {
             LastBackup.prototype.timeMs = 0;
             LastBackup.prototype.pauseMs = null;
             LastBackup.prototype.stamp = null;
+            LastBackup.prototype.repositoryCreatedMs = null;
 
             let $oneOfFields;
 
@@ -7983,6 +7984,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(LastBackup.prototype, "_stamp", {
                 get: $util.oneOfGetter($oneOfFields = ["stamp"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LastBackup.prototype, "_repositoryCreatedMs", {
+                get: $util.oneOfGetter($oneOfFields = ["repositoryCreatedMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -8011,6 +8018,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(81).double(message.pauseMs);
                 if (message.stamp != null)
                     writer.uint32(90).string(message.stamp);
+                if (message.repositoryCreatedMs != null)
+                    writer.uint32(97).double(message.repositoryCreatedMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8101,6 +8110,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stamp = reader.stringVerify();
                             message._stamp = "stamp";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 1)
+                                break;
+                            message.repositoryCreatedMs = reader.double();
+                            message._repositoryCreatedMs = "repositoryCreatedMs";
                             continue;
                         }
                     }

@@ -155,7 +155,9 @@ for (const version of ["the machine's", 'a current'])
       rmSync(call.repository, { recursive: true })
       await assert.rejects(host.backups.backUp(call), /is gone, though this host has backed up to it/)
       assert.equal(existsSync(call.repository), false)
-      await host.backups.backUp({ ...call, forceInit: true })
+      const lostMs = Date.now()
+      const { RepositoryCreated = '', Time } = await host.backups.backUp({ ...call, forceInit: true })
+      assert.ok(Date.parse(RepositoryCreated) >= lostMs && RepositoryCreated <= Time, RepositoryCreated)
     })
 
     it('offers no backup that had unreadable files or was cut off, and removes the lock that it left', async () => {

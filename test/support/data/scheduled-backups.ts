@@ -18,6 +18,8 @@ export class ScheduledHost {
   backupMs = 1_000
   error: string | undefined
   checkError: string | undefined
+  /** When this host has created the repository. */
+  createdMs: number | undefined
   running = 0
   scheduler: BackupScheduler
 
@@ -73,6 +75,7 @@ export class ScheduledHost {
       Hostname: '',
       NodeID: '',
       Scheduled: true,
+      ...(this.createdMs !== undefined && { RepositoryCreated: new Date(this.createdMs).toISOString() }),
     }
   }
 }

@@ -133,6 +133,25 @@ describe("the scheduled backups of a service's volume", () => {
     assert.deepEqual([counts(), host('n1').events], [[1, 0, 0], ['data done']])
   })
 
+  it("are repeated at once if another volume's backup has created their repository anew", async () => {
+    await swarm.deploy('wiki', mounting({ ...labels, 'skep.backup.schedule': '@every 24h' }, 'pages'))
+    const last = {
+      repository: '/backups',
+      secret: 'restic',
+      series: 's1',
+      id: 'old',
+      timeMs: swarm.manager.clock.nowMs(),
+    }
+    await swarm.control.recordBackup({ nodeId: 'n1', volume: 'pages', last })
+    await swarm.deploy('db', mounting(labels))
+    await pass(2)
+    assert.equal(record('pages/wiki')?.last?.id, 'old')
+    host('n1').createdMs = swarm.manager.clock.nowMs()
+    await pass(3)
+    assert.equal(host('n1').calls.filter((call) => call === 'backup pages').length, 1)
+    assert.equal(record('pages/wiki')?.schedule?.error, '')
+  })
+
   it('follow a move', async () => {
     await swarm.deploy('db', mounting(labels))
     await swarm.move()

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { listProtection } from '#manager/data/copies/list-protection.js'
+import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
 import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { applySettings, nextRunMs } from '#model/data/backup-schedule.js'
 import { unusableTextsOf } from '#model/data/backup-status.js'
@@ -94,6 +95,27 @@ describe("the protection of a service's volume", () => {
         await backUp(repository)
         assert.match(await judge('share'), /^kept/)
       })
+
+    it('is none without a schedule after another volume has created the repository anew', async () => {
+      const { manager, control } = standby.swarm
+      const backUpOther = (repository: string, fields: object = {}): Promise<void> => {
+        const last = { repository, secret: 's', series: 'o', id: 'o', timeMs: manager.clock.nowMs(), ...fields }
+        return control.recordBackup({ nodeId: 'n2', volume: 'other', last })
+      }
+      for (const repository of ['s3:https://s3.test/b', '/mnt/share']) {
+        await backUp(repository)
+        await standby.pass(1_000)
+        await backUpOther(repository, { repositoryCreatedMs: manager.clock.nowMs() })
+        await standby.pass(1_000)
+        // The other volume has moved to a host that does not know of the creation.
+        await backUpOther(repository)
+        assert.match(await judge('share'), /^lost.*created anew/)
+        assert.doesNotMatch(suggestCopies(manager.store.view(), 'n1', 'data'), /restore/)
+      }
+      await backUp('/mnt/share')
+      assert.match(await judge('share'), /^kept/)
+      assert.match(suggestCopies(manager.store.view(), 'n1', 'data'), /restore/)
+    })
 
     it('is none after another volume has created the repository anew, and its backup is due at once', async () => {
       const { manager, control } = standby.swarm
