@@ -5,6 +5,7 @@ import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { Availability, NodeState } from '#model/node.js'
 import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
@@ -18,6 +19,7 @@ import {
   waitText,
   type VolumeHome,
 } from '../data/rules/volume-homes.js'
+import { hasVolumeEach } from '../orchestrator/rules/stop-budget.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Warnings look at the first slots of a service only. */
@@ -34,6 +36,16 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
     ...warnOfPlacement(tx, service),
     ...warnOfDirectories(tx, service),
     ...warnOfStrayJobs(tx, service),
+    ...suggestCluster(service),
+  ]
+}
+
+/** Only the change that gives the service three replicas with a volume each hears this. Fewer can form no useful quorum. */
+function suggestCluster({ spec, previousSpec }: Service): string[] {
+  const mayBeCluster = (one: ServiceSpec): boolean => hasVolumeEach(one) && (slotCountOf(one) ?? 0) >= 3
+  if (!mayBeCluster(spec) || clusterOf(spec) || (previousSpec && mayBeCluster(previousSpec))) return []
+  return [
+    `the replicas of ${spec.name} have a volume each. If they form a quorum, set x-cluster: true or --cluster true, which keeps them on separate hosts and stops one at a time`,
   ]
 }
 

@@ -213,6 +213,7 @@ export class ServiceLoop implements LoopHandler {
       this.restarts.history.forget(service.id)
     } else {
       this.dirty.add(service.id)
+      if (service.move?.member) this.changedTasks.add(service.move.oldTaskId)
     }
   }
 

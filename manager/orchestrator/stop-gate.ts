@@ -1,5 +1,6 @@
 import type { ServiceId } from '#model/ids.js'
 import type { Task } from '#model/task.js'
+import { findDrainWait } from './rules/node-members.js'
 import { findStopWait, servicesFreedBy, type StopCause } from './rules/stop-budget.js'
 import type { ReadTx } from '../store/store.js'
 import type { StoreChange } from '../store/store-loop.js'
@@ -10,7 +11,8 @@ export class StopGate {
 
   /** Whether the task may stop in this transaction. */
   allows(tx: ReadTx, task: Task, cause: StopCause): boolean {
-    if (!findStopWait(tx, [task], cause)) return true
+    const isDrained = cause === 'drain' || cause === 'reboot'
+    if (!(isDrained ? findDrainWait(tx, task) : findStopWait(tx, [task], cause))) return true
     this.hold(task.serviceId as ServiceId)
     return false
   }

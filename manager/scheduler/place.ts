@@ -22,6 +22,9 @@ export type Decision =
   /** `message`: the status of the task, if it does not wait for a node. */
   | { task: Task; nodeId: undefined; why: string; message?: string }
 
+/** Gives the task the best of these nodes, and counts it there. */
+export type PlaceAmong = (nodes: readonly NodeInfo[]) => Decision
+
 /** How many nodes `LoadIndex` may try for a task. With more, ranking all nodes would be as cheap. */
 const triesMax = 32
 /** Ranking this many nodes takes about 10 ms. */
@@ -31,8 +34,8 @@ const countMax = 2 ** 17 - 1
 
 /**
  * Places tasks one after another on `nodes`, and counts each of them there and for its `volumes`. `loads` is an index
- * of the same nodes, which saves comparing all of them for each service. `homes` has the nodes of local volumes. A task gets one of its
- * `preferredNodes` if any fits. Returns fewer decisions than there are tasks
+ * of the same nodes, which saves comparing all of them for each service. `homes` has the nodes of local volumes. Of the other
+ * tasks, `choose` decides about those for which some nodes come first. Returns fewer decisions than there are tasks
  * once it has ranked very many nodes: the caller then gives others a turn, and calls again with the rest.
  */
 export function place(
@@ -44,7 +47,7 @@ export function place(
   loads?: LoadIndex,
   volumes?: VolumeSet,
   homes?: VolumeHomes,
-  preferredNodes?: (task: Task) => NodeInfo[],
+  choose?: (task: Task, placeAmong: PlaceAmong) => Decision | undefined,
 ): Decision[] {
   const placers = new Map<string, GroupPlacer>()
   const decisions: Decision[] = []
@@ -62,14 +65,12 @@ export function place(
         continue
       }
     }
-    const preferred = preferredNodes?.(task) ?? []
-    const favored =
-      preferred.length > 0
-        ? new GroupPlacer(task, preferred, filters, nowMs, rng, undefined, volumes).place(task)
-        : undefined
-    if (favored?.nodeId !== undefined) {
-      decisions.push(favored)
-      homes?.notePlaced(task, favored.nodeId)
+    const chosen = choose?.(task, (some) =>
+      new GroupPlacer(task, some, filters, nowMs, rng, undefined, volumes).place(task),
+    )
+    if (chosen) {
+      decisions.push(chosen)
+      if (chosen.nodeId !== undefined) homes?.notePlaced(task, chosen.nodeId)
       continue
     }
     const key = task.serviceId === '' ? task.id : `${task.serviceId}@${task.specVersion}`

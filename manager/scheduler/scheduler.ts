@@ -17,11 +17,11 @@ import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
-import type { NodeInfo } from './node-info.js'
+import { placeMember } from './members-apart.js'
 import { NodeSet } from './node-set.js'
 import { OneOffWaits } from './one-off-waits.js'
 import { defaultFilters } from './pipeline.js'
-import { confirm, place, type Decision } from './place.js'
+import { confirm, place, type Decision, type PlaceAmong } from './place.js'
 import { ReturningNodes } from './returning-nodes.js'
 import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
@@ -31,6 +31,7 @@ import { dependenciesToWake, isAboutToWake, waitForWake } from '../activities/ru
 import { movesConcerning, waitForMove } from '../data/rules/moving-volumes.js'
 import { waitForRival } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
+import { MemberHosts } from '../orchestrator/rules/member-hosts.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
 import type { Steps } from '../store/steps.js'
@@ -172,7 +173,7 @@ export class Scheduler implements LoopHandler {
               this.nodes.loads,
               this.volumes,
               new VolumeHomes(this.deps.store.view()),
-              (task) => this.preferredNodes(task),
+              this.chooser(),
             ),
           ),
         )
@@ -180,9 +181,18 @@ export class Scheduler implements LoopHandler {
     }
   }
 
-  private preferredNodes(task: Task): NodeInfo[] {
+  /** Keeps the members of clusters apart, and wakes other services on a node that has their image. */
+  private chooser(): (task: Task, placeAmong: PlaceAmong) => Decision | undefined {
     const { store, holdersOf } = this.deps
-    return holdersOf ? nodesToWakeOn(store.view(), task, holdersOf).flatMap((id) => this.nodes.get(id) ?? []) : []
+    const tx = store.view()
+    const swarm = { tx, hosts: new MemberHosts(tx), nodes: this.nodes }
+    return (task, placeAmong) => {
+      const ofMember = placeMember(swarm, task, placeAmong)
+      if (ofMember || !holdersOf) return ofMember
+      const holders = nodesToWakeOn(tx, task, holdersOf).flatMap((id) => this.nodes.get(id) ?? [])
+      const decision = holders.length > 0 ? placeAmong(holders) : undefined
+      return decision?.nodeId === undefined ? undefined : decision
+    }
   }
 
   private takeQueued(): Task[] {

@@ -1,4 +1,5 @@
 import { messageOf, StatusError } from '#base/errors.js'
+import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
 import type { Swarm, SwarmInitRequest, SwarmJoinRequest, SwarmSpec, Node, NodeSpec } from '#model/engine-api/swarm.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
@@ -111,6 +112,11 @@ export class NodesClient {
   /** All data on the node's own disk. */
   data(ref: string): Promise<LeftDataJson> {
     return this.client.json('GET', `/skep/v1${at(ref)}/data`)
+  }
+
+  /** What the members of clusters mean for a drain or a reboot of the node. */
+  members(ref: string): Promise<NodeMembersJson> {
+    return this.client.json('GET', `/skep/v1${at(ref)}/members`)
   }
 
   /** Says which tasks wait for the node because it holds their volumes. */

@@ -122,6 +122,8 @@ const layers: Record<string, readonly string[]> = {
   'manager/monitoring/alerts': onStore,
   'manager/monitoring/alerts/senders': [...foundations, 'src/registry', 'manager/monitoring/alerts'],
   'manager/activities': [...onOrchestrator, 'manager/specs', 'manager/monitoring'],
+  // The balancer moves the members of clusters with their volumes.
+  'manager/activities/balance': [...onOrchestrator, 'manager/data'],
   'manager/data': onOrchestrator,
   'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],
   'manager/stacks': [...onOrchestrator, 'manager/specs'],
@@ -132,6 +134,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/specs',
     'manager/stacks',
     'manager/activities',
+    'manager/activities/balance',
     'manager/data',
     'manager/monitoring/alerts',
     'manager/history',

@@ -3,10 +3,14 @@ import type { ServiceId } from '#model/ids.js'
 import { NodeState, type Node } from '#model/node.js'
 import { rebalanceModeOf } from '#model/services/rebalance.js'
 import type { Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { isBack } from '#model/services/traffic.js'
 import { calmAfterReadyMs, CalmNodes } from './calm-nodes.js'
-import { confirmTaskMove, planInTurns, type PlannedTaskMove, type Scope } from './plan.js'
+import { endMemberMove, judgeMemberMove, startMemberMove } from './member-moves.js'
+import { confirmTaskMove, planInTurns } from './plan.js'
 import { requestScope } from './requests.js'
+import type { PlannedTaskMove, Scope } from './scope.js'
+import { confirmSeparation } from './separations.js'
 import { endTaskMove, judgeTaskMove, startTaskMove } from './task-moves.js'
 import { isAwaitable } from '../../orchestrator/restart/predecessors.js'
 import { isWanted } from '../../orchestrator/slots.js'
@@ -151,6 +155,12 @@ class Balancer implements LoopHandler {
     const planned = this.queue.shift()
     if (!planned) return
     const isStarted = await store.update((tx) => {
+      const service = tx.get('service', planned.serviceId)
+      if (service && clusterOf(service.spec)) {
+        const separation = confirmSeparation(tx, service, planned, scope)
+        if (separation) startMemberMove(tx, this.deps, separation)
+        return separation !== undefined
+      }
       const confirmed = confirmTaskMove(tx, planned, scope)
       if (confirmed) startTaskMove(tx, { ids, nowMs: () => clock.nowMs() }, confirmed, planned.toId)
       return confirmed !== undefined
@@ -167,15 +177,21 @@ class Balancer implements LoopHandler {
       const service = tx.get('service', serviceId)
       const move = service?.move
       if (!service || !move) return undefined
-      if (this.watched?.taskId !== move.newTaskId) this.watched = { taskId: move.newTaskId, sinceMs: nowMs }
+      const { member, newTaskId, oldTaskId } = move
+      const taskId = newTaskId || oldTaskId
+      if (this.watched?.taskId !== taskId) this.watched = { taskId, sinceMs: nowMs }
       const { watched } = this
-      const task = tx.get('task', move.newTaskId)
+      const task = tx.get('task', newTaskId)
       if (task && isBack(task)) watched.runsSinceMs ??= nowMs
       const times = { watchedMs: nowMs - watched.sinceMs, runningMs: nowMs - (watched.runsSinceMs ?? nowMs) }
-      const verdict = judgeTaskMove(tx, service, move, times)
+      const verdict = member
+        ? judgeMemberMove(tx, service, move, member, { ...times, nowMs: clock.nowMs() })
+        : judgeTaskMove(tx, service, move, times)
       if (verdict.kind === 'waiting') return verdict.forMs
-      endTaskMove(tx, service, move, verdict, clock.nowMs())
-      this.stopping = { taskIds: [move.oldTaskId, move.newTaskId], untilMs: nowMs + stopTimeoutMs }
+      this.watched = undefined
+      if (member) endMemberMove(tx, this.deps, service, member, verdict)
+      else endTaskMove(tx, service, move, verdict, clock.nowMs())
+      this.stopping = { taskIds: [oldTaskId, newTaskId], untilMs: nowMs + stopTimeoutMs }
       // The pass may be that of an earlier leader, or its plan may have relied on this move.
       this.planWithin(0)
       return undefined

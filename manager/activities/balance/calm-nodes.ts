@@ -1,5 +1,5 @@
 import { NodeState, type Node } from '#model/node.js'
-import { isActive } from './plan.js'
+import { isActive } from './scope.js'
 
 /** How long a node has to be ready and active before tasks move to it by themselves. */
 export const calmAfterReadyMs = 60_000

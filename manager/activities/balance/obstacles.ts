@@ -3,9 +3,11 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, mayHaveUnknownData, type TaskData } from '#model/data/task-data.js'
 import { passingObstacles, rebalanceLabel, rebalanceModeOf, type MoveFailures } from '#model/services/rebalance.js'
 import { RestartCondition, type Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { hasVolumeEach } from '../../orchestrator/rules/stop-budget.js'
 import { isTaskDirty } from '../../orchestrator/task-factory.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -42,17 +44,26 @@ export function findObstacle(
 ): Obstacle | undefined {
   const reason = findLastingObstacle(service) ?? findDataObstacle(wanted.flatMap(dataOf))
   if (reason !== undefined) return { reason, isTemporary: false }
-  const passing = findTemporaryObstacle(tx, service, wanted, occasion)
+  const passing = findTemporaryObstacle(tx, service, wanted, occasion, !occasion.isForReboot)
   return passing === undefined ? undefined : { reason: passing, isTemporary: true }
 }
 
-export function findLastingObstacle({ id, spec, runs }: Service): string | undefined {
-  if (rebalanceModeOf(spec.labels) === 'off') return `it has the label ${rebalanceLabel}=off`
+export function findOptOut({ spec }: Service): string | undefined {
+  return rebalanceModeOf(spec.labels) === 'off' ? `it has the label ${rebalanceLabel}=off` : undefined
+}
+
+/** Why no task of the service may start beside the one that it replaces. */
+export function findLastingObstacle(service: Service): string | undefined {
+  const { id, spec, runs } = service
+  const optOut = findOptOut(service)
+  if (optOut !== undefined) return optOut
   if (runs) return 'it runs on a schedule'
   if (spec.mode.kind !== 'replicated') return spec.mode.kind === 'global' ? 'it is global' : 'it is a job'
+  if (clusterOf(spec)) return 'it is a member of a cluster'
   const { task } = spec
   const ofData = findDataObstacle(dataOf(volumeUserOf({ id, spec }, 1)))
-  if (ofData !== undefined) return ofData
+  const advice = hasVolumeEach(spec) ? '. With --cluster true, replicas that share a host are separated' : ''
+  if (ofData !== undefined) return `${ofData}${advice}`
   if (stopOnDisconnectMs(task) !== undefined) return 'with --stop-on-disconnect, two tasks of a slot must never run'
   if (task.networks.some(({ addresses, macAddress }) => addresses.length > 0 || macAddress !== undefined))
     return 'it has a fixed address, which two tasks cannot share'
@@ -83,18 +94,19 @@ export function isUpdating(tx: ReadTx, service: Service, wanted: readonly Task[]
   )
 }
 
-function findTemporaryObstacle(
+export function findTemporaryObstacle(
   tx: ReadTx,
   service: Service,
   wanted: readonly Task[],
-  { nowMs, request, isForReboot }: Occasion,
+  { nowMs, request }: Occasion,
+  needsAllTasks: boolean,
 ): string | undefined {
   if (isUpdating(tx, service, wanted)) return passingObstacles.update
   if (obstacleTo('rebalance', service)) return passingObstacles.move
   const isSettled =
     new Set(wanted.map(({ slot }) => slot)).size === wanted.length &&
     wanted.every(({ status, rejection }) => status.state === TaskState.running && !rejection)
-  if (!isSettled && !isForReboot) return 'some of its tasks are starting or cannot start'
+  if (!isSettled && needsAllTasks) return 'some of its tasks are starting or cannot start'
   if (wanted.some(mayHaveUnknownData)) return 'its node has not reported whether its image declares a volume'
   const failures = service.moveFailures
   if (!failures) return undefined

@@ -1,12 +1,14 @@
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { isRebooting } from '#model/hosts/reboot.js'
 import type { Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { findObstacle, type Obstacle, type Occasion } from './obstacles.js'
+import { findObstacle } from './obstacles.js'
+import { isActive, type BalancePlan, type PlannedTaskMove, type Scope } from './scope.js'
+import { planSeparations } from './separations.js'
 import { Spread, type Gain } from './spread.js'
 import { isGlobal, isWanted } from '../../orchestrator/slots.js'
 import type { NodeInfo } from '../../scheduler/node-info.js'
@@ -18,31 +20,6 @@ import type { ReadTx, Store } from '../../store/store.js'
 
 /** The most moves of one plan. The swarm changes while they are made, so later ones would be out of date. */
 export const plannedTaskMovesMax = 500
-
-export interface PlannedTaskMove {
-  serviceId: ServiceId
-  slot: number
-  fromId: NodeId
-  toId: NodeId
-  reason: string
-}
-
-export interface BalancePlan {
-  moves: PlannedTaskMove[]
-  /** Services that would have a move without their obstacle. */
-  skipped: { serviceId: ServiceId; obstacle: Obstacle }[]
-}
-
-/** The services and nodes that moves may concern. */
-export interface Scope extends Occasion {
-  includes(service: Service): boolean
-  mayReceive(nodeId: string): boolean
-}
-
-/** Whether the node takes part. A paused one keeps its tasks, and the orchestrator empties the others. */
-export function isActive({ spec, status }: Node): boolean {
-  return spec.availability === Availability.active && status.state === NodeState.ready
-}
 
 function isAboutToReboot(node: Node): boolean {
   return isRebooting(node) && node.spec.availability === Availability.pause && node.status.state !== NodeState.down
@@ -69,8 +46,13 @@ export function* planTaskMoves(tx: ReadTx, asked: Scope, plan: BalancePlan): Ste
     yield
   }
   const movable: Replicas[] = []
+  const clustered: Service[] = []
   for (const service of tx.list('service')) {
     if (isGlobal(service) || !scope.includes(service)) continue
+    if (!scope.isForReboot && clusterOf(service.spec)) {
+      clustered.push(service)
+      continue
+    }
     const wanted = tx.tasksByService(service.id).filter(isWanted)
     const replicas = new Replicas(tx, service, wanted, nodes, scope)
     const obstacle = findObstacle(tx, service, wanted, scope)
@@ -78,6 +60,7 @@ export function* planTaskMoves(tx: ReadTx, asked: Scope, plan: BalancePlan): Ste
     else if (replicas.findTaskMove()) plan.skipped.push({ serviceId: service.id, obstacle })
     yield
   }
+  planSeparations(tx, clustered, scope, plan)
   // A move can make room for a service that had none, or leave a node emptier than another.
   for (let before = -1; before < plan.moves.length && plan.moves.length < plannedTaskMovesMax; ) {
     before = plan.moves.length

@@ -1,7 +1,8 @@
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import type { RebalancePlan } from '#model/services/rebalance.js'
-import { planInTurns, plannedTaskMovesMax, type Scope } from './plan.js'
+import { planInTurns, plannedTaskMovesMax } from './plan.js'
+import type { Scope } from './scope.js'
 import { nameOf } from './task-moves.js'
 import type { Store, WriteTx } from '../../store/store.js'
 

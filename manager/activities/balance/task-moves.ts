@@ -2,7 +2,7 @@ import { defaults } from '#model/defaults.js'
 import type { NodeId } from '#model/ids.js'
 import { nodeName, NodeState } from '#model/node.js'
 import { TaskMoveDecision, type TaskMove } from '#model/services/rebalance.js'
-import type { Service } from '#model/service.js'
+import type { Service, TaskSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { isBack, whyNoTraffic } from '#model/services/traffic.js'
@@ -20,6 +20,9 @@ const placeTimeoutMs = 30_000
 /** The time for a new task to pull its image, start and become healthy, beyond the start period of its health check. */
 const startTimeoutMs = 5 * 60_000
 
+export const startLimitMsOf = ({ container }: TaskSpec): number =>
+  startTimeoutMs + (container?.healthCheck?.startPeriodNs ?? 0) / 1e6
+
 /** Creates the new task beside the old one. The orchestrator leaves it alone while the service names it in `move`. */
 export function startTaskMove(
   tx: WriteTx,
@@ -32,8 +35,19 @@ export function startTaskMove(
   if (task.spec.restart?.maxAttempts) task.attempts = old.attempts ?? 0
   tx.create('task', task)
   tx.update('service', { ...service, move: { oldTaskId: old.id, newTaskId: task.id } })
+  recordStart(tx, service, old, toId, reason, factory.nowMs())
+}
+
+export function recordStart(
+  tx: WriteTx,
+  service: Service,
+  old: Task,
+  toId: string,
+  reason: string,
+  timeMs: number,
+): void {
   recordDecision(tx, service.id, {
-    timeMs: factory.nowMs(),
+    timeMs,
     kind: TaskMoveDecision.started,
     reason: `Moving ${service.spec.name}.${old.slot} from ${nameOf(tx, old.nodeId)} to ${nameOf(tx, toId)}: ${reason}.`,
   })
@@ -46,6 +60,7 @@ export interface TaskMoveTimes {
 }
 
 export type TaskMoveEnd = { kind: 'completed' } | { kind: 'failed' | 'cancelled'; why: string }
+export type TaskMoveVerdict = TaskMoveEnd | { kind: 'waiting'; forMs: number }
 
 /** Pure: how a move ends, or after what time to ask again if nothing changes. */
 export function judgeTaskMove(
@@ -53,7 +68,7 @@ export function judgeTaskMove(
   service: Service,
   move: TaskMove,
   { watchedMs, runningMs }: TaskMoveTimes,
-): TaskMoveEnd | { kind: 'waiting'; forMs: number } {
+): TaskMoveVerdict {
   const task = tx.get('task', move.newTaskId)
   if (!task || !isWanted(task)) return { kind: 'cancelled', why: 'the new task was stopped' }
   const node = tx.get('node', task.nodeId)
@@ -77,8 +92,7 @@ export function judgeTaskMove(
   const monitorMs = (service.spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
   if (isBack(task) && node?.status.state === NodeState.ready)
     return runningMs >= monitorMs ? { kind: 'completed' } : { kind: 'waiting', forMs: monitorMs - runningMs }
-  const startPeriodMs = (task.spec.container?.healthCheck?.startPeriodNs ?? 0) / 1e6
-  const limitMs = isUnplaced(task) ? placeTimeoutMs : startTimeoutMs + startPeriodMs
+  const limitMs = isUnplaced(task) ? placeTimeoutMs : startLimitMsOf(task.spec)
   if (watchedMs < limitMs) return { kind: 'waiting', forMs: limitMs - watchedMs }
   const withheld = whyNoTraffic(task)
   if (withheld !== undefined) return { kind: 'failed', why: `the new task fails its traffic check (${withheld})` }
@@ -87,22 +101,29 @@ export function judgeTaskMove(
 
 /** Stops one of the two tasks, and gives the slot back to the orchestrator. */
 export function endTaskMove(tx: WriteTx, service: Service, move: TaskMove, end: TaskMoveEnd, nowMs: number): void {
-  const { move: _, moveFailures: earlier, ...rest } = service
   const [old, task] = [tx.get('task', move.oldTaskId), tx.get('task', move.newTaskId)]
   const known = task ?? old
   const name = known ? `${service.spec.name}.${known.slot}` : `a task of ${service.spec.name}`
   const subject = task ? `${name} to ${nameOf(tx, task.nodeId)}` : name
-  const record = (reason: string): void =>
-    recordDecision(tx, service.id, { timeMs: nowMs, kind: TaskMoveDecision[end.kind], reason })
   if (end.kind === 'completed') {
     // A task of a newer spec belongs to an update.
     for (const other of task ? wantedBeside(tx, task) : [])
       if (other.id === move.oldTaskId || !task || !isUpdating(tx, service, [task]))
         raiseDesired(tx, other.id, TaskState.shutdown)
+  } else
+    raiseDesired(tx, move.newTaskId, old?.desiredState === TaskState.remove ? TaskState.remove : TaskState.shutdown)
+  recordEnd(tx, service, subject, end, nowMs)
+}
+
+/** Takes the move from the service. `subject` is the task and its target. */
+export function recordEnd(tx: WriteTx, service: Service, subject: string, end: TaskMoveEnd, nowMs: number): void {
+  const { move: _, moveFailures: earlier, ...rest } = service
+  const record = (reason: string): void =>
+    recordDecision(tx, service.id, { timeMs: nowMs, kind: TaskMoveDecision[end.kind], reason })
+  if (end.kind === 'completed') {
     tx.update('service', rest)
     return record(`Moved ${subject}.`)
   }
-  raiseDesired(tx, move.newTaskId, old?.desiredState === TaskState.remove ? TaskState.remove : TaskState.shutdown)
   if (end.kind === 'cancelled') {
     tx.update('service', { ...rest, ...(earlier && { moveFailures: earlier }) })
     return record(`Cancelled the move of ${subject}: ${end.why}.`)

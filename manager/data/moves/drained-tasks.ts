@@ -1,12 +1,13 @@
 import { groupBy } from '#base/group.js'
 import { isBeforeSwitch } from '#model/data/volume-move.js'
 import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
-import { Availability } from '#model/node.js'
+import { Availability, type Node } from '#model/node.js'
 import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { MovePlanner } from './plan.js'
+import type { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
 import { describeDirectory, directoryHomeOf } from '../rules/directory-homes.js'
@@ -16,11 +17,16 @@ type Fate = Pick<PlannedTasksJson, 'Outcome' | 'Reason'>
 /** The fate of a node's tasks in a drain, sorted by service. Leaves out those that move with a volume. Changes nothing. */
 export function planDrainedTasks(tx: ReadTx, nodeId: string): PlannedTasksJson[] {
   const node = tx.get('node', nodeId)
-  if (!node) return []
+  return node ? foreseeDrain(tx, node).tasks : []
+}
+
+/** As `planDrainedTasks`, with the nodes that the members of clusters have after the drain. */
+export function foreseeDrain(tx: ReadTx, node: Node): { tasks: PlannedTasksJson[]; hosts: MemberHosts } {
+  const nodeId = node.id
   const planner = new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
   const movesBySlot = new Map(
     planner.groups.flatMap((group) => {
-      const move = planner.chooseTarget(group)
+      const move = planner.chooseDrainTarget(group)
       return group.slots.map(({ service, slot }) => [`${service.id}.${slot}`, move] as const)
     }),
   )
@@ -40,15 +46,16 @@ export function planDrainedTasks(tx: ReadTx, nodeId: string): PlannedTasksJson[]
     const home = directoryHomeOf(tx, task)
     if (home?.isRequired && home.nodeId === nodeId)
       return { Outcome: 'wait', Reason: `${describeDirectory(home)} cannot move` }
-    const refusal = planner.reserveSlot(service, task.slot)
-    return refusal === undefined ? { Outcome: 'move', Reason: '' } : { Outcome: 'wait', Reason: refusal }
+    const { problem } = planner.chooseDrainTarget(planner.groupOf(service, task.slot))
+    return { Outcome: problem === '' ? 'move' : 'wait', Reason: problem }
   }
   const fates = tx.tasksByNode(nodeId).flatMap((task) => {
     const service = tx.get('service', task.serviceId)
     const fate = service && isWanted(task) && task.status.state <= TaskState.running && fateOf(task, service)
     return fate ? { Service: service.spec.name, ...fate } : []
   })
-  return [...groupBy(fates, ({ Service: name, Outcome }) => `${name} ${Outcome}`)]
+  const tasks = [...groupBy(fates, ({ Service: name, Outcome }) => `${name} ${Outcome}`)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => (same[0] ? { ...same[0], Count: same.length } : []))
+  return { tasks, hosts: planner.hosts }
 }

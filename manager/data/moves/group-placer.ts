@@ -3,14 +3,17 @@ import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import { hasEnded, isBeforeSwitch, type VolumeMove } from '#model/data/volume-move.js'
 import { Availability, type Node } from '#model/node.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
 import { groupsOn, groupWith, involves, isNameInUse, slotHasTask, type BoundSlot, type VolumeGroup } from './groups.js'
+import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { newTask } from '../../orchestrator/task-factory.js'
 import { nodeCount, type Filter, type Refusal } from '../../scheduler/filters/filter.js'
+import { placeApart } from '../../scheduler/members-apart.js'
 import type { NodeInfo } from '../../scheduler/node-info.js'
 import { NodeSet } from '../../scheduler/node-set.js'
 import { defaultFilters, Pipeline } from '../../scheduler/pipeline.js'
-import { place } from '../../scheduler/place.js'
+import { place, type PlaceAmong } from '../../scheduler/place.js'
 import type { ReadTx } from '../../store/store.js'
 
 const nameTaken: Refusal = (nodes) => `another volume of that name on ${nodeCount(nodes)}`
@@ -25,6 +28,7 @@ export class GroupPlacer {
   constructor(
     private readonly tx: ReadTx,
     private readonly moveId = '',
+    private readonly hosts = new MemberHosts(tx),
   ) {}
 
   /** The node that the scheduler would choose among those that `exclude` leaves, or why there is none. */
@@ -33,7 +37,10 @@ export class GroupPlacer {
     const tasks = this.tasksOf(group)
     const filter: Filter = { prepare: () => (info) => exclude(info.node) ?? this.refusal(group, tasks, info) }
     const first = tasks[0] ?? this.standIn(must(group.slots[0], 'a service uses the group'))
-    const [decision] = place([first], nodes, [filter], 0, seededRng(1))
+    const placeAmong: PlaceAmong = (some) =>
+      must(place([first], some, [filter], 0, seededRng(1))[0], 'one task is decided')
+    const member = group.slots.find(({ service }) => clusterOf(service.spec))
+    const decision = member ? placeApart(this.hosts, member, nodes, placeAmong) : placeAmong(nodes)
     const target = decision?.nodeId && this.allNodes.get(decision.nodeId)
     if (!target) return new Pipeline(first, [filter]).explain(nodes)
     target.remove(first.id)
@@ -43,6 +50,7 @@ export class GroupPlacer {
   /** The group's tasks take up room on the node for later choices. */
   reserve(group: VolumeGroup, nodeId: string): void {
     for (const task of this.tasksOf(group)) this.allNodes.get(nodeId)?.add(task)
+    for (const slot of group.slots) this.hosts.assume(slot, nodeId)
   }
 
   /** Undefined if this node can take the group. */

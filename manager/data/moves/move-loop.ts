@@ -1,7 +1,7 @@
 import { backoffMs } from '#base/backoff.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
-import { awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
+import { awaitsMembers, awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { Availability, NodeState } from '#model/node.js'
 import { outlastsOutage } from './interrupted-failovers.js'
 import { MoveSteps, type Progress, type StepDeps } from './steps.js'
@@ -42,6 +42,8 @@ class MoveLoop implements LoopHandler {
   readonly name = 'volume mover'
   private readonly jobs: Jobs<Job>
   private isDue = false
+  /** The members that a move waits for may have no volumes. */
+  private awaitsMembers = false
 
   constructor(
     private readonly deps: MoveLoopDeps,
@@ -60,7 +62,7 @@ class MoveLoop implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
-    if (change.table !== 'task') this.isDue = true
+    if (change.table !== 'task' || this.awaitsMembers) this.isDue = true
     else if (!this.isDue && change.object.spec.container?.mounts.length)
       this.isDue = localVolumeMounts(change.object.spec).length > 0
   }
@@ -72,6 +74,7 @@ class MoveLoop implements LoopHandler {
     const startMs = clock.nowMs()
     const moves = store.view().list('volumeMove')
     moves.sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
+    this.awaitsMembers = moves.some(awaitsMembers)
     await batch(store, moves, (tx, { id }) => {
       const move = tx.get('volumeMove', id)
       if (!move) return
@@ -150,7 +153,7 @@ function wantedJobs(tx: ReadTx, nowMs: number): Map<string, Job> {
   const stateOf = (nodeId: string): NodeState | undefined => tx.get('node', nodeId)?.status.state
   for (const move of tx.list('volumeMove')) {
     const { id, phase } = move
-    if (awaitsWriters(tx, move) || outlastsOutage(tx, move, nowMs)) continue
+    if (awaitsWriters(tx, move) || outlastsOutage(tx, move, nowMs) || awaitsMembers(move)) continue
     if (hasEnded(move)) {
       for (const nodeId of move.uncleanNodeIds)
         if (stateOf(nodeId) === NodeState.ready) jobs.set(`${id} ${nodeId}`, { move, nodeId })

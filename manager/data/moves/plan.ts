@@ -1,11 +1,12 @@
-import { isBeforeSwitch, type PlannedMove } from '#model/data/volume-move.js'
+import { isBeforeSwitch, keepsMembersApart, type PlannedMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
-import { Availability, diskHangs, NodeState, nodeName, type Node } from '#model/node.js'
+import { Availability, diskHangs, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { GroupPlacer, notActive } from './group-placer.js'
 import { groupsOn, groupWith, involves, tasksUsingVolumes, type VolumeGroup } from './groups.js'
+import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import type { ReadTx } from '../../store/store.js'
@@ -20,8 +21,13 @@ export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
   const planner = new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
   const isLeaving = (name: string): boolean =>
     tx.movesOfVolume(name).some((move) => move.sourceId === nodeId && isBeforeSwitch(move))
-  return planner.groups.filter(({ volumes }) => !volumes.some(isLeaving)).map((group) => planner.chooseTarget(group))
+  return planner.groups
+    .filter(({ volumes }) => !volumes.some(isLeaving))
+    .map((group) => planner.chooseDrainTarget(group))
 }
+
+/** Why a node is no target. Undefined if it may be one. */
+type Exclusion = (node: Node) => Refusal | undefined
 
 const tried: Refusal = (nodes) => `${nodeCount(nodes)} tried before`
 const withoutRsync: Refusal = (nodes) => `rsync is not installed on ${nodeCount(nodes)}`
@@ -44,38 +50,61 @@ export class MovePlanner {
     private readonly tx: ReadTx,
     private readonly source: Node,
     moveId = '',
+    readonly hosts = new MemberHosts(tx),
   ) {
     this.groups = groupsOn(tx, source.id)
-    this.placer = new GroupPlacer(tx, moveId)
+    this.placer = new GroupPlacer(tx, moveId, hosts)
+  }
+
+  /** The slot with all that has to move along. It may have no volumes. */
+  groupOf(service: Service, slot: number): VolumeGroup {
+    const found = this.groups.find(({ slots }) =>
+      slots.some((one) => one.service.id === service.id && one.slot === slot),
+    )
+    return found ?? { volumes: [], slots: [{ service, slot, volumes: [] }] }
   }
 
   /** The move to the node that the scheduler would choose. `ofSource` explains why that is not the source. */
-  chooseTarget(group: VolumeGroup, excludedIds: readonly string[] = [], ofSource = notActive): PlannedMove {
-    const problem = this.sourceProblem(group)
-    if (problem !== undefined) return this.describe(group, undefined, problem)
-    const target = this.placer.chooseNode(group, ({ id }) => {
-      if (excludedIds.includes(id)) return tried
-      if (id === this.source.id) return ofSource
-      return lacksRsync(this.tx, id) ? withoutRsync : undefined
-    })
-    if (typeof target === 'string') return this.describe(group, undefined, `${target}. ${noTargetRemedy}`)
-    this.placer.reserve(group, target.id)
-    return this.describe(group, target, '')
+  chooseTarget(group: VolumeGroup, excludedIds: readonly string[], ofSource: Refusal): PlannedMove {
+    return this.chooseTargetAmong(group, this.excluding(excludedIds, ofSource))
   }
 
-  /** Finds room elsewhere for a task that takes no volume along. Returns why there is none. */
-  reserveSlot(service: Service, slot: number): string | undefined {
-    const group: VolumeGroup = { volumes: [], slots: [{ service, slot, volumes: [] }] }
-    const target = this.placer.chooseNode(group, ({ id }) => (id === this.source.id ? notActive : undefined))
-    if (typeof target === 'string') return target
+  /** As `chooseTarget`, but a member of a cluster rather stays away than shares a host. */
+  chooseDrainTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
+    return this.chooseTargetAmong(group, this.excluding(excludedIds, notActive), true)
+  }
+
+  /** `exclude` has to refuse the source. */
+  chooseTargetAmong(group: VolumeGroup, exclude: Exclusion, isDrain = false): PlannedMove {
+    const hasVolumes = group.volumes.length > 0
+    const problem = hasVolumes ? this.sourceProblem(group) : undefined
+    if (problem !== undefined) return this.describe(group, undefined, problem)
+    const target = this.placer.chooseNode(
+      group,
+      (node) => exclude(node) ?? (hasVolumes && lacksRsync(this.tx, node.id) ? withoutRsync : undefined),
+    )
+    if (typeof target === 'string')
+      return this.describe(group, undefined, hasVolumes ? `${target}. ${noTargetRemedy}` : target)
+    if (isDrain && this.staysAway(group, target)) return this.describe(group, undefined, keepsMembersApart)
     this.placer.reserve(group, target.id)
-    return undefined
+    return this.describe(group, target, '')
   }
 
   /** The move to a given node, which counts as ready unless it is down: after an election, no node is for a moment. */
   planTo(volumes: string[], target: Node): PlannedMove {
     const group = groupWith(this.groups, volumes)
     return this.describe(group, target, this.sourceProblem(group) ?? this.targetProblem(group, target) ?? '')
+  }
+
+  private excluding(excludedIds: readonly string[], ofSource: Refusal): Exclusion {
+    return ({ id }) => (excludedIds.includes(id) ? tried : id === this.source.id ? ofSource : undefined)
+  }
+
+  /** The data on a failed disk is rescued in any case. */
+  private staysAway({ volumes, slots }: VolumeGroup, target: Node): boolean {
+    const { hosts, source } = this
+    if (volumes.length > 0 && hasFailedDisk(source)) return false
+    return slots.some((slot) => hosts.othersOn(slot, target.id).length > 0 && hosts.prefersAbsence(slot, source.id))
   }
 
   private sourceProblem({ volumes, slots }: VolumeGroup): string | undefined {

@@ -1,13 +1,21 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { hasEnded, isBeforeSwitch, type PlannedMove, type VolumeMove } from '#model/data/volume-move.js'
+import {
+  awaitsMembers,
+  hasEnded,
+  isBeforeSwitch,
+  keepsMembersApart,
+  type PlannedMove,
+  type VolumeMove,
+} from '#model/data/volume-move.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
 import { outlastsOutage } from './interrupted-failovers.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
+import { findStopWait } from '../../orchestrator/rules/stop-budget.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { ownLocation } from '../rules/volume-homes.js'
 
@@ -23,7 +31,7 @@ const movesPerNodeMax = 2
 /** How often a drain tries to move the same volumes. */
 const drainAttemptsMax = 3
 
-/** Stores a planned move, an impossible one as `failed`. Returns its id. */
+/** Stores a planned move, an impossible one as `failed`, and one that a drain does without as `cancelled`. Returns its id. */
 export function createMove(
   tx: WriteTx,
   { clock, ids }: MoveDeps,
@@ -32,6 +40,7 @@ export function createMove(
   triedNodeIds: NodeId[] = [],
 ): string {
   const id = ids.objectId()
+  const phase = problem === keepsMembersApart ? 'cancelled' : 'failed'
   tx.create('volumeMove', {
     ...planned,
     id,
@@ -41,7 +50,7 @@ export function createMove(
     totalBytes: 0,
     copiedBytes: 0,
     uncleanNodeIds: [],
-    ...(problem === '' ? { phase: 'queued' } : { phase: 'failed', endedAtMs: clock.nowMs() }),
+    ...(problem === '' ? { phase: 'queued' } : { phase, endedAtMs: clock.nowMs() }),
   })
   return id
 }
@@ -80,9 +89,9 @@ export function failMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove, error: s
   const planner = new MovePlanner(tx, source)
   const group = groupWith(planner.groups, move.volumes)
   if (group.slots.length === 0) return
-  let planned = planner.chooseTarget(group, tried)
+  let planned = planner.chooseDrainTarget(group, tried)
   // A node that did not pass the check would fail it again.
-  if (planned.problem !== '' && move.phase !== 'checking') planned = planner.chooseTarget(group)
+  if (planned.problem !== '' && move.phase !== 'checking') planned = planner.chooseDrainTarget(group)
   if (planned.problem === '') createMove(tx, deps, planned, 'drain', tried)
 }
 
@@ -101,6 +110,7 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   const isPaused = move.phase === 'stopping' || move.phase === 'finishing'
   const problem = starts || isPaused ? findProblem(tx, move) : findLostNode(tx, move)
   if (problem !== undefined) failMove(tx, deps, move, problem)
+  else if (awaitsMembers(move)) completeWait(tx, deps, move)
   else if (starts) tx.update('volumeMove', { ...move, phase: 'checking' })
   else if (move.phase === 'stopping' && tasksUsingVolumes(tx, move.sourceId, move.volumes).length === 0)
     tx.update('volumeMove', { ...move, phase: 'finishing', copiedBytes: 0 })
@@ -121,9 +131,21 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   const problem = findProblem(tx, move)
   if (problem !== undefined) failMove(tx, deps, move, problem)
   else if (move.phase === 'checking') tx.update('volumeMove', { ...move, phase: 'copying' })
-  else if (move.phase === 'copying')
-    tx.update('volumeMove', { ...move, phase: 'stopping', pausedAtMs: nowMs, copiedBytes: move.totalBytes })
-  else if (move.phase === 'finishing') switchToTarget(tx, move)
+  else if (move.phase === 'copying') {
+    const error = findWait(tx, move)
+    const next = error === '' && ({ phase: 'stopping', pausedAtMs: nowMs } as const)
+    tx.update('volumeMove', { ...move, ...next, error, copiedBytes: move.totalBytes })
+  } else if (move.phase === 'finishing') switchToTarget(tx, move)
+}
+
+function completeWait(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
+  if (findWait(tx, move) !== move.error) completePhase(tx, deps, move)
+}
+
+/** For whom the tasks have to wait before they stop. Empty if they may. */
+function findWait(tx: ReadTx, { cause, sourceId, volumes }: VolumeMove): string {
+  const tasks = tasksUsingVolumes(tx, sourceId, volumes)
+  return findStopWait(tx, tasks, cause === 'drain' || cause === 'rebalance' ? cause : 'move')?.reason ?? ''
 }
 
 /** The standby copy has become the volumes. */
@@ -206,7 +228,10 @@ function hasTurn(tx: ReadTx, move: VolumeMove): boolean {
   const isInTheWay = (other: VolumeMove): boolean =>
     nodeIds.some((id) => (other.phase === 'switched' ? involves(other, id) : other.uncleanNodeIds.includes(id)))
   if (move.volumes.some((name) => tx.movesOfVolume(name).some(isInTheWay))) return false
-  const busy = tx.list('volumeMove').filter((other) => isBeforeSwitch(other) && other.phase !== 'queued')
+  // A move that waits for members copies nothing, and may be waiting for this one.
+  const busy = tx
+    .list('volumeMove')
+    .filter((other) => isBeforeSwitch(other) && other.phase !== 'queued' && !awaitsMembers(other))
   return nodeIds.every((id) => busy.filter((other) => involves(other, id)).length < movesPerNodeMax)
 }
 

@@ -18,8 +18,10 @@ export function isPausing({ phase }: VolumeMove): boolean {
   return phase === 'stopping' || phase === 'finishing' || phase === 'switched'
 }
 
-/** Whether the task has to stop now, because its volume leaves its node, or was taken over by another. */
+/** Whether the task has to stop now, because its volume leaves its node, or was taken over by another, or the balancer moves it. */
 export function stopsForMove(tx: ReadTx, task: Task): boolean {
+  const { oldTaskId, member } = tx.get('service', task.serviceId)?.move ?? {}
+  if (oldTaskId === task.id && member?.volumeMoveId === '') return true
   return movesFromNodeOf(tx, task).some((move) => isPausing(move) || awaitsSource(move))
 }
 

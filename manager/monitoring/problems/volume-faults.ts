@@ -8,6 +8,7 @@ import {
   encodeVolumeMove,
   isUnfinishedMove,
   latestMoves,
+  moveAwaitsMembers,
   moveHasEnded,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
@@ -20,7 +21,7 @@ import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** A task that waits for a move is a fault of its own. */
+/** A task that waits for a move is a fault of its own, and so is a stop that waits for members of a cluster. */
 export function moveFaults(tx: ReadTx): Fault[] {
   const moves = latestMoves(tx.list('volumeMove').toSorted(byCreation).map(encodeVolumeMove))
   return moves.filter(isUnfinishedMove).map((move) => ({
@@ -32,7 +33,7 @@ export function moveFaults(tx: ReadTx): Fault[] {
       .map(asSentence)
       .join(' '),
     remedy: moveRemedy(move),
-    isPassing: !moveHasEnded(move) && move.Error === '',
+    isPassing: !moveHasEnded(move) && (move.Error === '' || moveAwaitsMembers(move)),
   }))
 }
 

@@ -188,6 +188,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/nodes/:id/connect': { role: 'admin' },
   'GET /skep/v1/nodes/:id/data': { role: 'admin' },
   'GET /skep/v1/nodes/:id/drain-plan': { role: 'admin' },
+  'GET /skep/v1/nodes/:id/members': { role: 'admin' },
   'GET /skep/v1/nodes/:id/warnings': { role: 'admin' },
   'PUT /skep/v1/stacks/:name/protection': { role: 'admin' },
   'DELETE /skep/v1/stacks/:name/protection': { role: 'admin' },

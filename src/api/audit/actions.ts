@@ -115,6 +115,7 @@ export const commandNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/nodes/:id/connect': '--node or --all-nodes',
   'GET /skep/v1/nodes/:id/data': 'node rm',
   'GET /skep/v1/nodes/:id/drain-plan': 'node update',
+  'GET /skep/v1/nodes/:id/members': 'node update',
   'GET /skep/v1/nodes/:id/warnings': 'node update',
   'GET /skep/v1/swarm/rebalance-plan': 'swarm rebalance',
   'GET /skep/v1/volume-moves/:id': 'volume move',

@@ -15,6 +15,7 @@ export function nodeRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'DELETE', path: '/nodes/:id', handle: handlers.remove },
     { method: 'GET', path: '/skep/v1/nodes/:id/warnings', handle: handlers.warnings },
     { method: 'GET', path: '/skep/v1/nodes/:id/data', handle: handlers.data },
+    { method: 'GET', path: '/skep/v1/nodes/:id/members', handle: handlers.members },
   ]
 }
 
@@ -61,7 +62,12 @@ function nodeHandlers(swarm: SwarmBackend) {
     exchange.json(200, await swarm.findLeftData(id))
   }
 
-  return { list, inspect, update, remove, warnings, data }
+  const members: Handler = async (exchange) => {
+    const { id } = await swarm.control().getNode(exchange.param('id'))
+    exchange.json(200, swarm.describeNodeMembers(id))
+  }
+
+  return { list, inspect, update, remove, warnings, data, members }
 }
 
 function checkWords(filters: Filters, key: string, words: readonly string[]): void {

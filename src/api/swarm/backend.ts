@@ -1,9 +1,11 @@
 import type { ClusterSpec } from '#model/cluster.js'
 import type { Control } from '#model/control.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
 import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
+import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import type { Availability } from '#model/node.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import type { UsageJson, UsageQuery } from '#model/monitoring/usage.js'
@@ -57,6 +59,10 @@ export interface SwarmBackend {
   usage(query: UsageQuery): Promise<UsageJson>
   /** The fate of a node's tasks in a drain, by this manager's copy of the store. Throws as `control` does. */
   planDrainedTasks(nodeId: string): PlannedTasksJson[]
+  /** What the members of clusters mean for the work on a node, by this manager's copy of the store. Throws as `control` does. */
+  describeNodeMembers(nodeId: string): NodeMembersJson
+  /** Says if a move brings members of a cluster together, or waits for one. Throws as `control` does. */
+  warnOfMove(move: VolumeMove): string[]
   /** All data on a node's own disk. Throws as `control` does. */
   findLeftData(nodeId: string): Promise<LeftDataJson>
   /** Names the data that services keep beside these volumes of a node. Throws as `control` does. */

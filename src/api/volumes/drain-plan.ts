@@ -45,10 +45,12 @@ export async function planDrain(
     ...moves.flatMap(({ Problem, Volumes }) => (Problem === '' ? Volumes : [])),
     ...underWay.flatMap(({ volumes }) => volumes),
   ]
+  const warnings = swarm.describeNodeMembers(nodeId).DrainWarnings
   return {
     Moves: moves,
     Tasks: swarm.planDrainedTasks(nodeId),
     Left: withoutVolumes(await swarm.findLeftData(nodeId), leaving),
+    ...(warnings.length > 0 && { Warnings: warnings }),
   }
 }
 

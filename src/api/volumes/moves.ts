@@ -29,6 +29,7 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
     const warnings = swarm
       .describeDataBeside(move.sourceId, move.volumes)
       .map((data) => `${data} does not move, so the task starts on ${move.targetName} without that data`)
+      .concat(swarm.warnOfMove(move))
     exchange.json(201, { ...encodeVolumeMove(move), ...(warnings.length > 0 && { Warnings: warnings }) })
   }
 

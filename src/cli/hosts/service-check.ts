@@ -1,8 +1,10 @@
 import { flag } from '#base/flags.js'
 import type { EngineApi } from '#client/engine.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import { proceedRemedy, type HostWaitJson } from '#model/hosts/node-members.js'
 import type { Context } from '../context.js'
 import type { Faults } from './faults.js'
+import { readNodeMembers } from './node-members.js'
 import { healthyPollsMin, waitForHost } from './one-at-a-time.js'
 
 export const serviceCheckFlags = {
@@ -21,6 +23,7 @@ export const settleTimeoutMs = 30_000
 export class ServiceCheck {
   /** The number of tasks that is enough for each service of --allow-degraded, by its id. */
   private readonly allowed = new Map<string | undefined, number>()
+  private readonly allowedNames = new Set<string | undefined>()
 
   constructor(private readonly includes: (service: SwarmService) => boolean = () => true) {}
 
@@ -30,7 +33,8 @@ export class ServiceCheck {
     const services = await api.services.list({ status: true })
     for (const ref of allowedRefs) {
       await faults.attempt(`--allow-degraded ${ref}`, async () => {
-        const { ID: id } = await api.services.inspect(ref)
+        const { ID: id, Spec: spec } = await api.services.inspect(ref)
+        this.allowedNames.add(spec?.Name)
         this.allowed.set(id, services.find(({ ID }) => ID === id)?.ServiceStatus?.RunningTasks ?? 0)
       })
     }
@@ -53,6 +57,25 @@ export class ServiceCheck {
     return (await this.findDegraded(api)).map(describe)
   }
 
+  /** Why the host may not go down. --allow-degraded is not enough to end the quorum of a declared cluster. */
+  async listRebootWaits(api: EngineApi, nodeId: string): Promise<HostWaitJson[]> {
+    const { HostWaits: waits } = await readNodeMembers(api, nodeId)
+    return waits.filter((wait) => wait.IsCluster || !this.allows(wait))
+  }
+
+  /**
+   * The members that have to be back before the host's daemon restarts. That stops no container unless it goes wrong, so
+   * it does not matter how many members the host has.
+   */
+  async listUpgradeWaits(api: EngineApi, nodeId: string): Promise<string[]> {
+    const { HostWaits: waits } = await readNodeMembers(api, nodeId)
+    return waits.filter((wait) => !wait.IsCrowded && !this.allows(wait)).map(describeHostWait)
+  }
+
+  private allows({ Services: services }: HostWaitJson): boolean {
+    return services.some((name) => this.allowedNames.has(name))
+  }
+
   private async findDegraded(api: EngineApi): Promise<Degraded[]> {
     const found: Degraded[] = []
     for (const service of await api.services.list({ status: true })) {
@@ -68,6 +91,11 @@ export class ServiceCheck {
     }
     return found
   }
+}
+
+export function describeHostWait({ Services: [service = ''], IsCluster, IsCrowded, Reason }: HostWaitJson): string {
+  const separate = `${IsCluster ? 'Run "skep swarm rebalance"' : 'Separate them with "skep volume move"'}, or use --move-volumes. `
+  return `${Reason}. ${IsCrowded ? separate : ''}${proceedRemedy(service)}`
 }
 
 interface Degraded {

@@ -7,12 +7,14 @@ import {
   describeMove,
   latestMoves,
   moveActivity,
+  moveAwaitsMembers,
   moveCounts,
   moveHasEnded,
   moveName,
   type VolumeMoveDetails,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
+import { proceedRemedy } from '#model/hosts/node-members.js'
 import { ProgressLines } from './lines.js'
 import type { Context, OutputStream } from '../context.js'
 import { errorText } from '../errors.js'
@@ -22,6 +24,8 @@ const pollPeriodMs = 300
 const unansweredMaxMs = 60_000
 /** How long the tasks may take to run on the target. */
 const startMaxMs = 120_000
+/** How long a command follows work that only waits for the same members of a cluster. */
+export const memberWaitMaxMs = 120_000
 /** The source sets its copy aside within moments, unless it is away. */
 const cleanUpMaxMs = 10_000
 
@@ -64,6 +68,18 @@ export async function followMoves(
     return outcome && { ...outcome, text: `${outcome.text}\n${await describeOldCopies(context, move)}` }
   }
 
+  let stalled = { waits: '', sinceMs: 0 }
+  /** Gives up on the moves if all of them have waited for members for too long. */
+  const endStalled = (open: readonly VolumeMoveJson[]): void => {
+    const waits = open.every(moveAwaitsMembers) ? open.map(describeMove).join() : ''
+    if (waits === '' || waits !== stalled.waits) stalled = { waits, sinceMs: clock.monotonicMs() }
+    if (clock.monotonicMs() - stalled.sinceMs < memberWaitMaxMs) return
+    for (const move of open) {
+      const text = `${describeMove(move)}. It continues once they are back, and ${proceedRemedy(move.Services[0] ?? '')}.`
+      outcomes.set(move.ID, { move, succeeded: false, text })
+    }
+  }
+
   /** Returns the outcomes once there are all of them. */
   const poll = async (): Promise<MoveOutcome[] | undefined> => {
     const moves = (await api.volumes.moves.list()).filter(isSelected)
@@ -75,6 +91,7 @@ export async function followMoves(
       // A drain tries another node.
       if (!latest.has(move)) lines.show({ text: outcome.text })
     }
+    endStalled(moves.filter(({ ID }) => !outcomes.has(ID)))
     if (!moves.every(({ ID }) => outcomes.has(ID))) return undefined
     // The managers forget a move some time after its end, while others may still run.
     const last = new Set(latestMoves([...outcomes.values()].map(({ move }) => move).sort(byCreation)))

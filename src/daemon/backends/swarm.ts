@@ -6,6 +6,7 @@ import type { Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { describeDataBeside, findLeftData } from '#manager/data/moves/left-data.js'
+import { describeNodeMembers, warnOfMove } from '#manager/data/moves/member-warnings.js'
 import type { Manager } from '#manager/manager.js'
 import { managerUnlockKey, parseUnlockKey, printUnlockKey } from '#manager/trust/keys/unlock-key.js'
 import { defaults } from '#model/defaults.js'
@@ -38,6 +39,8 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
     control: () => node.control(),
     usage: async (query) => requireManager().usage.describe(query),
     planDrainedTasks: (nodeId) => planDrainedTasks(requireManager().store.view(), nodeId),
+    describeNodeMembers: (nodeId) => describeNodeMembers(requireManager().store.view(), nodeId),
+    warnOfMove: (move) => warnOfMove(requireManager().store.view(), move),
     findLeftData: (nodeId) =>
       findLeftData({ store: requireManager().store, askNode: node.control().askNode, clock }, nodeId),
     describeDataBeside: (nodeId, volumes) => describeDataBeside(requireManager().store.view(), nodeId, volumes),

@@ -2,7 +2,15 @@ import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
 import { shortDuration } from '#base/human-duration.js'
 import type { LeftDataJson } from './node-data-json.js'
-import { hasEnded, lostSecondsOf, type MovePhase, type PlannedPromotion, type VolumeMove } from './volume-move.js'
+import {
+  awaitsMembers,
+  hasEnded,
+  keepsMembersApart,
+  lostSecondsOf,
+  type MovePhase,
+  type PlannedPromotion,
+  type VolumeMove,
+} from './volume-move.js'
 
 /** A `VolumeMove` in the API's JSON. Times are in RFC 3339. */
 export interface VolumeMoveJson {
@@ -57,6 +65,8 @@ export interface DrainPlanJson {
   Tasks: PlannedTasksJson[]
   /** The data that would stay on the node. Absent from older daemons. */
   Left?: LeftDataJson
+  /** About members of clusters that would be away, share a host or wait. Absent if there are none. */
+  Warnings?: string[]
 }
 
 /** The tasks of one service that a drain would treat alike. */
@@ -136,6 +146,7 @@ export function describePlannedMove({
   LikelyPauseSeconds = 0,
 }: PlannedMoveJson): string {
   const volumes = Volumes.join(', ')
+  if (Problem === keepsMembersApart) return `${volumes}: stays, because ${Problem}`
   if (Problem !== '') return `${volumes}: cannot move: ${Problem}`
   const pause = `; ${Services.join(', ')} pauses for about ${shortDuration(LikelyPauseSeconds * 1e9)}, plus its time to stop and start`
   return `${volumes}: moves ${humanSize(TotalBytes, 3)} to ${TargetName}${Services.length > 0 ? pause : ''}`
@@ -149,6 +160,13 @@ export function describePlannedTasks({ Service, Count, Outcome, Reason }: Planne
 }
 
 export const moveHasEnded = ({ Phase: phase }: VolumeMoveJson): boolean => hasEnded({ phase })
+
+export const moveAwaitsMembers = ({ Phase: phase, Error: error }: VolumeMoveJson): boolean =>
+  awaitsMembers({ phase, error })
+
+/** Whether the plan says that volumes would have to move, and cannot. */
+export const isImpossibleMove = ({ Problem }: PlannedMoveJson): boolean =>
+  Problem !== '' && Problem !== keepsMembersApart
 
 /** Whether the move is under way, has failed, or has left data on its source that is not set aside yet. */
 export function isUnfinishedMove(move: VolumeMoveJson): boolean {
@@ -177,12 +195,14 @@ export function describeMove(move: VolumeMoveJson): string {
   }
   if (move.Phase === 'failed')
     return `${moveName(move)} has failed, and the data stays on ${move.SourceName}: ${move.Error}`
+  if (moveAwaitsMembers(move)) return `${moveName(move)} ${move.Error}`
   const counts = moveCounts(move)
   return `${moveName(move)} is under way: ${moveActivity(move)}${counts === '' ? '' : ` (${counts})`}`
 }
 
 /** What happens in the move's phase, and what it waits for. */
 export function moveActivity(move: VolumeMoveJson): string {
+  if (moveAwaitsMembers(move)) return move.Error
   const services = move.Services.join(', ')
   const activities: Record<MovePhase, string> = {
     queued: 'queued',
@@ -199,8 +219,8 @@ export function moveActivity(move: VolumeMoveJson): string {
 }
 
 /** How much of the first pass is done, from 0 to 1. Undefined in other phases. The volume may grow meanwhile. */
-export function copiedShare({ Phase, CopiedBytes, TotalBytes }: VolumeMoveJson): number | undefined {
-  return Phase === 'copying' && TotalBytes > 0 ? Math.min(1, CopiedBytes / TotalBytes) : undefined
+export function copiedShare({ Phase, Error, CopiedBytes, TotalBytes }: VolumeMoveJson): number | undefined {
+  return Phase === 'copying' && Error === '' && TotalBytes > 0 ? Math.min(1, CopiedBytes / TotalBytes) : undefined
 }
 
 /** `42%` during the first pass, otherwise empty. */

@@ -8,7 +8,7 @@ import type { Meta } from '../object.js'
  *
  * - `queued`: other moves of its nodes come first.
  * - `checking`: the nodes check rsync and room.
- * - `copying`: the first pass, while the tasks run.
+ * - `copying`: the first pass, while the tasks run. After it, the move may wait here: see `awaitsMembers`.
  * - `stopping`: the tasks stop, and the source holds the volumes.
  * - `finishing`: the last pass.
  * - `switched`: the target counts as the place of the volumes, and takes its copies into use.
@@ -27,11 +27,11 @@ export interface VolumeMove {
   services: string[]
   sourceId: NodeId
   sourceName: string
-  /** Empty if a drain found no target. Such a move is `failed` from the start. */
+  /** Empty if a drain found no target. Such a move has ended from the start. */
   targetId: NodeId | ''
   targetName: string
   /** A `failover` takes the volumes of a service with automatic failover away from a node that is half broken. */
-  cause: 'user' | 'drain' | 'failover' | 'promote' | 'auto-promote' | 'restore'
+  cause: 'user' | 'drain' | 'rebalance' | 'failover' | 'promote' | 'auto-promote' | 'restore'
   /** Set for the last three causes. */
   takeover?: Takeover
   phase: MovePhase
@@ -93,6 +93,9 @@ export interface PlannedMove
   problem: string
 }
 
+/** The `problem` of a drain that leaves a member of a cluster away. That is its choice, and no failure. */
+export const keepsMembersApart = 'every node that could take it has another member of its cluster'
+
 /** A user's request to move a volume. Nodes are references. */
 export interface MoveRequest {
   volume: string
@@ -103,6 +106,11 @@ export interface MoveRequest {
 
 export function hasEnded({ phase }: Pick<VolumeMove, 'phase'>): boolean {
   return phase === 'done' || phase === 'failed' || phase === 'cancelled'
+}
+
+/** Whether the first pass is done, and the tasks may not stop before members of their cluster are back. `error` names them. */
+export function awaitsMembers({ phase, error }: Pick<VolumeMove, 'phase' | 'error'>): boolean {
+  return phase === 'copying' && error !== ''
 }
 
 /** Whether the move is under way and can still be undone. */

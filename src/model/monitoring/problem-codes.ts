@@ -150,6 +150,12 @@ export const problemCodes = {
     meaning: 'The newest revision of a stack has failed, or was rolled back automatically.',
     remedy: 'Fix the service that failed, and deploy again.',
   },
+  'members-together': {
+    section: 'services',
+    check: 'cluster',
+    meaning: 'A host runs more members of a cluster than may be away.',
+    remedy: 'Run "skep swarm rebalance", after adding a node if needed.',
+  },
   'data-left-behind': {
     section: 'services',
     check: 'data',

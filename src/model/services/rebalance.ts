@@ -1,4 +1,4 @@
-import type { TaskId } from '../ids.js'
+import type { NodeId, TaskId } from '../ids.js'
 import { serviceSettings } from '../settings/service-settings.js'
 import { valueOf } from '../settings/setting.js'
 
@@ -23,7 +23,16 @@ export const TaskMoveDecision = {
 /** A second task in a slot, which takes the place of the first once it has shown that it runs. */
 export interface TaskMove {
   oldTaskId: TaskId
-  newTaskId: TaskId
+  /** Empty for a member of a cluster, which stops first. */
+  newTaskId: TaskId | ''
+  member?: MemberMove
+}
+
+export interface MemberMove {
+  slot: number
+  fromId: NodeId
+  /** Empty if the member has no volumes. Its task is then replaced at once. */
+  volumeMoveId: string
 }
 
 /** The moves of a service that have failed since the last one that succeeded. */

@@ -4534,6 +4534,9 @@ export namespace skep {
             /** TaskMove newTaskId. */
             newTaskId: string;
 
+            /** TaskMove member. */
+            member?: (skep.v1.MemberMove.$Properties|null);
+
             /**
              * Creates a new TaskMove instance using the specified properties.
              * @param [properties] Properties to set
@@ -4572,12 +4575,92 @@ export namespace skep {
                 /** TaskMove newTaskId */
                 newTaskId?: (string|null);
 
+                /** TaskMove member */
+                member?: (skep.v1.MemberMove.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a TaskMove. */
             type $Shape = skep.v1.TaskMove.$Properties;
+        }
+
+        /**
+         * Properties of a MemberMove.
+         * @deprecated Use skep.v1.MemberMove.$Properties instead.
+         */
+        interface IMemberMove extends skep.v1.MemberMove.$Properties {
+        }
+
+        /** Represents a MemberMove. */
+        class MemberMove {
+
+            /**
+             * Constructs a new MemberMove.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MemberMove.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MemberMove slot. */
+            slot: number;
+
+            /** MemberMove fromId. */
+            fromId: string;
+
+            /** MemberMove volumeMoveId. */
+            volumeMoveId: string;
+
+            /**
+             * Creates a new MemberMove instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MemberMove instance
+             */
+            static create(properties: skep.v1.MemberMove.$Shape): skep.v1.MemberMove & skep.v1.MemberMove.$Shape;
+            static create(properties?: skep.v1.MemberMove.$Properties): skep.v1.MemberMove;
+
+            /**
+             * Encodes the specified MemberMove message. Does not implicitly {@link skep.v1.MemberMove.verify|verify} messages.
+             * @param message MemberMove message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MemberMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemberMove message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MemberMove & skep.v1.MemberMove.$Shape} MemberMove
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MemberMove & skep.v1.MemberMove.$Shape;
+        }
+
+        namespace MemberMove {
+
+            /** Properties of a MemberMove. */
+            interface $Properties {
+
+                /** MemberMove slot */
+                slot?: (number|null);
+
+                /** MemberMove fromId */
+                fromId?: (string|null);
+
+                /** MemberMove volumeMoveId */
+                volumeMoveId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MemberMove. */
+            type $Shape = skep.v1.MemberMove.$Properties;
         }
 
         /**

@@ -6890,6 +6890,7 @@ export const skep = $root.skep = (() => {
 
             TaskMove.prototype.oldTaskId = "";
             TaskMove.prototype.newTaskId = "";
+            TaskMove.prototype.member = null;
 
             TaskMove.create = function(properties) {
                 return new TaskMove(properties);
@@ -6906,6 +6907,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(10).string(message.oldTaskId);
                 if (message.newTaskId != null && message.newTaskId !== "")
                     writer.uint32(18).string(message.newTaskId);
+                if (message.member != null)
+                    $root.skep.v1.MemberMove.encode(message.member, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6957,6 +6960,12 @@ export const skep = $root.skep = (() => {
                                 delete message.newTaskId;
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.member = $root.skep.v1.MemberMove.decode(reader, reader.size(), $undefined, _depth + 1, message.member);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6975,6 +6984,116 @@ export const skep = $root.skep = (() => {
             };
 
             return TaskMove;
+        })();
+
+        v1.MemberMove = (function() {
+
+            const MemberMove = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MemberMove.prototype.slot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            MemberMove.prototype.fromId = "";
+            MemberMove.prototype.volumeMoveId = "";
+
+            MemberMove.create = function(properties) {
+                return new MemberMove(properties);
+            };
+
+            MemberMove.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slot != null && (typeof message.slot === "object" ? message.slot.low || message.slot.high : message.slot !== 0))
+                    writer.uint32(8).uint64(message.slot);
+                if (message.fromId != null && message.fromId !== "")
+                    writer.uint32(18).string(message.fromId);
+                if (message.volumeMoveId != null && message.volumeMoveId !== "")
+                    writer.uint32(26).string(message.volumeMoveId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MemberMove.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MemberMove();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.fromId = value;
+                            else
+                                delete message.fromId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.volumeMoveId = value;
+                            else
+                                delete message.volumeMoveId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MemberMove;
         })();
 
         v1.MoveFailures = (function() {

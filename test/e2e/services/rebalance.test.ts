@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import type { LabHost } from '../../lab/lab-host.js'
 import { converged, printLogs, spread, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { HttpLoad, KeptConnection } from '../../support/http/http-load.js'
@@ -6,10 +7,49 @@ import { createEchoService, waitUntilServed } from '../../support/http/requests-
 
 const name = 'app.internal'
 
+/** Takes three members with a volume each through a drain by Docker's client, a move onto one host, and a rebalance. */
+async function assertMembersStayApart(manager: LabHost): Promise<void> {
+  const countMembers = async (): Promise<Record<string, number>> =>
+    spread(manager, await converged(manager, 'db', 3, 120_000))
+  const listProblems = async (): Promise<string> => (await manager.api('GET', '/skep/v1/problems')).body
+  await manager.skep('swarm', 'update', '--rebalance', 'off')
+  await manager.skep(
+    ...[
+      'service',
+      'create',
+      '-d',
+      '--no-resolve-image',
+      '--name',
+      'db',
+      '--replicas',
+      '3',
+      '--cluster',
+      'true',
+      '--init',
+    ],
+    ...['--mount', 'src=data-{{.Task.Slot}},dst=/data', '--env', 'SLOT={{.Task.Slot}}', 'busybox', 'sh', '-c'],
+    'echo started >>/data/log; echo slot $SLOT, start $(wc -l </data/log); exec sleep 1d',
+  )
+  assert.deepEqual(await countMembers(), { h1: 1, h2: 1, h3: 1 })
+  const slot = (await manager.skep('service', 'ps', '-f', 'node=h3', '--format', '{{.Name}}', 'db')).replace('db.', '')
+
+  await manager.docker('node', 'update', '--availability', 'drain', 'h3')
+  const listErrors = (): Promise<string> => manager.skep('service', 'ps', '--no-trunc', '--format', '{{.Error}}', 'db')
+  await eventually('the member waits for h3', async () => /another member of its cluster/.test(await listErrors()))
+  await manager.skep('volume', 'move', `data-${slot}`, 'h2')
+  await manager.docker('node', 'update', '--availability', 'active', 'h3')
+  await eventually('h2 is a problem', async () => /db loses its quorum if h2 fails/.test(await listProblems()))
+
+  const moved = /^Moved db\.(\d) to h3\.$/m.exec(await manager.skep('swarm', 'rebalance'))?.[1]
+  assert.deepEqual(await countMembers(), { h1: 1, h2: 1, h3: 1 })
+  const kept = `slot ${moved}, start ${moved === slot ? 3 : 2}`
+  await eventually('the member has its data', async () => (await manager.skep('service', 'logs', 'db')).includes(kept))
+}
+
 describe('a node that was drained and is active again', function () {
   this.timeout(400_000)
 
-  it('gets tasks again, on request and by itself, with no failed request', async () => {
+  it('gets tasks again, on request and by itself, with no failed request, and a cluster gets its member back', async () => {
     await using lab = await startSwarm({ hosts: 3, managers: 1 })
     const manager = lab.host(1)
     const setAvailability = (word: string): Promise<string> =>
@@ -56,6 +96,8 @@ describe('a node that was drained and is active again', function () {
       await load.stop()
       assert.deepEqual([load.failures, load.answered > 0], [[], true])
       assert.equal(await inspect(), before)
+      await manager.skep('service', 'rm', 'app')
+      await assertMembersStayApart(manager)
     } catch (thrown) {
       await printLogs(lab)
       throw thrown

@@ -8,7 +8,7 @@ import { TaskState } from '#model/task-state.js'
 import { nameOf } from './committed-state.js'
 
 /**
- * Tasks move one at a time, the new one first, and never with a local volume. Each move has one decision at its start and
+ * Tasks move one at a time. Unless they are members of a cluster, the new one starts first, and has no local volume. Each move has one decision at its start and
  * one at its end, and is no update.
  */
 export class MovesAreSafe {
@@ -32,12 +32,13 @@ export class MovesAreSafe {
     if (kinds.length !== 1 || (kinds[0] === TaskMoveDecision.started) !== (service.move !== undefined))
       this.violation(`a step of a move of ${name} has the decisions [${kinds.join(' ')}]`)
     if (service.move) this.checkStart(view, service)
-    else if (old.move) this.checkEnd(view, old.move, event.index)
+    else if (old.move && !old.move.member) this.checkEnd(view, old.move, event.index)
   }
 
-  private checkStart(view: ReadTx, { spec }: Service): void {
+  private checkStart(view: ReadTx, { spec, move: own }: Service): void {
     if (view.list('service').filter(({ move }) => move).length > 1) this.violation(`${spec.name} moves beside another`)
-    if (localVolumeMounts(spec.task).length > 0) this.violation(`${spec.name} moves with a local volume`)
+    if (!own?.member && localVolumeMounts(spec.task).length > 0)
+      this.violation(`${spec.name} moves with a local volume`)
   }
 
   private checkEnd(view: ReadTx, { oldTaskId, newTaskId }: TaskMove, index: number): void {

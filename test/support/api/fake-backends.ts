@@ -423,6 +423,8 @@ export class FakeSwarm implements SwarmBackend {
   }
   findLeftData: SwarmBackend['findLeftData'] = async () => ({ Data: [], IsComplete: true })
   describeDataBeside: SwarmBackend['describeDataBeside'] = () => []
+  describeNodeMembers: SwarmBackend['describeNodeMembers'] = () => ({ DrainWarnings: [], Undrained: [], HostWaits: [] })
+  warnOfMove: SwarmBackend['warnOfMove'] = () => []
   planDrainedTasks: SwarmBackend['planDrainedTasks'] = () => []
   watch: SwarmBackend['watch'] = () => {
     throw managerNeeded.worker()

@@ -2,6 +2,7 @@ import type { Reviewer } from '#api/review.js'
 import { accessBackend } from '#daemon/backends/access.js'
 import { watchSwarm } from '#daemon/backends/swarm-watch.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
+import { describeNodeMembers } from '#manager/data/moves/member-warnings.js'
 import type { Control } from '#model/control.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -37,6 +38,7 @@ export async function startManagerDaemon(
   const member = { manager: { store, raft: { confirmRead: async () => undefined } }, identity: { nodeId: '' } }
   deps.access = accessBackend({ control: () => reached, membership: member as never }, systemClock)
   deps.swarm.planDrainedTasks = (nodeId) => planDrainedTasks(store.view(), nodeId)
+  deps.swarm.describeNodeMembers = (nodeId) => describeNodeMembers(store.view(), nodeId)
   // In real time, because the reader is a client that cannot move the manual clock.
   deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)
   const daemon = await FakeDaemon.start(deps, reviewer)

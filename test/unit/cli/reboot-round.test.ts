@@ -19,10 +19,18 @@ interface Scene {
   meanwhile?: (spec: NodeSpec) => unknown
   /** When h1 has booted without its skepd having reported that yet. */
   bootedAtMs?: number
+  /** Until when another member of a cluster on h1 is away. */
+  awayUntilMs?: number
 }
 
 /** Returns the output of the commands, with a line for each host that returns. */
-async function reboot({ condition, commands = [['h1']], meanwhile, bootedAtMs = -1_000 }: Scene): Promise<string> {
+async function reboot({
+  condition,
+  commands = [['h1']],
+  meanwhile,
+  bootedAtMs = -1_000,
+  awayUntilMs = 0,
+}: Scene): Promise<string> {
   const [clock, stdout] = [new ManualClock(), new PassThrough()]
   const nodes = ['h1', 'h2'].map((ID): Node & { Spec: NodeSpec } => ({
     ID,
@@ -32,9 +40,12 @@ async function reboot({ condition, commands = [['h1']], meanwhile, bootedAtMs = 
   const find = (id: string) => nodes.find(({ ID }) => ID === id) ?? assert.fail(id)
   const status = { RunningTasks: 1, DesiredTasks: 1 }
   const service = { ID: 's', Spec: { Name: 'web', TaskTemplate: { RestartPolicy: { Condition: condition } } } }
+  const wait = { Services: ['db'], IsCluster: true, IsCrowded: false, Reason: 'db.1 waits for db.2' }
+  const startMs = clock.monotonicMs()
   const api = {
     nodes: {
       list: async () => structuredClone(nodes),
+      members: async () => ({ HostWaits: clock.monotonicMs() - startMs < awayUntilMs ? [wait] : [] }),
       inspect: async (id: string) => find(id),
       change: async (id: string, change: (spec: NodeSpec) => void) => change(find(id).Spec),
     },
@@ -95,6 +106,16 @@ describe('the reboot of a host', () => {
     const output = await reboot({ condition: 'any', commands: [['h1'], ['h2']] })
     assert.match(output, /Stopped at h2: .*web runs 0 of 1 tasks\nh2 has the availability active/)
     assert.doesNotMatch(output, /h2: rebooting/)
+  })
+
+  it('waits for a member of a cluster that is away, and gives the turn up if that lasts', async () => {
+    assert.match(
+      await reboot({ condition: 'none', awayUntilMs: 10_000 }),
+      /h1: waiting: db.1 waits for db.2[^]*h1: rebooting/,
+    )
+    const output = await reboot({ condition: 'none', awayUntilMs: Infinity })
+    assert.match(output, /Stopped at h1: .*waits for db.2.*skep service proceed db.*\nh1 has the availability active/)
+    assert.doesNotMatch(output, /h1: rebooting/)
   })
 
   it('is left out if another command has just done it', async () => {

@@ -154,6 +154,12 @@ describe('a drain that moves volumes', () => {
     assert.deepEqual([code, stderr], [0, ''])
   })
 
+  it('ends with 1 if a move keeps waiting for a member of its cluster', async () => {
+    const { code, stderr } = await run(drain, [[], [moveOf({ Phase: 'copying', Error: 'waits for db.3' })]])
+    assert.match(stderr, /^pgdata: waits for db.3\nthe move of pgdata from h2 to h3 waits for db.3.*service proceed db/)
+    assert.equal(code, 1)
+  })
+
   it('does not wait with --detach', async () => {
     const { stdout, stderr } = await run(`${drain} -d`, [[], [moveOf()]])
     assert.deepEqual([stdout, stderr], ['h2\n', 'WARNING: the move of pgdata from h2 to h3 is under way: queued\n'])

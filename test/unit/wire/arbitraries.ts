@@ -17,6 +17,7 @@ import * as secretSchema from '#model/secret.js'
 import type { Config, Secret } from '#model/secret.js'
 import * as serviceSchema from '#model/service.js'
 import type { Endpoint, Service, SleepPhase } from '#model/service.js'
+import type { MemberMove } from '#model/services/rebalance.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import {
@@ -222,7 +223,14 @@ export const anyService = record<Service>(
     slotAddresses: record({ kept: list(record({ slot: text, networkId: text, addresses: list(text) })) }),
     decisions: record<Decisions>({ count, recent: list(record<Decision>({ timeMs, kind: text, reason: text })) }),
     runs: jobRuns,
-    move: record<NonNullable<Service['move']>>({ oldTaskId: text as never, newTaskId: text as never }),
+    move: record<NonNullable<Service['move']>>(
+      {
+        oldTaskId: text as never,
+        newTaskId: text as never,
+        member: record<MemberMove>({ slot: count, fromId: text as never, volumeMoveId: text }),
+      },
+      'member',
+    ),
     moveFailures: record<NonNullable<Service['moveFailures']>>({ count, lastAtMs: timeMs, request: count }),
     canary: record<NonNullable<Service['canary']>>({
       firstVersion: count,

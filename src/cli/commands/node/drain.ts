@@ -1,19 +1,37 @@
+import { delay } from '#base/clock.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import { describeLeftData, withoutVolumes } from '#model/data/node-data-json.js'
-import { describeMove, describePlannedMove, describePlannedTasks, moveHasEnded } from '#model/data/volume-move-json.js'
+import {
+  describeMove,
+  describePlannedMove,
+  describePlannedTasks,
+  isImpossibleMove,
+  moveHasEnded,
+} from '#model/data/volume-move-json.js'
+import { proceedRemedy } from '#model/hosts/node-members.js'
 import type { Context } from '../../context.js'
-import { followMoves } from '../../progress/volume-moves.js'
+import { readNodeMembers } from '../../hosts/node-members.js'
+import { followMoves, memberWaitMaxMs } from '../../progress/volume-moves.js'
 import { escapeInLines } from '../../terminal-text.js'
+
+const pollMs = 1_000
 
 /** Prints the volumes that a drain would move, the tasks that would wait and the data that would stay. Returns 1 if a volume cannot move. */
 export async function printDrainPlan({ api, stdout }: Context, ref: string): Promise<number> {
   const { ID: id = ref } = await api.nodes.inspect(ref)
-  const { Moves: moves, Tasks: tasks, Left: left } = await api.volumes.moves.planDrain(id)
+  const { Moves: moves, Tasks: tasks, Left: left, Warnings: warnings = [] } = await api.volumes.moves.planDrain(id)
   const lines = moves.length > 0 ? moves.map(describePlannedMove) : [`A drain of ${ref} moves no volume.`]
   lines.push(...tasks.filter(({ Outcome }) => Outcome === 'wait').map(describePlannedTasks))
   if (left) lines.push(...describeLeftData(left, ref))
+  lines.push(...warnings.map((warning) => `WARNING: ${warning}`))
   stdout.write(escapeInLines(`${lines.join('\n')}\n`))
-  return moves.some(({ Problem }) => Problem !== '') ? 1 : 0
+  return moves.some(isImpossibleMove) ? 1 : 0
+}
+
+/** Says, before the drain begins, which members of clusters will be away, share a host or wait. */
+export async function warnOfMembers({ api, stderr }: Context, ref: string): Promise<void> {
+  for (const warning of (await readNodeMembers(api, ref)).DrainWarnings)
+    stderr.write(escapeInLines(`WARNING: ${warning}\n`))
 }
 
 /** The ids of the moves that have ended. Undefined if the daemon is too old to move volumes. */
@@ -28,7 +46,8 @@ export async function listEndedMoves({ api }: Context): Promise<Set<string> | un
 
 /**
  * Follows the moves away from a drained node, on standard error, because scripts read the node's name from standard
- * output. Returns the exit code: 1 if a move broke off. A volume that no node can take is only a warning.
+ * output. Returns the exit code: 1 if a move broke off, or a member of a cluster still runs there. A volume that no node can
+ * take is only a warning.
  */
 export async function followDrain(context: Context, nodeId: string, endedBefore: ReadonlySet<string>): Promise<number> {
   const outcomes = await followMoves(
@@ -37,7 +56,30 @@ export async function followDrain(context: Context, nodeId: string, endedBefore:
     context.stderr,
   )
   for (const { text } of outcomes) context.stderr.write(escapeInLines(`${text}\n`))
-  return outcomes.every(({ succeeded }) => succeeded) ? 0 : 1
+  const haveMoved = outcomes.every(({ succeeded }) => succeeded)
+  return (await followMembers(context, nodeId, haveMoved ? memberWaitMaxMs : 0)) && haveMoved ? 0 : 1
+}
+
+/** Waits until the members without a volume to move have been stopped. False if nothing changes for `waitMaxMs`. */
+async function followMembers(context: Context, nodeId: string, waitMaxMs: number): Promise<boolean> {
+  const { api, clock, signal, stderr } = context
+  let last = { text: '', sinceMs: 0, isShown: false }
+  for (;;) {
+    const text = (await readNodeMembers(api, nodeId)).Undrained.map((line) => `${line}.\n`).join('')
+    if (text === '') return true
+    const isSame = text === last.text
+    if (!isSame) last = { text, sinceMs: clock.monotonicMs(), isShown: false }
+    const isOver = clock.monotonicMs() - last.sinceMs >= waitMaxMs
+    // Most members are stopped before the second look.
+    if ((isSame || isOver) && !last.isShown) stderr.write(escapeInLines(text))
+    last.isShown = isSame
+    if ((await api.nodes.inspect(nodeId)).Spec?.Availability !== 'drain') return false
+    if (isOver) {
+      stderr.write(`The drain continues once the other members are back, and ${proceedRemedy('SERVICE')}.\n`)
+      return false
+    }
+    await delay(clock, pollMs, signal)
+  }
 }
 
 /**
@@ -53,7 +95,7 @@ export async function warnOfRemainingVolumes(
   const isNamed = (volume: string): boolean => warnings.some((warning) => warning.includes(`volume ${volume},`))
   for (const move of await api.volumes.moves.list().catch(() => [])) {
     if (move.SourceID !== nodeId || endedBefore.has(move.ID)) continue
-    if (!moveHasEnded(move) || (move.TargetID === '' && !move.Volumes.some(isNamed)))
+    if (!moveHasEnded(move) || (move.Phase === 'failed' && move.TargetID === '' && !move.Volumes.some(isNamed)))
       stderr.write(escapeInLines(`WARNING: ${describeMove(move)}\n`))
   }
 }

@@ -17,6 +17,7 @@ import {
   listLeftData,
   printDrainPlan,
   warnOfLeftData,
+  warnOfMembers,
   warnOfRemainingVolumes,
 } from './drain.js'
 import { ls } from './ls.js'
@@ -48,7 +49,7 @@ const update = verb({
   name: 'update',
   summary: 'Update a node',
   details:
-    'Draining a node moves the local volumes of services to other nodes. The command waits for the moves, and exits with 1 if one fails.',
+    'Draining a node moves the local volumes of services to other nodes. The command waits for the moves and for members of clusters, and exits with 1 if one of these stays.',
   usage: 'NODE',
   minArgs: 1,
   flags: {
@@ -67,6 +68,7 @@ const update = verb({
       return printDrainPlan(context, ref)
     }
     const endedMoves = availability === 'drain' ? await listEndedMoves(context) : undefined
+    if (endedMoves) await warnOfMembers(context, ref)
     const id = await context.api.nodes.change(ref, (spec) => {
       if (availability !== undefined) spec.Availability = availability
       if (flags.role !== undefined) {

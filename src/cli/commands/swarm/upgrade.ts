@@ -77,7 +77,7 @@ export const upgrade = verb({
       await oneAtATime(context, pending, {
         timeoutMs,
         services,
-        work: (target) => upgradeHost(context, target, packages, { timeoutMs, unlockKey }),
+        work: (target) => upgradeHost(context, target, packages, { timeoutMs, unlockKey, services }),
         advise: (failed, remaining) => advise(context, failed, remaining, unlockKey !== undefined),
       })
     }
@@ -143,9 +143,10 @@ async function upgradeHost(
   context: Context,
   target: Target,
   packages: Packages,
-  { timeoutMs, unlockKey }: { timeoutMs: number; unlockKey: string | undefined },
+  { timeoutMs, unlockKey, services }: { timeoutMs: number; unlockKey: string | undefined; services: ServiceCheck },
 ): Promise<void> {
   const { id, name } = target
+  await waitForHost(context, name, timeoutMs, () => services.listUpgradeWaits(context.api, id))
   if (isManager(target)) {
     await waitForHost(context, name, timeoutMs, async () => {
       const managers = (await context.api.nodes.list()).filter((node) => node.ManagerStatus)

@@ -3,6 +3,7 @@ import {
   describeMove,
   describePlannedMove,
   describePlannedTasks,
+  isImpossibleMove,
   moveActivity,
   moveHasEnded,
   moveName,
@@ -29,10 +30,11 @@ export function formatCommand(node: Node, all: Iterable<Node>, availability: 'ac
 }
 
 /** The faults first. */
-export function describeDrain({ Moves, Tasks, Left }: DrainPlanJson): Step[] {
+export function describeDrain({ Moves, Tasks, Left, Warnings = [] }: DrainPlanJson): Step[] {
   const steps = [
+    ...Warnings.map((text): Step => ({ tone: 'warning', text })),
     ...(Left ? describeLeftData(Left, 'the node') : []).map((text): Step => ({ tone: 'warning', text })),
-    ...Moves.map((move): Step => ({ tone: move.Problem === '' ? 'busy' : 'bad', text: describePlannedMove(move) })),
+    ...Moves.map((move): Step => ({ tone: isImpossibleMove(move) ? 'bad' : 'busy', text: describePlannedMove(move) })),
     ...Tasks.map(
       (tasks): Step => ({
         tone: tasks.Outcome === 'wait' ? 'bad' : tasks.Outcome === 'move' ? 'busy' : 'idle',

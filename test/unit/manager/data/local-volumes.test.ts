@@ -257,7 +257,7 @@ describe('a service with a local volume', () => {
     assert.deepEqual(nodesOf('db'), homes.slice(0, 1))
     await deploy('db', { ...perSlot, ...replicas(3), image: 'db:2' })
     assert.deepEqual(nodesOf('db'), homes)
-    assert.equal(await warningsOf('db'), '')
+    assert.match(await warningsOf('db'), /^the replicas of db have a volume each\. If they form a quorum.*$/)
   })
 
   it('warns when it is scaled up, and keeps the replica with the data when it is scaled down again', async () => {

@@ -6,7 +6,7 @@ import type { Context } from '../../../context.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
 import { report, waitForHost } from '../../../hosts/one-at-a-time.js'
 import { followMoves } from '../../swarm/rebalance.js'
-import { followDrain, listEndedMoves } from '../drain.js'
+import { followDrain, listEndedMoves, warnOfMembers } from '../drain.js'
 import { beginTurn, changeNode } from './marks.js'
 
 /** While it is a node's turn, a rebalance only empties that node. Each new task runs before the old one stops. */
@@ -32,8 +32,10 @@ export async function moveReplicas(context: Context, { name }: NodeHost, timeout
 
 export async function moveVolumes(context: Context, { id }: NodeHost): Promise<void> {
   const ended = (await listEndedMoves(context)) ?? new Set()
+  await warnOfMembers(context, id)
   await changeNode(context.api, id, (spec) => beginTurn(spec, 'drain'))
-  if ((await followDrain(context, id, ended)) !== 0) throw unavailable('a volume did not move')
+  if ((await followDrain(context, id, ended)) !== 0)
+    throw unavailable('a volume or a member of a cluster did not leave')
 }
 
 /** Lists the volume moves and the stopping tasks that a reboot would interrupt. */

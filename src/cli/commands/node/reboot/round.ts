@@ -6,7 +6,7 @@ import type { Context } from '../../../context.js'
 import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
 import { ensureUnlocked, keepsQuorumWithout, report, waitForHost, type Round } from '../../../hosts/one-at-a-time.js'
-import type { ServiceCheck } from '../../../hosts/service-check.js'
+import { describeHostWait, type ServiceCheck } from '../../../hosts/service-check.js'
 import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks } from './evacuate.js'
 import { beginTurn, cancelTurn, changeNode, hasTurn, markOf, readBootTimeMs, setSilences } from './marks.js'
 
@@ -128,6 +128,8 @@ export class RebootRound implements Round<HostToReboot> {
       ...(await listUnfinishedWork(context, target)),
       // Managers may have failed while the tasks moved.
       ...listQuorumObstacles(await api.nodes.list(), id),
+      // The members on a paused node count as away, so from here on no update or drain stops another one.
+      ...(await this.services.listRebootWaits(api, id)).map(describeHostWait),
     ])
     await reportRemainingTasks(context, target)
     if (!keepsQuorum) report(context, name, 'the swarm has no quorum until it is back. Other hosts keep their tasks')

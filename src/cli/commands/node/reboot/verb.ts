@@ -11,7 +11,7 @@ import type { Context } from '../../../context.js'
 import { Faults } from '../../../hosts/faults.js'
 import { nameOf, reachNode, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
 import { oneAtATime, readUnlockKey, report, sortManagersFirst, waitForHost } from '../../../hosts/one-at-a-time.js'
-import { ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../../hosts/service-check.js'
+import { describeHostWait, ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../../hosts/service-check.js'
 import { followMoves } from '../../swarm/rebalance.js'
 import { restartsTasks } from './evacuate.js'
 import { changeNode, enqueue, findInterruptedRun, hasTurn, markOf, readBootTimeMs, readTimeMs } from './marks.js'
@@ -37,7 +37,13 @@ export const reboot = verb({
     if (context.globals.node !== undefined) throw new UsageError('leave out --node, and name the nodes after "reboot"')
     const { api } = context
     const timeoutMs = flags.timeout / 1e6
-    const { hosts, startedAtMs, services } = await planReboots(context, args, flags['allow-degraded'], timeoutMs)
+    const { hosts, startedAtMs, services } = await planReboots(
+      context,
+      args,
+      flags['allow-degraded'],
+      timeoutMs,
+      flags['move-volumes'],
+    )
     const options = { timeoutMs, services, movesVolumes: flags['move-volumes'], unlockKey: await readUnlockKey(api) }
     for (const { id, hasRebooted } of hosts)
       if (!hasRebooted) await changeNode(api, id, (spec) => enqueue(spec, startedAtMs))
@@ -61,6 +67,7 @@ async function planReboots(
   refs: readonly string[],
   degradedRefs: readonly string[],
   timeoutMs: number,
+  movesVolumes: boolean,
 ): Promise<{ hosts: HostToReboot[]; startedAtMs: number; services: ServiceCheck }> {
   const { api } = context
   const faults = new Faults()
@@ -94,6 +101,9 @@ async function planReboots(
   for (const one of sortManagersFirst(reached)) {
     const bootMs = (await faults.attempt(one.name, () => readBootTimeMs(api, one))) ?? 0
     hosts.push({ ...one, hasRebooted: bootMs > (interruptedAtMs ?? Infinity), isOwn: one.name === hostname() })
+    if (bootMs > (interruptedAtMs ?? Infinity)) continue
+    for (const wait of await services.listRebootWaits(api, one.id))
+      if (!wait.IsCrowded || !movesVolumes) report(context, one.name, `its reboot will wait: ${describeHostWait(wait)}`)
   }
   faults.throwIfAny()
 

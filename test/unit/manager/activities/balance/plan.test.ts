@@ -1,13 +1,9 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { must } from '#base/assert.js'
-import {
-  confirmTaskMove,
-  plannedTaskMovesMax,
-  planTaskMoves,
-  type BalancePlan,
-} from '#manager/activities/balance/plan.js'
+import { confirmTaskMove, plannedTaskMovesMax, planTaskMoves } from '#manager/activities/balance/plan.js'
 import { requestScope } from '#manager/activities/balance/requests.js'
+import type { BalancePlan } from '#manager/activities/balance/scope.js'
 import { finishSteps } from '#manager/store/steps.js'
 import type { ReadTx, Store } from '#manager/store/store.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
