@@ -14,6 +14,7 @@ import {
   type NodeQuestion,
   type ReportDataPathRequest,
   type SessionMessage,
+  type TaskStatusUpdate,
   type WeightedPeer,
 } from '#wire/services/dispatcher-service.js'
 import type { Client, ServiceTable } from '#wire/service-table.js'
@@ -36,6 +37,8 @@ export interface SessionDeps {
   reporter: Reporter
   /** Hears of each heartbeat that is answered, and may ask for one. */
   contact?: ManagerContact
+  /** Read at the start of each session: see `Worker.listSurvivors`. */
+  listSurvivors?: () => TaskStatusUpdate[]
   /** Goes with each heartbeat: see `digestOfFindings`. */
   findingsDigest?: () => number | undefined
   clock: Clock
@@ -345,6 +348,8 @@ export class Session {
     signal: AbortSignal,
   ): Promise<AsyncIterator<SessionMessage>> {
     const description = await this.deps.describe()
+    const tasks = this.deps.listSurvivors?.() ?? []
+    const survivors = tasks.length > 0 && { survivors: { tasks } }
     const late = new AbortController()
     // In a large swarm, sessions wait in line at the leader. To give up would waste the wait, and add work.
     const timer = this.deps.clock.setTimer(beginTimeoutMs + this.next.pace.spreadMs, () =>
@@ -352,7 +357,7 @@ export class Session {
     )
     const stream = dispatcher
       .session(
-        { description, sessionId: this.sessionId, advertiseAddress: this.deps.advertiseAddress },
+        { description, sessionId: this.sessionId, advertiseAddress: this.deps.advertiseAddress, ...survivors },
         { signal: anySignal(signal, late.signal) },
       )
       [Symbol.asyncIterator]()

@@ -6,6 +6,7 @@ import type { Rng } from '#base/rng.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
+import { survivorsMax, type TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
 import { statusAfterFailure } from './executor/advance.js'
@@ -65,6 +66,23 @@ export class Worker implements AssignmentConsumer {
   /** The tasks of this node, with their status. */
   tasks(): Task[] {
     return [...this.managers.values()].map((manager) => manager.snapshot)
+  }
+
+  /**
+   * The tasks that could run on if the managers have given them up while this node was cut off. A status alone does not
+   * show that, because the end of a container is reported only once a manager answers.
+   */
+  listSurvivors(isUp: (containerId: string) => boolean): TaskStatusUpdate[] {
+    const { contact } = this.deps
+    const survives = ({ spec, status, desiredState }: Task): boolean =>
+      desiredState < TaskState.shutdown &&
+      status.container !== undefined &&
+      isUp(status.container.containerId) &&
+      !contact?.isCutOffFor(stopOnDisconnectMs(spec) ?? Infinity)
+    return this.tasks()
+      .filter((task) => task.status.state === TaskState.running && survives(task))
+      .slice(0, survivorsMax)
+      .map(({ id, status }) => ({ taskId: id, status }))
   }
 
   /** Whether the task belongs to this node, or is being removed. */

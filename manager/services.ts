@@ -35,6 +35,7 @@ import { assertManager } from './membership/role-manager.js'
 import type { AlertSender } from './monitoring/alerts/notification.js'
 import { LogBroker } from './monitoring/logbroker/log-broker.js'
 import { ClusterUsage } from './monitoring/usage/cluster-usage.js'
+import { keepSurvivingTask } from './orchestrator/restart/surviving-tasks.js'
 import { raftHandlers } from './raft/transport/service.js'
 import { checkNodeMayManage } from './store/releases.js'
 import type { Store } from './store/store.js'
@@ -88,6 +89,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     nodeId: identity.current().nodeId,
     probeNode: deps.probeNode,
     probeHost: deps.probeHost,
+    keepSurvivingTask,
   })
   const writes = new WriteOnce(deps)
   const controlCalls = confirmReads(

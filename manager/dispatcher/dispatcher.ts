@@ -39,7 +39,7 @@ import { ImageTracker } from './image-tracker.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { NodeLiveness } from './node-liveness.js'
 import { NodeQuestions, explainFailure } from './node-questions.js'
-import { NodeUpdates } from './node-updates.js'
+import { NodeUpdates, type KeepSurvivingTask } from './node-updates.js'
 import type { ProbeNode } from './restarting-nodes.js'
 import { cleanupNeeds, serviceNeeds } from './service-needs.js'
 import { SessionNews } from './session-news.js'
@@ -58,6 +58,8 @@ export interface DispatcherDeps {
   probeNode?: ProbeNode | undefined
   /** Without it, the tasks of a dead host are replaced only when its node is down. */
   probeHost?: ProbeHost | undefined
+  /** Without it, a node that was down stops all tasks that it had. */
+  keepSurvivingTask?: KeepSurvivingTask
 }
 
 /**
@@ -87,7 +89,7 @@ export class Dispatcher {
     this.sessions = new Sessions(ids, clock, () => this.assignmentStreams.restMs)
     const sendTables = (nodeId: string): void => this.networkTables.sendPending(nodeId)
     this.assignmentStreams = new AssignmentStreams({ store, clock, sessions: this.sessions, sendTables })
-    this.updates = new NodeUpdates(store, clock)
+    this.updates = new NodeUpdates(store, clock, deps)
     this.liveness = new NodeLiveness({
       ...deps,
       sessions: this.sessions,

@@ -120,12 +120,13 @@ export class NodeLiveness {
   /** Waits for the session's turn, and records that its node is ready. Rejects if the session has ended by then. */
   markReady(
     { id, nodeId }: Session,
-    { description, advertiseAddress }: SessionRequest,
+    { description, advertiseAddress, survivors }: SessionRequest,
     call: CallContext,
   ): Promise<void> {
     return this.sessionWrites.run(() => {
       this.deps.sessions.get(nodeId, id)
-      return this.deps.updates.ready(nodeId, description, advertiseAddress || call.remoteAddress, call.caller?.role)
+      const address = advertiseAddress || call.remoteAddress
+      return this.deps.updates.ready(nodeId, description, address, call.caller?.role, survivors?.tasks)
     }, call.signal)
   }
 

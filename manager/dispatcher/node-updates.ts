@@ -4,13 +4,16 @@ import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
 import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
 import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
 import { withOutages } from '#model/hosts/outages.js'
-import { deepEqual } from '#model/schema/equality.js'
+import { deepEqual, reportsEqual } from '#model/schema/equality.js'
 import { encryptionKeysMax } from '#model/networks/network-table.js'
 import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
 import { parseSubnet } from '#model/networks/subnet.js'
+import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { survivorsMax, type TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import { BatchWriter } from './batch-writer.js'
 import { batch } from '../store/batch.js'
+import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Store, WriteTx } from '../store/store.js'
 import { finishReboot } from './reboots.js'
 
@@ -21,23 +24,52 @@ interface NodeUpdate {
   observedRole?: NodeRole
   /** Ignored for a node that is not ready. */
   onlyReady?: boolean
+  /** The tasks that still run. They matter only if the node was down. */
+  survivors?: readonly TaskStatusUpdate[]
+}
+
+/** Decides whether a task that has run all the time while its node was down may run on. */
+export type KeepSurvivingTask = (tx: WriteTx, node: Node, task: Task) => void
+
+interface SurvivorDeps {
+  /** The id of this manager's node. */
+  nodeId: string
+  keepSurvivingTask?: KeepSurvivingTask
 }
 
 /** Writes changes of the nodes' status, many in one transaction. */
 export class NodeUpdates {
   private readonly writer: BatchWriter<NodeUpdate>
 
-  constructor(store: Store, clock: Clock) {
-    this.writer = new BatchWriter(store, merge, (tx, nodeId, update) => decide(tx, nodeId, update, clock.nowMs()))
+  constructor(
+    store: Store,
+    private readonly clock: Clock,
+    private readonly deps: SurvivorDeps = { nodeId: '' },
+  ) {
+    this.writer = new BatchWriter(store, merge, (tx, nodeId, update) => {
+      const wasDown = tx.get('node', nodeId)?.status.state === 'down'
+      decide(tx, nodeId, update, clock.nowMs())
+      if (wasDown && update.survivors) this.offerSurvivors(tx, nodeId, update.survivors)
+    })
   }
 
   /** The node has a session. Resolves when the store has recorded it. */
-  ready(nodeId: string, description: NodeDescription, address: string, observedRole?: NodeRole): Promise<void> {
-    return this.writer.add(nodeId, {
-      status: { state: 'ready', message: '', address },
-      description,
-      ...(observedRole && { observedRole }),
-    })
+  async ready(
+    nodeId: string,
+    description: NodeDescription,
+    address: string,
+    observedRole?: NodeRole,
+    reported: readonly TaskStatusUpdate[] = [],
+  ): Promise<void> {
+    const status = { state: 'ready', message: '', address } as const
+    const survivors = reported.slice(0, survivorsMax)
+    try {
+      await this.writer.add(nodeId, { status, description, survivors, ...(observedRole && { observedRole }) })
+    } catch (thrown) {
+      if (!(thrown instanceof TransactionTooLargeError) || survivors.length === 0) throw thrown
+      // The node has to get its session, even if some of its tasks restart for that.
+      await this.ready(nodeId, description, address, observedRole, survivors.slice(0, survivors.length >> 1))
+    }
   }
 
   /** Sets the message of a ready node. Other nodes keep theirs. */
@@ -69,6 +101,19 @@ export class NodeUpdates {
   /** The node missed its heartbeats. */
   down(nodeId: string, message: string): Promise<void> {
     return this.writer.add(nodeId, { status: { state: 'down', message } })
+  }
+
+  /** Each task comes with the reported status, so that it gets no traffic on the strength of one from before the cut. */
+  private offerSurvivors(tx: WriteTx, nodeId: string, survivors: readonly TaskStatusUpdate[]): void {
+    const { nodeId: appliedBy, keepSurvivingTask } = this.deps
+    const node = tx.get('node', nodeId)
+    if (node?.status.state !== 'ready') return
+    for (const { taskId, status } of survivors) {
+      const task = tx.get('task', taskId)
+      if (task?.nodeId !== nodeId || !isPlaced(task) || status?.state !== TaskState.running) continue
+      const news = { ...status, appliedBy, appliedAtMs: Math.floor(this.clock.nowMs()) }
+      keepSurvivingTask?.(tx, node, reportsEqual(status, task.status) ? task : { ...task, status: news })
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 import type { KnownVolume, MissingVolume } from '#model/data/volume-location.js'
 import type { Node, NodeDescription } from '#model/node.js'
-import type { ReportDataPathRequest } from '#wire/services/dispatcher-service.js'
+import type { ReportDataPathRequest, TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import type { HostPeers } from '#wire/peer/peers.js'
 import type { Client } from '#wire/service-table.js'
 import type { ImagesMethods } from '#wire/services/images-service.js'
@@ -57,6 +57,8 @@ export interface AgentSide {
   readonly findingsDigest?: number | undefined
   /** The UDP ports in use. Each is undefined or 0 until it is known. */
   readonly ports?: { dataPath: number | undefined; probe: number | undefined }
+  /** See `Worker.listSurvivors`. */
+  listSurvivors?(): TaskStatusUpdate[]
   /** Called when this host takes part in a swarm as this node. Known tasks continue. */
   begin(nodeId: string, swarm: SwarmAccess): Promise<void>
   /** Stops managing tasks. Their containers keep running. */

@@ -41,6 +41,7 @@ import { TaskState } from '#model/task-state.js'
 import { issuerOf } from '#pki/issuer.js'
 import { machineName } from '#sys/machine-name.js'
 import { HostPeers } from '#wire/peer/peers.js'
+import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import type { AgentHost, AgentSettings } from './agent-host.js'
 import { encryptionCheck } from './encryption-check.js'
@@ -281,6 +282,11 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.usage.start()
     this.deps.parts.attached.follow(swarm.attachments)
+  }
+
+  listSurvivors(): TaskStatusUpdate[] {
+    const upIds = new Set(this.deps.parts.engine.all().flatMap(({ id, isUp }) => (isUp ? id : [])))
+    return this.worker?.listSurvivors((id) => upIds.has(id)) ?? []
   }
 
   /** Leaves a process that shows the managers that this node's tasks run while the daemon is away. */

@@ -145,6 +145,7 @@ export class SwarmMembership {
       consumer: agent.consumer,
       networks: agent.networks,
       reporter: agent.reporter,
+      listSurvivors: () => agent.listSurvivors?.() ?? [],
       findingsDigest: () => agent.findingsDigest,
       ...(agent.contact && { contact: agent.contact }),
       clock,

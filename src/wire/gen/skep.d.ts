@@ -22529,6 +22529,9 @@ export namespace skep {
             /** SessionRequest advertiseAddress. */
             advertiseAddress: string;
 
+            /** SessionRequest survivors. */
+            survivors?: (skep.v1.SurvivingTasks.$Properties|null);
+
             /**
              * Creates a new SessionRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -22570,12 +22573,80 @@ export namespace skep {
                 /** SessionRequest advertiseAddress */
                 advertiseAddress?: (string|null);
 
+                /** SessionRequest survivors */
+                survivors?: (skep.v1.SurvivingTasks.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a SessionRequest. */
             type $Shape = skep.v1.SessionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SurvivingTasks.
+         * @deprecated Use skep.v1.SurvivingTasks.$Properties instead.
+         */
+        interface ISurvivingTasks extends skep.v1.SurvivingTasks.$Properties {
+        }
+
+        /** Represents a SurvivingTasks. */
+        class SurvivingTasks {
+
+            /**
+             * Constructs a new SurvivingTasks.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SurvivingTasks.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SurvivingTasks tasks. */
+            tasks: skep.v1.TaskStatusUpdate.$Properties[];
+
+            /**
+             * Creates a new SurvivingTasks instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SurvivingTasks instance
+             */
+            static create(properties: skep.v1.SurvivingTasks.$Shape): skep.v1.SurvivingTasks & skep.v1.SurvivingTasks.$Shape;
+            static create(properties?: skep.v1.SurvivingTasks.$Properties): skep.v1.SurvivingTasks;
+
+            /**
+             * Encodes the specified SurvivingTasks message. Does not implicitly {@link skep.v1.SurvivingTasks.verify|verify} messages.
+             * @param message SurvivingTasks message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SurvivingTasks.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SurvivingTasks message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SurvivingTasks & skep.v1.SurvivingTasks.$Shape} SurvivingTasks
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SurvivingTasks & skep.v1.SurvivingTasks.$Shape;
+        }
+
+        namespace SurvivingTasks {
+
+            /** Properties of a SurvivingTasks. */
+            interface $Properties {
+
+                /** SurvivingTasks tasks */
+                tasks?: (skep.v1.TaskStatusUpdate.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SurvivingTasks. */
+            type $Shape = skep.v1.SurvivingTasks.$Properties;
         }
 
         /**

@@ -34544,6 +34544,7 @@ export const skep = $root.skep = (() => {
             SessionRequest.prototype.description = null;
             SessionRequest.prototype.sessionId = "";
             SessionRequest.prototype.advertiseAddress = "";
+            SessionRequest.prototype.survivors = null;
 
             SessionRequest.create = function(properties) {
                 return new SessionRequest(properties);
@@ -34562,6 +34563,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.sessionId);
                 if (message.advertiseAddress != null && message.advertiseAddress !== "")
                     writer.uint32(26).string(message.advertiseAddress);
+                if (message.survivors != null)
+                    $root.skep.v1.SurvivingTasks.encode(message.survivors, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -34619,6 +34622,12 @@ export const skep = $root.skep = (() => {
                                 delete message.advertiseAddress;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.survivors = $root.skep.v1.SurvivingTasks.decode(reader, reader.size(), $undefined, _depth + 1, message.survivors);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -34637,6 +34646,93 @@ export const skep = $root.skep = (() => {
             };
 
             return SessionRequest;
+        })();
+
+        v1.SurvivingTasks = (function() {
+
+            const SurvivingTasks = function (properties) {
+                this.tasks = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SurvivingTasks.prototype.tasks = $util.emptyArray;
+
+            SurvivingTasks.create = function(properties) {
+                return new SurvivingTasks(properties);
+            };
+
+            SurvivingTasks.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.tasks != null && message.tasks.length)
+                    for (let i = 0; i < message.tasks.length; ++i)
+                        $root.skep.v1.TaskStatusUpdate.encode(message.tasks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SurvivingTasks.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SurvivingTasks();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.tasks && message.tasks.length))
+                                message.tasks = [];
+                            message.tasks.push($root.skep.v1.TaskStatusUpdate.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SurvivingTasks;
         })();
 
         v1.WeightedPeer = (function() {

@@ -17,7 +17,11 @@ export interface SessionRequest {
   description: NodeDescription
   sessionId: string
   advertiseAddress: string
+  survivors?: { tasks: TaskStatusUpdate[] }
 }
+
+/** The most tasks in `survivors`. */
+export const survivorsMax = 1_000
 
 export interface WeightedPeer {
   nodeId: string

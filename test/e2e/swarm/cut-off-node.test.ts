@@ -34,11 +34,12 @@ describe('a worker that is cut off', function () {
     await create('members', ['--dns-starting-tasks', ...check], 'sleep 1d')
   })
 
-  it('restarts what crashes, stops what asks for it, and opens no volume twice when it returns', async () => {
+  it('restarts what crashes, stops what asks for it, keeps what ran on, and opens no volume twice when it returns', async () => {
     await create('db', ['--mount', 'src=db,dst=/data', '--stop-grace-period', '2m'], database)
     await create('web', ['--restart-delay', '1s'], 'sleep 1d')
     await create('single', ['--stop-on-disconnect', '1s'], 'sleep 1d')
-    const [db, web] = [await containerOf('db'), await containerOf('web')]
+    await create('kept', ['--mount', 'src=kept,dst=/data'], 'httpd -f -h /etc')
+    const [db, web, kept] = [await containerOf('db'), await containerOf('web'), await containerOf('kept')]
     const wait = { timeoutMs: 60_000 }
 
     worker.cutOff()
@@ -51,9 +52,16 @@ describe('a worker that is cut off', function () {
       wait,
     )
 
+    await manager.skep('service', 'update', '-d', '--force', 'db')
+    const replicas = (): Promise<string> =>
+      manager.skep('service', 'ls', '-f', 'name=kept', '--format', '{{.Replicas}}')
+    assert.equal(await replicas(), '0/1')
+
     worker.heal()
-    for (const name of ['web', 'single']) await converged(manager, name, 1, wait.timeoutMs)
+    for (const name of ['web', 'single', 'kept']) await converged(manager, name, 1, wait.timeoutMs)
     assert.doesNotMatch(await containerOf('web'), /\n/)
+    assert.equal(await containerOf('kept'), kept)
+    await eventually('it gets connections again', () => worker.docker('exec', kept, 'wget', '-qO-', 'kept/hostname'))
     assert.equal(await worker.docker('exec', db, 'cat', '/data/log').then((log) => log.trim()), 'open')
     await worker.tryDocker('exec', db, 'touch', '/data/may-close')
     await converged(manager, 'db', 1)

@@ -1,6 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
-import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
+import {
+  outlivesCut,
+  promotesAfterStop,
+  restartsWithoutManager,
+  returnsWithVolume,
+  stopsOnDisconnect,
+} from './cut-off-node.js'
 import { servesAfterFailedChanges } from './failed-changes.js'
 import { fillsNode } from './full-node.js'
 import { everydaySeedCount, lifeTimeoutMs, live, shortLife, shortSeeds } from './life.js'
@@ -66,6 +72,8 @@ describe('a simulated swarm', () => {
   it('lets released addresses rest under the next leader', allocatesAtNewLeader)
 
   it('keeps the addresses of a cluster through an update, a cut and a power cut', keepsSlotAddresses)
+
+  it('keeps a task that has run all through a cut, and replaces one that has not', outlivesCut)
 
   it('opens a volume only after its old task has stopped, on a node that returns', returnsWithVolume)
 

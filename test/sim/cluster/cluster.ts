@@ -112,6 +112,7 @@ export class SimCluster {
       log,
       note,
       violation,
+      hasHeardOfStop: ({ id }) => this.hosts.some((host) => host.hasHeardOfStop(id)),
       observe: (event, view) => {
         for (const check of checks) check.observe(event, view)
       },

@@ -1,5 +1,6 @@
 import { takenAttachments } from '#manager/allocator/stranded-addresses.js'
 import { movesConcerning } from '#manager/data/rules/moving-volumes.js'
+import { othersInSlot } from '#manager/orchestrator/rules/slot-tasks.js'
 import { faultsOf } from '#manager/specs/admit.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import { decisionsSince } from '#model/services/decision.js'
@@ -36,6 +37,8 @@ export class CommittedState {
       log: (line: string) => void
       note: (line: string) => void
       violation: (what: string) => void
+      /** Whether the task's node knows that it has to stop. */
+      hasHeardOfStop?: (task: Task) => boolean
       /** Hears of each change once. */
       observe?: (event: StoreEvent, view: ReadTx) => void
     },
@@ -116,7 +119,7 @@ export class CommittedState {
       const { state } = old.status
       if (task.status.state < state)
         this.deps.violation(`${name} went from ${taskStateName(state)} back to ${taskStateName(task.status.state)}`)
-      if (task.desiredState < old.desiredState)
+      if (task.desiredState < old.desiredState && !this.isUnheardStop(view, task, old))
         this.deps.violation(
           `${name} is wanted ${taskStateName(task.desiredState)} after ${taskStateName(old.desiredState)}`,
         )
@@ -133,6 +136,18 @@ export class CommittedState {
     if (task.status.state === TaskState.orphaned) this.stranded.add(task.id)
     if (task.status.state > TaskState.running) this.release(task.id)
     else this.claimFor(task)
+  }
+
+  /** A stop may be taken back only in the commit in which its node returns, unaware, to a slot that nobody else has. */
+  private isUnheardStop(view: ReadTx, task: Task, old: Task): boolean {
+    const node = view.get('node', task.nodeId)
+    const isReturning = node?.status.state === 'ready' && node.meta.version === task.meta.version
+    const isAlone = othersInSlot(view, task).every(
+      (other) =>
+        other.jobIteration !== task.jobIteration || (!isPlaced(other) && other.desiredState >= TaskState.shutdown),
+    )
+    const hasHeard = this.deps.hasHeardOfStop?.(task) ?? true
+    return old.desiredState === TaskState.shutdown && isReturning && isAlone && !hasHeard
   }
 
   /** The scheduler has just chosen this node, or confirmed it. */

@@ -1,8 +1,10 @@
+import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
 import type { RestartPolicy } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
+import { taskStateName } from '#model/task-state.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
@@ -40,14 +42,53 @@ async function cutOff(
   }
 }
 
-/** The node is found down, and returns. Throws if the next task opens the volume before the old one has stopped. */
+const withVolume: Partial<ContainerSpec> = {
+  mounts: [{ type: 'volume', source: 'db', target: '/data', readOnly: false, consistency: '' }],
+}
+
+/** The node is found down, and returns. Throws unless its task runs on, and is replaced once it has crashed meanwhile. */
+export function outlivesCut(): Promise<void> {
+  const restart = { condition: 'any', delayNs: 300e9, maxAttempts: 0, windowNs: 0 } as const
+  return cutOff({ ...withVolume, restart }, async (cluster, host) => {
+    const [old] = cluster.containers.all
+    const listStates = (): string[] =>
+      (cluster.leader?.store.view().list('task') ?? [])
+        .map(({ status, desiredState }) => `${taskStateName(status.state)}, wanted ${taskStateName(desiredState)}`)
+        .sort()
+    const waiting = ['pending, wanted running', 'running, wanted shutdown']
+    await cluster.run(20_000)
+    assert.deepEqual(listStates(), waiting)
+    cluster.wire.heal()
+    await cluster.run(40_000)
+    assert.deepEqual(listStates(), ['running, wanted running'])
+    assert.deepEqual(cluster.containers.all, [old])
+
+    cluster.wire.cut(host.name, 'n1')
+    cluster.wire.cut('n1', host.name)
+    await cluster.run(20_000)
+    assert.deepEqual(listStates(), waiting)
+    host.engine.crashAll()
+    // An attempt to connect that began before the crash may still arrive.
+    await cluster.run(30_000)
+    cluster.wire.heal()
+    await cluster.until('the next task runs, without the delay for a crash', 40_000, () =>
+      cluster.containers.all.some((one) => one !== old),
+    )
+  })
+}
+
+/**
+ * The node is found down, and returns to a service that was updated. Throws if the next task opens the volume before the
+ * old one has stopped.
+ */
 export function returnsWithVolume(): Promise<void> {
-  const mounts: ContainerSpec['mounts'] = [
-    { type: 'volume', source: 'db', target: '/data', readOnly: false, consistency: '' },
-  ]
-  return cutOff({ mounts }, async (cluster, host) => {
+  return cutOff(withVolume, async (cluster, host) => {
     const [old] = cluster.containers.all
     await cluster.run(20_000)
+    const { control, store } = must(cluster.leader, 'the manager leads')
+    const { id, meta, spec } = must(store.view().byName('service', 'db'), 'the service exists')
+    void control.updateService(id, meta.version, { ...spec, task: { ...spec.task, forceUpdate: 1 } }, false)
+    await cluster.run(1_000)
     cluster.wire.heal()
     await cluster.until('the next task runs', 60_000, () =>
       cluster.containers.all.some((one) => one !== old && one.host === host.name),

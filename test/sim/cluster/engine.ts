@@ -139,6 +139,10 @@ export class SimEngine {
     return { engine, events, images: { has: (ref) => this.images.has(ref) }, puller: { pull } }
   }
 
+  isUp(id: string): boolean {
+    return [...this.containers.values()].some((container) => container.id === id && container.state.Running)
+  }
+
   private newContainer(name: string, body: CreateRequest): SimContainer {
     const checked = (body.Healthcheck?.Test ?? []).length > 0
     return {

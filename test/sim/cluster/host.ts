@@ -21,13 +21,14 @@ import { newestContainerField } from '#model/containers/container-spec.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import type { HostPort } from '#model/hosts/unreachable-host.js'
+import { TaskState } from '#model/task-state.js'
 import type { ManagerDisk } from '#node/manager-disk.js'
 import { ManagerRole } from '#node/manager-role.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { fakeHttpSigner } from '#test/support/http/fake-http-signer.js'
 import { FakeMoveNode } from '#test/support/data/fake-move-node.js'
 import { FakeStandbyNode } from '#test/support/data/fake-standby-node.js'
-import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
+import type { TaskStatusUpdate, WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { SimIdentity, type HeldCertificate, type SimAuthority } from './certificates.js'
 import { daemonLog } from './daemon-log.js'
 import { SimEngine, type ContainerWatcher } from './engine.js'
@@ -224,6 +225,7 @@ export class SimHost {
       networks: this.tables,
       reporter,
       contact,
+      listSurvivors: (): TaskStatusUpdate[] => worker.listSurvivors((id) => this.engine.isUp(id)),
       describe: () => description,
       advertiseAddress: this.name,
       onQuestion: (kind, body) => this.answer(process, kind, body),
@@ -275,6 +277,11 @@ export class SimHost {
     identity.onChange(() => session.refresh())
     void session.run(this.ending.signal)
     return session
+  }
+
+  /** Whether this host's daemon knows that the task has to stop. */
+  hasHeardOfStop(taskId: string): boolean {
+    return (this.worker?.task(taskId)?.desiredState ?? TaskState.running) >= TaskState.shutdown
   }
 
   async wakeService(serviceId: string): Promise<void> {
