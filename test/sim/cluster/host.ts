@@ -316,6 +316,7 @@ export class SimHost {
       .set(questions.probeHost, (asked) => answerProbeHost(asked, (ports) => this.probeHost(process, ports), clock))
       .set(questions.taskIdle, ({ taskId }) => this.world.idleMsOf(taskId))
       .set(questions.moveImage, () => undefined)
+      .set(questions.heldStamps, () => [])
       .set(questions.volumeMove, async (step) => {
         await takeTime(step.step === 'copy' ? 1_000 : 200)
         return this.volumes.answer(step)
