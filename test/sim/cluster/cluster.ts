@@ -8,6 +8,7 @@ import { replaceAbortSignals } from '../abort-signals.js'
 import { EventTurns } from '../event-turns.js'
 import { SimClock } from '../sim-clock.js'
 import { SimAuthority } from './certificates.js'
+import { StaysWithinBudget } from './budgets.js'
 import { CanaryStaysSmall } from './canaries.js'
 import { CommittedState } from './committed-state.js'
 import { EventLog } from './event-log.js'
@@ -104,6 +105,7 @@ export class SimCluster {
       ...[oneWriter, staysWithVolume, writes, promotions, this.sleep, this.requests, this.deployments, this.versions],
       ...[MovesAreSafe, RunsOnce, CanaryStaysSmall, OneOffRunsOnce, HasOneVerdict].map((Check) => new Check(violation)),
       new ScalesByLoad(this),
+      new StaysWithinBudget(violation),
       alertSender,
     ]
     const note = (line: string): void => this.log.note(line)

@@ -25,6 +25,7 @@ import { WriteOnce } from '#manager/leadership/write-once.js'
 import { RestartSupervisor } from '#manager/orchestrator/restart/supervisor.js'
 import type { NewTask } from '#manager/orchestrator/task-factory.js'
 import type { Plan } from '#manager/orchestrator/plan.js'
+import { Rollout } from '#manager/orchestrator/update/rollout.js'
 import { UpdateSupervisor } from '#manager/orchestrator/update/supervisor.js'
 import { RaftNode } from '#manager/raft/node.js'
 import { constraintFilter } from '#manager/scheduler/filters/constraint.js'
@@ -51,6 +52,7 @@ import type { Feature } from '../cluster/features.js'
 import { fillsNode } from '../cluster/full-node.js'
 import { survivesLeaderAtEveryStep } from '../cluster/interrupted-rollouts.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
+import { waitsForDeadHost } from '../cluster/quorum-life.js'
 import { pausesAtTakenPort } from '../cluster/refused-rollback.js'
 import { arrivesAfterRefusal, deploysAfterRemoval, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
@@ -495,6 +497,11 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       ),
     check: life(6, 'stacks'),
+  },
+  {
+    name: 'an update stops a member of a cluster while another is away',
+    plant: () => replaceMethod(Rollout.prototype, 'mayStop', () => () => true),
+    check: () => waitsForDeadHost('services'),
   },
   {
     name: 'a promoted node does not become a manager',
