@@ -1,4 +1,10 @@
 import { strict as assert } from 'node:assert'
+import { Faults } from '#cli/hosts/faults.js'
+import { ServiceCheck } from '#cli/hosts/service-check.js'
+import type { Context } from '#cli/context.js'
+import { Client } from '#client/client.js'
+import { EngineApi } from '#client/engine.js'
+import { systemClock } from '#sys/system-clock.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { JumpingClock, runLine } from './support/run-line.js'
 
@@ -29,6 +35,15 @@ describe('the drain of a node with a member of a cluster', () => {
     const drain = await run('node update --availability drain n1')
     assert.match(drain.stderr, away)
     assert.deepEqual([plan.code, drain.code, drain.stdout], [0, 0, 'n1\n'])
+  })
+
+  it('holds back the upgrade and the reboot of another host, and --allow-degraded lifts only the first', async () => {
+    const [api, check] = [new EngineApi(new Client({ host: daemon.host })), new ServiceCheck()]
+    assert.match(String(await check.listUpgradeWaits(api, 'n2')), /^db.\d waits for db.\d/)
+    const context = { api, clock: systemClock, signal: new AbortController().signal } as unknown as Context
+    await check.begin(context, ['db'], 60_000, new Faults())
+    assert.deepEqual(await check.listUpgradeWaits(api, 'n2'), [])
+    assert.equal((await check.listRebootWaits(api, 'n2')).length, 1)
   })
 
   it('ends with 1 if the member still runs, and says for whom it waits', async () => {

@@ -51,16 +51,21 @@ describe('the members of a cluster', () => {
   describe('are placed', () => {
     it('on a node each, also as three services that come at once beside a full node', async () => {
       await swarm.deploy('web', { volumes: [], ...replicas(6) })
-      const labels = { 'skep.cluster': 'etcd' }
-      const members = { a: [], b: [], c: ['node.id==n3'] }
-      for (const [name, constraints] of Object.entries(members))
-        await swarm.deploy(name, { labels, constraints, volumes: [name], ...replicas(0) })
-      await swarm.manager.store.update((tx) => {
-        for (const service of tx.list('service').filter(({ spec }) => spec.name in members))
-          tx.update('service', { ...service, spec: { ...service.spec, mode: { kind: 'replicated', replicas: 1 } } })
-      })
-      await swarm.settle()
-      assert.deepEqual(['a', 'b', 'c'].flatMap((name) => swarm.nodesOf(name)).sort(), ['n1', 'n2', 'n3'])
+      // The member that may run on one node only comes first, second or last.
+      for (const pinned of [0, 1, 2]) {
+        const labels = { 'skep.cluster': `etcd${pinned}` }
+        const names = ['a', 'b', 'c'].map((name) => `${name}${pinned}`)
+        for (const [at, name] of names.entries()) {
+          const constraints = at === pinned ? ['node.id==n3'] : []
+          await swarm.deploy(name, { labels, constraints, volumes: [name], ...replicas(0) })
+        }
+        await swarm.manager.store.update((tx) => {
+          for (const service of names.flatMap((name) => tx.byName('service', name) ?? []))
+            tx.update('service', { ...service, spec: { ...service.spec, mode: { kind: 'replicated', replicas: 1 } } })
+        })
+        await swarm.settle(1_000)
+        assert.deepEqual(names.flatMap((name) => swarm.nodesOf(name)).sort(), ['n1', 'n2', 'n3'])
+      }
     })
 
     it('in the room of their predecessors, rather than beside another member', async () => {
@@ -70,10 +75,10 @@ describe('the members of a cluster', () => {
       await swarm.deploy('db', { ...settings, ...replicas(3), image: 'db:2' })
       await swarm.settle(30_000)
       const running = swarm.tasksOf('db').filter(({ status }) => status.state === TaskState.running)
-      assert.deepEqual(running.map(({ nodeId, spec }) => `${nodeId} ${spec.container?.image}`).sort(), [
-        'n1 db:2',
-        'n2 db:2',
-        'n3 db:2',
+      assert.deepEqual(running.map(({ slot, nodeId, spec }) => `${slot} ${nodeId} ${spec.container?.image}`).sort(), [
+        '1 n1 db:2',
+        '2 n2 db:2',
+        '3 n3 db:2',
       ])
     })
 
@@ -165,6 +170,14 @@ describe('the members of a cluster', () => {
       assert.deepEqual([swarm.nodesOf('db'), fewest], [['n1', 'n2', 'n3'], 2])
     })
 
+    it('move all the same once a user overrides the wait', async () => {
+      await swarm.control.moveVolume({ volume: 'data-1', target: 'n3' })
+      await swarm.settle()
+      await swarm.control.proceedService('db')
+      await swarm.settle()
+      assert.deepEqual(swarm.phases, ['done'])
+    })
+
     it('are not rebalanced, and the plan says for whom they wait', async () => {
       const { moves, skipped } = await swarm.control.planRebalance()
       assert.deepEqual(moves, [])
@@ -213,6 +226,19 @@ describe('the members of a cluster', () => {
     assert.deepEqual(waitsOn('n2'), [])
     await swarm.setState('n1', 'down')
     assert.deepEqual(waitsOn('n2'), [[false, 'db.3 waits for db.1, db.2, because only 1 member of db may be away']])
+  })
+
+  it('let a host with two of them reboot once a user overrides the wait, and stop for nothing else meanwhile', async () => {
+    await deployOn(['n1', 'n1', 'n2'], { ...cluster, ...withVolumes })
+    const labels = { 'skep.reboot': 'active@2026-01-31T04:00:00Z' }
+    await swarm.manager.setNode('n1', (node) => ({ ...node, spec: { ...node.spec, labels, availability: 'pause' } }))
+    await swarm.control.moveVolume({ volume: 'data-3', target: 'n3' })
+    await swarm.settle()
+    assert.match(swarm.moves[0]?.error ?? '', /^waits for db.1, db.2/)
+    await swarm.control.cancelVolumeMove(swarm.moves[0]?.id ?? '')
+    await swarm.control.proceedService('db')
+    await swarm.settle()
+    assert.deepEqual(describeNodeMembers(view(), 'n1').HostWaits, [])
   })
 
   describe('that is not declared', () => {
