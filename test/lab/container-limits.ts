@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { Cgroups } from '#engine/runtime/cgroup/cgroup.js'
+import { readLoad, type GroupLoad } from '#engine/runtime/cgroup/load.js'
 import { prepareCgroups } from '#engine/runtime/cgroup/mode.js'
 import { systemClock } from '#sys/system-clock.js'
 import type { LabHost } from './lab-host.js'
@@ -26,8 +27,7 @@ export function limitContainers(host: LabHost, resource: keyof typeof files, lim
   return () => writeFileSync(path, before)
 }
 
-/** In bytes, as `skep stats` counts them. */
-export function memoryOfContainers(host: LabHost): number {
-  const usage = new Cgroups(prepareCgroups(), systemClock).usage(host.cgroupParent)
-  return must(usage?.memoryBytes, `${host.name} has containers`)
+/** What the host's containers use together, as its daemon counts it. */
+export function loadOfContainers(host: LabHost): GroupLoad {
+  return must(readLoad(new Cgroups(prepareCgroups(), systemClock), host.cgroupParent), `${host.name} has containers`)
 }

@@ -7,6 +7,7 @@ import { ReceiverServers } from '../../support/alerts/alert-receivers.js'
 import { eventually } from '../../support/eventually.js'
 
 const troubleMs = Number(process.env['TROUBLE_MINUTES'] ?? 10) * 60_000
+const checkPeriodMs = 10_000
 
 describe('a swarm that is merely at full CPU', function () {
   this.timeout(troubleMs + 300_000)
@@ -42,15 +43,23 @@ describe('a swarm that is merely at full CPU', function () {
     const listTasks = async (): Promise<string[]> =>
       [...(await tasks(manager, 'web')), ...(await tasks(manager, 'hog'))].map(({ ID }) => ID).sort()
     const before = await listTasks()
+    const listAlerts = async (): Promise<string[]> =>
+      (await mail.messages()).flatMap((text) => text.match(/^(PROBLEM|RESOLVED) \[.*\n.*/gm) ?? [])
 
-    await sleep(troubleMs)
+    // The subject is that nothing happens while time passes, so there is no condition to wait for.
+    for (let passedMs = 0; passedMs < troubleMs; passedMs += checkPeriodMs) {
+      await sleep(checkPeriodMs)
+      assert.deepEqual(await listTasks(), before)
+      const sent = await listAlerts()
+      assert.ok(sent.length <= 1, sent.join('\n'))
+    }
     const hasMail = async (): Promise<boolean> => (await mail.messages()).length > 0
     await eventually('the alert has arrived', hasMail, { timeoutMs: 60_000, everyMs: 1_000 })
     const isBusyTwice = async (): Promise<boolean> =>
       (await manager.trySkep('doctor')).stdout.match(/PROBLEM +load/g)?.length === 2
     await eventually('doctor calls both hosts busy', isBusyTwice, { timeoutMs: 60_000, everyMs: 2_000 })
     assert.deepEqual(await listTasks(), before)
-    const alerts = (await mail.messages()).flatMap((text) => text.match(/^(PROBLEM|RESOLVED) \[.*\n.*/gm) ?? [])
+    const alerts = await listAlerts()
     assert.equal(alerts.length, 1, alerts.join('\n'))
     assert.match(alerts[0] ?? '', /host-busy[^]*nearly all CPU time.*Task hog\./)
   })

@@ -57,11 +57,13 @@ export const fillDisk = onHost(
 export async function failDisk({ lab, host, remedies }: Site): Promise<void> {
   const image = join(lab.folder, `${host.name}.disk`)
   await runOn(host, 'sync -f "$DATA"; mount -o remount,abort "$DATA"')
-  remedies.defer(() =>
-    reboot(lab, host, () =>
+  remedies.defer(async () => {
+    const crashLog = host.running ? undefined : host.daemon?.logTail()
+    await reboot(lab, host, () =>
       runOn(host, `cp ${image} ${image}.new; umount -l "$DATA"; mount -o loop ${image}.new "$DATA"`),
-    ),
-  )
+    )
+    assert.ok(crashLog === undefined, `the daemon of ${host.name} has ended with its disk:\n${crashLog}`)
+  })
 }
 
 export const killTask = (site: Site): void => site.signalTask('SIGKILL')

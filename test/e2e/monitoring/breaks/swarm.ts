@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { Scope } from '#base/scope.js'
 import { joinSwarm } from '../../../lab/swarm.js'
 import { Lab, type LabOptions } from '../../../lab/lab.js'
+import type { LabDisk } from '../../../lab/lab-disk.js'
 import type { LabHost } from '../../../lab/lab-host.js'
 import { startAlertReceivers, type AlertReceiver } from '../../../support/alerts/alert-receivers.js'
 import { busyboxArchive } from '../../../support/images/busybox-image.js'
@@ -12,6 +13,8 @@ import { nginxImage } from '../../../support/images/nginx-image.js'
 export interface SwarmShape extends Pick<LabOptions, 'hosts' | 'disks'> {
   managers: number
 }
+
+export const smallDisk: LabDisk = { fileSystem: 'ext4', bytes: 512 * 2 ** 20 }
 
 export interface WatchedSwarm {
   lab: Lab

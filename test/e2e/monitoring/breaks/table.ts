@@ -1,5 +1,4 @@
 import { converged } from '../../../lab/swarm.js'
-import type { LabDisk } from '../../../lab/lab-disk.js'
 import { signal } from '../../../lab/lab-paths.js'
 import {
   addFirewall,
@@ -34,14 +33,12 @@ import {
   scheduleHangingJob,
   starveChild,
 } from './result-faults.js'
-import { startDaemon, type SwarmShape } from './swarm.js'
-import type { Break, Lane } from './trial.js'
+import { smallDisk, startDaemon, type SwarmShape } from './swarm.js'
+import { managers, type Break, type Lane } from './trial.js'
 
-const smallDisk: LabDisk = { fileSystem: 'ext4', bytes: 512 * 2 ** 20 }
 const fleet: SwarmShape = { hosts: 7, managers: 1, disks: [undefined, undefined, smallDisk] }
 
 const pair: Lane = { swarm: { hosts: 2, managers: 1 }, host: 2 }
-const managers: Lane = { swarm: { hosts: 3, managers: 3 } }
 const single: Lane = { swarm: { hosts: 1, managers: 1, disks: [smallDisk] }, host: 1 }
 const disks: Lane = { swarm: fleet, host: 3 }
 const firewalls: Lane = { swarm: fleet, host: 4 }

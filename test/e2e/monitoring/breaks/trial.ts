@@ -6,7 +6,7 @@ import type { AlertReceiver } from '../../../support/alerts/alert-receivers.js'
 import { eventually } from '../../../support/eventually.js'
 import { reboot } from './faults.js'
 import { Site, type SiteOptions } from './site.js'
-import type { SwarmShape, WatchedSwarm } from './swarm.js'
+import { smallDisk, type SwarmShape, type WatchedSwarm } from './swarm.js'
 
 const repairMs = 30_000
 const alertMs = 120_000
@@ -20,11 +20,16 @@ export interface Lane {
   host?: number
 }
 
+/** Its rows affect the whole swarm, so they share one lane. */
+export const managers: Lane = { swarm: { hosts: 3, managers: 3, disks: [undefined, undefined, smallDisk] } }
+
 export interface Break {
   what: string
   lane: Lane
+  /** Replaces the lane's host. */
+  host?: number
   prepare?: (site: Site) => SiteOptions | Promise<SiteOptions>
-  /** Waits for what has to happen between the start of the service and the break. */
+  /** In a row with alerts, what has to happen before the break. The time limit for the alerts begins after it. */
   settle?: (site: Site) => unknown
   cause: (site: Site) => unknown
   /** The alerts that each receiver must hear, as patterns with HOST and SITE for the names. Without any, skep must repair. */
@@ -37,11 +42,10 @@ export interface Break {
 
 /** Plays one row with a service on this port, and returns what was measured. */
 export async function tryBreak(row: Break, { lab, receivers }: WatchedSwarm, port: number): Promise<string> {
-  const site = new Site(lab, ...(await chooseHosts(lab, row.lane)), port)
+  const site = new Site(lab, ...(await chooseHosts(lab, row.host ?? row.lane.host)), port)
   try {
     await site.create((await row.prepare?.(site)) ?? {})
     await site.waitUntilUsable(60_000)
-    await row.settle?.(site)
     const measured = await (row.alerts ? expectAlerts(row, site, receivers) : expectRepair(row, site))
     await site.remedies[Symbol.asyncDispose]()
     await site.remove()
@@ -61,7 +65,7 @@ async function recover(row: Break, site: Site): Promise<void> {
   await site.remove()
 }
 
-async function chooseHosts(lab: Lab, { host }: Lane): Promise<[manager: LabHost, host: LabHost]> {
+async function chooseHosts(lab: Lab, host: number | undefined): Promise<[manager: LabHost, host: LabHost]> {
   if (host !== undefined) return [lab.host(1), lab.host(host)]
   await allWell(lab.host(1))
   const leader = await leaderOf(lab, lab.host(1))
@@ -87,6 +91,7 @@ async function expectRepair(row: Break, site: Site): Promise<string> {
 
 async function expectAlerts(row: Break, site: Site, receivers: AlertReceiver[]): Promise<string> {
   const inboxes = await Promise.all(receivers.map(openInbox))
+  await row.settle?.(site)
   const patterns = (row.alerts ?? []).map((alert) =>
     alert.replaceAll('HOST', site.host.name).replaceAll('SITE', site.name),
   )
