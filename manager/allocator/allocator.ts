@@ -122,6 +122,10 @@ class Allocator implements LoopHandler {
       const task = change.object
       const taken = change.old ? takenAttachments(change.old, task) : []
       if (taken.length > 0) this.releaseTask({ ...task, networks: taken }, nowMs)
+      // A task that has outlived a network cut gets them back from its replacement.
+      const regained = change.old ? takenAttachments(task, change.old) : []
+      if (regained.length > 0)
+        this.state.restoreTasks([{ ...task, networks: regained }], this.deps.clock, this.deps.log)
       if (change.action === 'remove' || task.status.state > TaskState.running) this.releaseTask(task, nowMs)
       else if (isWithdrawn(task)) this.checkRemovedNetworks(task)
       else if (task.status.state === TaskState.new && !this.stuckTasks.has(task.id)) this.tasks.add(task.id)

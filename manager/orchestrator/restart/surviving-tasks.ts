@@ -1,6 +1,7 @@
+import { ipamPluginOf } from '#model/network.js'
 import { Availability, type Node } from '#model/node.js'
 import { isAbandoned, type Service } from '#model/service.js'
-import { isPlaced, type Task } from '#model/task.js'
+import { isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { VolumeAvailability } from '#model/volume.js'
 import { stopsForMove, waitForMove } from '../../data/rules/moving-volumes.js'
@@ -34,9 +35,11 @@ export function keepSurvivingTask(tx: WriteTx, node: Node, task: Task): void {
   const next = findNextVersion(tx, service, task, waiting)
   if (!next || isTaskDirty(next, task, node) || isAbandoned(service, task.specVersion)) return
   if (node.spec.availability === Availability.drain || !matchesPlacement(next.spec.task.placement, node)) return
-  if (!stillHasData(tx, task) || hasLostAddress(task)) return
+  const networks = task.networks.map((one) => withFixedAddresses(one, waiting))
+  if (!stillHasData(tx, task) || networks.some(hasLostAddresses)) return
   for (const { id } of waiting) tx.remove('task', id)
-  tx.update('task', { ...task, desiredState: task.jobIteration === undefined ? TaskState.running : TaskState.complete })
+  const desiredState = task.jobIteration === undefined ? TaskState.running : TaskState.complete
+  tx.update('task', { ...task, networks, desiredState })
 }
 
 /** Whether another task of the slot has a node, or has had one since. */
@@ -68,6 +71,14 @@ function stillHasData(tx: ReadTx, task: Task): boolean {
 }
 
 /** See `withoutStrandedAddresses`. Only the managers give addresses on the swarm's networks. */
-function hasLostAddress({ networks }: Task): boolean {
-  return networks.some(({ network, addresses }) => addresses.length === 0 && (network.ipam?.configs.length ?? 0) > 0)
+function hasLostAddresses({ network, addresses }: NetworkAttachment): boolean {
+  return addresses.length === 0 && (network.ipam?.configs.length ?? 0) > 0
+}
+
+/** A fixed address goes to the replacement at once, which gives it back. A plugin has leased it to that task alone. */
+function withFixedAddresses(attachment: NetworkAttachment, [replacement]: readonly Task[]): NetworkAttachment {
+  const { id, spec } = attachment.network
+  const isFixed = replacement?.spec.networks.some(({ target, addresses }) => target === id && addresses.length > 0)
+  if (!isFixed || !hasLostAddresses(attachment) || ipamPluginOf(spec) !== undefined) return attachment
+  return { ...attachment, addresses: replacement?.networks.find(({ network }) => network.id === id)?.addresses ?? [] }
 }

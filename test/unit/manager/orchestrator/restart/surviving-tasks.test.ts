@@ -8,7 +8,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
-import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { containerSpec, network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
 
 const mounts: ContainerSpec['mounts'] = [
   { type: 'volume', source: 'data', target: '/data', readOnly: false, consistency: '' },
@@ -86,6 +86,32 @@ describe('a task that has run all the time while its node was down', () => {
     assert.ok(runsOn())
     assert.equal(stored()?.status.message, 'news')
     assert.equal(manager.running('db').length, 2)
+  })
+
+  it('gets its fixed address back, which no other task can have then', async () => {
+    const ipam = {
+      driver: { name: 'default', options: {} },
+      configs: [{ subnet: '10.0.1.0/24', range: '', gateway: '', auxAddresses: {} }],
+    }
+    await manager.store.update((tx) => tx.create('network', network('net', { spec: networkSpec('net', { ipam }) })))
+    const networks = [{ target: 'net', addresses: ['10.0.1.53'], aliases: [], driverOptions: {} }]
+    await startAndCutOff({ task: { ...withVolume, networks } })
+    assert.deepEqual(stored()?.networks[0]?.addresses, [])
+    await reconnect()
+    assert.ok(runsOn())
+    assert.deepEqual(stored()?.networks, old.networks)
+    await manager.create('other', { task: taskSpec({ networks }) })
+    await manager.pass(30_000, 5_000)
+    assert.match(manager.tasks('other')[0]?.status.err ?? '', /10\.0\.1\.53/)
+  })
+
+  it('keeps the address of its slot in a cluster', async () => {
+    await manager.store.update((tx) => tx.create('network', network('net')))
+    const networks = [{ target: 'net', addresses: [], aliases: [], driverOptions: {} }]
+    await startAndCutOff({ labels: { 'skep.cluster': 'true' }, task: { ...withVolume, networks } })
+    await reconnect()
+    assert.ok(runsOn())
+    assert.deepEqual(stored()?.networks, old.networks)
   })
 
   const update = (): Promise<void> =>
