@@ -5,7 +5,7 @@ import { busyboxArchive, type ImageRecipe } from './busybox-image.js'
 import { eventually } from '../eventually.js'
 import { filesWithLibraries } from '../engine/host-files.js'
 import { nginxImage } from './nginx-image.js'
-import { publicPostgres } from './public-postgres.js'
+import { publicPostgres, publicPostgres18 } from './public-postgres.js'
 import { registryProgram } from '../registries/registry-process.js'
 
 /** The images of Docker Hub that the manual names, made of the same programs from this machine's packages. */
@@ -15,6 +15,7 @@ const publicImages: Record<string, (name: string) => ImageRecipe | Promise<Image
   'nginx:alpine': publicNginx,
   'nginx:stable-alpine': publicNginx,
   'postgres:17': publicPostgres,
+  'postgres:18': publicPostgres18,
   'redis:7-alpine': publicRedis,
 }
 

@@ -1,4 +1,5 @@
 import type { ImageRecipe } from './busybox-image.js'
+import { filesWithLibraries } from '../engine/host-files.js'
 import { postgresImage, postgresPrograms } from './postgres-image.js'
 
 const dataDirectory = '/var/lib/postgresql/data'
@@ -35,7 +36,7 @@ exec "$@"
  * has no health check.
  */
 export function publicPostgres(name: string): ImageRecipe {
-  const wrappers = ['postgres', 'initdb', 'pg_isready'].map(
+  const wrappers = ['postgres', 'initdb', 'pg_isready', 'pg_dumpall'].map(
     (program) =>
       [
         `/usr/bin/${program}`,
@@ -52,10 +53,16 @@ export function publicPostgres(name: string): ImageRecipe {
     exposedPorts: ['5432/tcp'],
     files: {
       ...postgresImage(name).files,
+      ...filesWithLibraries([`${postgresPrograms()}/pg_dumpall`]),
       ...Object.fromEntries(wrappers),
       '/entrypoint.sh': { content: entrypoint, mode: 0o755 },
       '/etc/passwd': { content: 'root:x:0:0::/root:/bin/sh\npostgres:x:999:999::/var/lib/postgresql:/bin/sh\n' },
       '/etc/group': { content: 'root:x:0:\npostgres:x:999:\n' },
     },
   }
+}
+
+/** The same programs, with the directories that Docker Hub's image has from version 18 on. */
+export function publicPostgres18(name: string): ImageRecipe {
+  return { ...publicPostgres(name), env: ['PGDATA=/var/lib/postgresql/18/docker'], volumes: ['/var/lib/postgresql'] }
 }
