@@ -52,9 +52,11 @@ function suggestCluster({ spec, previousSpec }: Service): string[] {
 function warnOfNewFreshPolicy(tx: ReadTx, service: Service): string[] {
   const { spec, previousSpec } = service
   if (!previousSpec || volumePolicyOf(previousSpec) === 'fresh') return []
-  return localVolumesOf(volumeUserOf(service, 1)).flatMap(({ name }) => {
+  return localVolumesOf(volumeUserOf(service, 1)).flatMap(({ name, isPerSlot }) => {
     const record = ownLocation(tx, service, name)
     if (!record || record.kind === 'mounted') return []
+    if (isPerSlot && (slotCountOf(spec) ?? 0) > 1)
+      return `with the volume policy fresh, every replica of ${spec.name} may start on another node without its data. To give up only one volume, set --volume-policy stay and run "skep volume restore VOLUME --empty --node NODE"`
     return `with the volume policy fresh, new tasks of ${spec.name} may start without the data of the volume ${name}, which is on ${record.nodeName}. Set --volume-policy stay once they run where they should`
   })
 }
@@ -69,22 +71,29 @@ function warnOfSharedUse(tx: ReadTx, service: Service): string[] {
 function findSharedUses(tx: ReadTx, service: Service): Map<string, string> {
   const { spec } = service
   const replicas = slotCountOf(atLargestScale(spec)) ?? 0
-  const order = (['update', 'rollback'] as const).find((kind) => spec[kind]?.order === UpdateOrder.startFirst)
+  const order = findStartFirst(spec)
   const warnings = new Map<string, string>()
   for (const { name, isPerSlot, readOnly } of localVolumesOf(volumeUserOf(service, 1))) {
     if (ownLocation(tx, service, name)?.kind === 'mounted') continue
     if (replicas > 1 && !isPerSlot)
       warnings.set(
         `replicas ${name}`,
-        `the ${replicas} replicas of ${spec.name} use the local volume ${name}, which is not shared between nodes. Replicas on different nodes see different data, and replicas on one node open the same files. For one volume per replica, put {{.Task.Slot}} into its name. For a cache, set --volume-policy fresh`,
+        `the ${replicas} replicas of ${spec.name} use the local volume ${name}, which is not shared between nodes. Replicas on different nodes see different data, and replicas on one node open the same files. For files that all need, such as uploads, use one replica, an NFS volume or object storage. For data of each replica's own, put {{.Task.Slot}} into its name. For a cache, set --volume-policy fresh`,
       )
-    if (order && !readOnly)
+    // Replicas that share the volume have it open together in any order.
+    else if (order && !readOnly)
       warnings.set(
         `${order} ${name}`,
-        `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time, which damages most databases. Use --${order}-order stop-first`,
+        `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time. If it holds a database, use --${order}-order stop-first`,
       )
   }
   return warnings
+}
+
+/** The members of a cluster stop first, whatever the order says. */
+function findStartFirst(spec: ServiceSpec): 'update' | 'rollback' | undefined {
+  if (clusterOf(spec)) return undefined
+  return (['update', 'rollback'] as const).find((kind) => spec[kind]?.order === UpdateOrder.startFirst)
 }
 
 /** Warns of tasks that stay on a drained node with their volume, and of those that start without it. */
@@ -103,7 +112,7 @@ function warnOfPlacement(tx: ReadTx, service: Service): string[] {
 /** Warns of a task that will start away from its directory, or have it open together with its successor. */
 function warnOfDirectories(tx: ReadTx, service: Service): string[] {
   const { spec, previousSpec, previousSpecVersion = 0 } = service
-  const { name, update } = spec
+  const { name } = spec
   return firstTasks(tx, service).flatMap((task) => {
     const home = directoryHomeOf(tx, task)
     if (!home) return []
@@ -113,8 +122,8 @@ function warnOfDirectories(tx: ReadTx, service: Service): string[] {
       return `new tasks of ${name} start without the data in ${describeDirectory(home)} on ${home.nodeName}, which cannot take them. With --volume-policy stay they wait for that node`
     // A directory is known only once a task has written there.
     const wasSaid = previousSpec?.update?.order === UpdateOrder.startFirst && home.meta.version < previousSpecVersion
-    if (update?.order !== UpdateOrder.startFirst || wasSaid) return []
-    return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time, which damages most databases. Use --update-order stop-first`
+    if (findStartFirst(spec) !== 'update' || wasSaid) return []
+    return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time. If it holds a database, use --update-order stop-first`
   })
 }
 

@@ -1,8 +1,9 @@
 import { messageOf } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
 import type { BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { unusableTextsOf } from '#model/data/backup-status.js'
 import { isLoopbackHost, serverOf } from '#model/data/repository-server.js'
-import type { DataProtection } from '#model/data/protection.js'
+import { losesEverything, type DataProtection } from '#model/data/protection.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
@@ -10,11 +11,11 @@ import { questions } from '#model/questions/questions.js'
 import { runsAtLeast } from '#model/release.js'
 import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
+import { listServiceData, type ServiceData } from './service-data.js'
 import type { ReadTx } from '../../store/store.js'
 import { listBackupStatuses } from '../rules/backup-statuses.js'
 import { findFormerPassword } from '../rules/former-passwords.js'
 import { findLostBackups } from '../rules/lost-backups.js'
-import { dataOnNode, type NodeData } from '../rules/node-data.js'
 import { backupRecordsOf } from '../rules/promotion-hint.js'
 import { listProtectionGaps } from '../rules/protection-gaps.js'
 import { listRecordedBackups } from '../rules/recorded-backups.js'
@@ -38,16 +39,19 @@ export async function listProtection(deps: CopiesDeps, service?: string): Promis
     ...tx.list('volumeLocation').map(({ nodeId, nodeName: name }) => [nodeId, name] as const),
     ...tx.list('node').map((node) => [node.id, nodeName(node)] as const),
   ])
-  const describe = async (
-    nodeId: string,
-    { kind, source, target, service: owner }: NodeData,
-  ): Promise<DataProtection> => {
+  const all = listServiceData(tx, [...names.keys()])
+  const byCluster = groupBy(all, ({ clusterKey }) => clusterKey)
+  const describe = async (data: ServiceData): Promise<DataProtection> => {
+    const { nodeId, kind, source, target, service: owner, clusterKey } = data
+    const members = (clusterKey !== undefined && byCluster.get(clusterKey)) || []
+    const otherIds = new Set(members.map((one) => one.nodeId).filter((id) => id !== nodeId && !isLost(tx, id)))
     const row = {
       Service: owner,
       Kind: kind,
       Data: source || target,
       NodeID: nodeId,
       NodeName: names.get(nodeId) ?? nodeId,
+      ...(otherIds.size > 0 && { OtherMemberHosts: otherIds.size }),
     }
     if (kind !== 'volume') return { ...row, Details: ['not a named volume, so skep makes no copies'] }
     const fallbacks = [...judgeStandby(tx, nodeId, source), ...(await backups.judge(nodeId, source))]
@@ -63,17 +67,9 @@ export async function listProtection(deps: CopiesDeps, service?: string): Promis
       Details: details.length > 0 ? [...new Set(details)] : ['no standby copy, no recorded backup'],
     }
   }
-  const isWanted = ({ service: name }: NodeData): boolean =>
-    (service ?? name) === name && tx.byName('service', name) !== undefined
-  const rows = await Promise.all(
-    [...names.keys()].flatMap((nodeId) =>
-      dataOnNode(tx, nodeId)
-        .filter(isWanted)
-        .map((data) => describe(nodeId, data)),
-    ),
-  )
+  const rows = await Promise.all(all.filter((data) => (service ?? data.service) === data.service).map(describe))
   const keyOf = (row: DataProtection): string =>
-    `${Number('LossSeconds' in row)} ${row.Service} ${row.Data} ${row.NodeName}`
+    `${Number(!losesEverything(row))} ${row.Service} ${row.Data} ${row.NodeName}`
   return rows.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
 }
 

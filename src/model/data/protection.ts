@@ -28,15 +28,22 @@ export interface DataProtection {
   Data: string
   NodeID: string
   NodeName: string
-  /** The age of the newest copy that would be left. Absent if everything would be lost. */
+  /** The age of the newest copy that would be left. Absent if this data would be lost altogether. */
   LossSeconds?: number
+  /** For a member of a cluster: the number of other hosts on which its members have data. Absent if there is none. */
+  OtherMemberHosts?: number
   /** That copy, and why others do not count. */
   Details: string[]
 }
 
-/** `40 s`, `9 h` or `everything`. It is rounded up, so that it never promises too much. */
-export function describeLoss({ LossSeconds: seconds }: Pick<DataProtection, 'LossSeconds'>): string {
-  if (seconds === undefined) return 'everything'
+/** Whether neither a copy nor another member would be left. */
+export function losesEverything({ LossSeconds, OtherMemberHosts }: DataProtection): boolean {
+  return LossSeconds === undefined && OtherMemberHosts === undefined
+}
+
+/** `40 s`, `9 h`, `this member` or `everything`. It is rounded up, so that it never promises too much. */
+export function describeLoss({ LossSeconds: seconds, OtherMemberHosts: others }: DataProtection): string {
+  if (seconds === undefined) return others === undefined ? 'everything' : 'this member'
   if (seconds < 120) return `${seconds} s`
   if (seconds < 120 * 60) return `${Math.ceil(seconds / 60)} min`
   return seconds < 48 * 3600 ? `${Math.ceil(seconds / 3600)} h` : `${Math.ceil(seconds / 86_400)} days`

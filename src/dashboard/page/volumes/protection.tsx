@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { describeLoss, type DataProtection } from '#model/data/protection.js'
+import { describeLoss, losesEverything, type DataProtection } from '#model/data/protection.js'
 import { filterRows } from '../components/filter.js'
 import { ErrorNote, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -20,8 +20,7 @@ const columns: Column<DataProtection>[] = [
   { title: 'Node', render: ({ NodeName }) => NodeName },
   {
     title: 'Would lose',
-    render: (row) =>
-      row.LossSeconds === undefined ? <Badge tone="warning" label={describeLoss(row)} /> : describeLoss(row),
+    render: (row) => (losesEverything(row) ? <Badge tone="warning" label={describeLoss(row)} /> : describeLoss(row)),
   },
   { title: 'Protection', render: ({ Details }) => <span class="muted">{Details.join('; ')}</span> },
 ]

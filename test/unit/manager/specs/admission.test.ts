@@ -163,17 +163,20 @@ describe('the admission of specs', () => {
   })
 
   it('warns when a cause appears, and not with later plans, updates or scaling', async () => {
-    const risks = '--mount src=uploads,dst=/up --update-order start-first --replicas 2 --label skep.canry=1'
+    const mounts = '--mount src=uploads,dst=/up --mount src=own{{.Task.Slot}},dst=/own'
+    const risks = `${mounts} --update-order start-first --replicas 2 --label skep.canry=1`
     const said = await create(`--name web ${risks}`)
     for (const warning of [/start-first, two tasks/, /not shared between nodes/, /skep.canry/])
       assert.match(said, warning)
+    assert.match(said, /such as uploads, use one replica, an NFS volume or object storage/)
+    assert.doesNotMatch(said, /the volume uploads open/)
     for (const command of ['scale -d web=3', 'update -d --env-add A=1 web', 'restart -d web']) {
       await settle()
-      assert.doesNotMatch(await succeed(`service ${command}`), /uploads|canry/)
+      assert.doesNotMatch(await succeed(`service ${command}`), /uploads|canry|start-first/)
     }
     await settle()
-    const added = await succeed('service update -d --mount-add src=db,dst=/db web')
-    assert.match(added, /will have the volume db open/)
+    const added = await succeed('service update -d --mount-add src=db{{.Task.Slot}},dst=/db web')
+    assert.match(added, /will have the volume db1 open/)
     assert.doesNotMatch(added, /uploads/)
   })
 
