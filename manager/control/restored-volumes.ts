@@ -11,6 +11,7 @@ import { findStopCommand } from './backups.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
+import { checkMembersMayStop, findMemberTasks } from '../data/rules/member-restores.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { resolve } from '../store/resolve.js'
@@ -97,7 +98,11 @@ function findNodeName(tx: ReadTx, nodeId: string, volumes: readonly string[]): s
 function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): void {
   const source = tx.get('node', sourceId)
   if (!source || source.status.state === NodeState.down) return
+  // The record of the restore stops them: see `stopsForMove`.
+  const members = findMemberTasks(tx, sourceId, names)
+  checkMembersMayStop(tx, members, names)
   for (const task of tx.tasksByNode(sourceId)) {
+    if (members.some(({ id }) => id === task.id)) continue
     const volume = localVolumesOf(task).find(({ name }) => names.includes(name))
     const waitsForData =
       task.status.state <= TaskState.preparing &&

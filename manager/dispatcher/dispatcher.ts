@@ -26,6 +26,7 @@ import type {
   UpdateTaskStatusRequest,
 } from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
+import { stopMembers } from '../data/rules/member-restores.js'
 import { recordMissingVolume } from '../data/rules/vanished-volumes.js'
 import { wakeService } from '../specs/sleep-phase.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
@@ -145,6 +146,10 @@ export class Dispatcher {
     reportMissingVolume: async (missing, call) => {
       const { id } = this.nodeOf(call)
       return this.deps.store.update((tx) => recordMissingVolume(tx, id, missing))
+    },
+    stopMembers: async (request, call) => {
+      const { id } = this.nodeOf(call)
+      return this.deps.store.update((tx) => stopMembers(tx, id, request))
     },
     wakeService: async ({ serviceId }, call) => {
       const node = this.nodeOf(call)

@@ -8,7 +8,15 @@ type Optional<T> = { [K in keyof T]-?: undefined extends T[K] ? K : never }[keyo
 type Lists<T, Names extends Optional<T>> = Optional<T> extends Names ? T : never
 type CopiedTask = Lists<
   Task,
-  'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace' | 'rejection' | 'attempts' | 'confinement'
+  | 'endpoint'
+  | 'logDriver'
+  | 'jobIteration'
+  | 'volumes'
+  | 'inPlace'
+  | 'rejection'
+  | 'attempts'
+  | 'confinement'
+  | 'stopsForRestore'
 >
 type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim'>
 
@@ -40,6 +48,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.rejection) stored.rejection = task.rejection
   if (task.attempts !== undefined) stored.attempts = task.attempts
   if (task.confinement) stored.confinement = task.confinement
+  if (task.stopsForRestore) stored.stopsForRestore = true
   return stored
 }
 

@@ -1,5 +1,5 @@
 import type { DataProtection } from '#model/data/protection.js'
-import type { CopyRestoreResult, VolumeCopies } from '#model/data/volume-copy.js'
+import type { CopyRestoreResult, EmptyRestoreResult, VolumeCopies } from '#model/data/volume-copy.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: all places that have data of a volume. Needs skep 0.3.0 or later. */
@@ -19,6 +19,16 @@ export class VolumeCopiesClient {
     const { node, direct } = this.client.splitNode()
     const query = { ...options, node: options.node ?? node }
     return direct.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/restore-copy`, { query })
+  }
+
+  /** Gives the volume's tasks an empty one, and keeps the data aside. Needs skep 0.4.0 or later. */
+  restoreEmpty(
+    volume: string,
+    options: { node?: string | undefined; alone?: boolean | undefined },
+  ): Promise<EmptyRestoreResult> {
+    const { node, direct } = this.client.splitNode()
+    const query = { ...options, node: options.node ?? node }
+    return direct.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/restore-empty`, { query })
   }
 
   /** What the loss of a host would cost now, for the data of one service or of all. */

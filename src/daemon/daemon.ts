@@ -213,7 +213,7 @@ export async function startDaemon(
     )
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
 
-    const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, clock })
+    const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, ids, clock })
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
     const lastSwarmBackup = new LastSwarmBackup({
       records: parts.db.bucket('swarm-backups'),

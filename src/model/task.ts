@@ -38,6 +38,8 @@ export interface Task {
   inPlace?: boolean
   /** The managers have rejected the task, which may still run. Its status says this once its node has stopped it. */
   rejection?: Pick<TaskStatus, 'message' | 'err'>
+  /** Its volume is about to be restored, so it has to stop and is replaced at once. */
+  stopsForRestore?: boolean
   /** The restart attempts that its slot had used when it was created. Absent without a limit, or unless it replaces a task that ended. */
   attempts?: number
   /** Its service's, when the task was created. */

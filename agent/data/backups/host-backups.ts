@@ -175,7 +175,7 @@ export class HostBackups implements VolumeBackups {
     const { volume } = request
     const repository = await this.prepare(request)
     this.checkMayReplace(request, [volume])
-    this.restorer.checkReplaceable(volume)
+    await this.restorer.checkMayBegin([volume])
     const all = await this.listComplete(repository, request)
     // A volume that is here already is outdated if this host takes over, and may be of an earlier series.
     const ownSeries = request.takesOver ? undefined : this.labelsOf(volume)[backupSeriesLabel]
@@ -195,9 +195,9 @@ export class HostBackups implements VolumeBackups {
       if (isSuccessor) return saved
       return haveOneOrigin(own, saved) ? own : undefined
     }
+    for (const name of names) checkVolumeName(name)
+    await this.restorer.checkMayBegin(names)
     for (const name of names) {
-      checkVolumeName(name)
-      this.restorer.checkReplaceable(name)
       if (this.deps.volumes.has(name) && findSeries(name) === undefined && !backup.Foreign && request.id === undefined)
         throw conflict(
           `the backup is of the volume ${name} on ${backup.Hostname}, and this host has another of that name: replace it all the same with --id ${backup.ID.slice(0, 8)}`,

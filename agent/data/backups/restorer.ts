@@ -5,6 +5,7 @@ import { delay, type Clock } from '#base/clock.js'
 import { conflict, internal, invalid } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
+import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
 import { checkRoom } from '#engine/volume/room.js'
 import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { isCapture } from '#engine/volume/volume-moments.js'
@@ -12,6 +13,7 @@ import { incomingFolder } from '#engine/volume/volume-renames.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asideName } from '#model/data/kept-volume.js'
 import { generalStopCommand, type RestoreRequest, type RestoreResult } from '#model/data/volume-backup.js'
+import { memberStopMaxMs, type MemberStop } from '#model/data/volume-restore.js'
 import { isAtLeast } from '#model/release.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { ResticRepository } from './repository.js'
@@ -28,13 +30,15 @@ export interface RestorerDeps {
   volumes: VolumeStore
   restores: Bucket<RestoreRecord>
   clock: Clock
-  /** The names of the containers that run, or are about to, with the volume. */
-  runningUsers(volume: string): string[]
+  /** The names of the containers that run, or are about to, with the volume, except for those of these tasks. */
+  runningUsers(volume: string, exceptTaskIds?: readonly string[]): string[]
+  /** Has the leader stop the members of clusters with the volumes. Returns their tasks' ids, or throws `conflict`. */
+  stopMembers?(stop: MemberStop): Promise<string[]>
   /** Called when these volumes have other data than before. After a crash, it may be called again. */
   onRestored?(volumes: readonly string[]): Promise<void>
 }
 
-const capturePollMs = 100
+const pollMs = 100
 const capturePollsMax = 100
 
 /** Replaces volumes with their content in a snapshot: all of them or none. */
@@ -49,16 +53,26 @@ export class Restorer {
     }
   }
 
+  /** As `checkReplaceable`. Members of clusters are not in the way, if the leader is willing to stop them. */
+  async checkMayBegin(names: readonly string[]): Promise<void> {
+    const { runningUsers, stopMembers } = this.deps
+    const isInUse = names.some((name) => runningUsers(name).length > 0)
+    const memberIds = isInUse ? await stopMembers?.({ volumes: [...names], isDryRun: true }) : undefined
+    for (const name of names) this.checkReplaceable(name, false, memberIds)
+  }
+
   /** A capture for a backup or a standby copy counts only in the last check: the restore's lock ends it. */
-  checkReplaceable(name: string, isLast = false): void {
+  checkReplaceable(name: string, isLast = false, memberIds: readonly string[] = []): void {
     const { volumes } = this.deps
     if (volumes.has(name) && !volumes.isPlainFolder(name))
       throw invalid(`volume ${name} is a mount or belongs to a plugin: remove it, and it is restored as a local volume`)
     const path = join(volumes.root, name)
     if (!volumes.has(name) && existsSync(path)) throw conflict(`${path} is no volume: move the directory away`)
-    const running = this.deps.runningUsers(name)
+    const running = this.deps.runningUsers(name, memberIds)
     const users =
-      running.length > 0 ? running : volumes.holdersOf(name).filter((holder) => isLast || !isCapture(holder))
+      running.length > 0 || memberIds.length > 0
+        ? running
+        : volumes.holdersOf(name).filter((holder) => isLast || !isCapture(holder))
     if (users.length > 0)
       throw conflict(
         `volume ${name} is in use by container ${users.join(', ')}: stop it with "skep stop", or its service with "${generalStopCommand}", and restore again`,
@@ -83,10 +97,12 @@ export class Restorer {
     try {
       for (const { name } of record.volumes) {
         await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
-        this.checkReplaceable(name)
         if (request.as !== undefined) this.checkNew(name)
       }
+      const names = record.volumes.map(({ name }) => name)
+      await this.checkMayBegin(names)
       await this.download(id, source, request)
+      await this.stopMembers(names, request)
       // The lock does not keep a container from binding the directory.
       for (const { name } of record.volumes) this.checkReplaceable(name, true)
       request.signal.throwIfAborted()
@@ -106,21 +122,27 @@ export class Restorer {
     }))
   }
 
-  /** Exchanges volumes for their copies that were kept aside. */
-  async restoreKept(id: string, kept: Required<RestoreRecord['volumes'][number]>[]): Promise<RestoreResult['Volumes']> {
+  /** Exchanges volumes for their copies that were kept aside. One without `from` becomes empty. */
+  async restoreKept(id: string, kept: RestoreRecord['volumes']): Promise<RestoreResult['Volumes']> {
     const { volumes, restores } = this.deps
     const record = { volumes: kept, isVerified: false }
     await restores.put(id, record)
     try {
-      for (const name of lockedNamesOf(record)) {
+      const names = lockedNamesOf(record)
+      for (const name of names)
         await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
-        this.checkReplaceable(name)
+      await this.checkMayBegin(names)
+      for (const { name, from } of kept) {
+        if (from === undefined) await this.createEmpty(id, name)
+        else if (!volumes.has(from)) throw conflict(`volume ${from} was removed meanwhile`)
+      }
+      await this.stopMembers(kept.map(({ name }) => name))
+      for (const name of names) {
         // The lock ends a capture that is under way.
         for (let polls = 0; polls < capturePollsMax && volumes.holdersOf(name).length > 0; polls++)
-          await delay(this.deps.clock, capturePollMs)
+          await delay(this.deps.clock, pollMs)
         this.checkReplaceable(name, true)
       }
-      for (const { from } of kept) if (!volumes.has(from)) throw conflict(`volume ${from} was removed meanwhile`)
     } catch (thrown) {
       await this.cleanUp(id, record)
       throw thrown
@@ -132,6 +154,28 @@ export class Restorer {
       Name: name,
       ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }),
     }))
+  }
+
+  /**
+   * Call it with the volumes locked, which keeps the members' next tasks waiting. A container that has not started yet counts
+   * too: only a new one fills an empty volume from its image.
+   */
+  private async stopMembers(names: string[], request?: Pick<RestoreRequest, 'signal' | 'onProgress'>): Promise<void> {
+    const { volumes, clock, stopMembers } = this.deps
+    const users = await volumes.users()
+    if (!stopMembers || !names.some((name) => users.get(name)?.length)) return
+    request?.signal.throwIfAborted()
+    if ((await stopMembers({ volumes: names, isDryRun: false })).length === 0) return
+    request?.onProgress?.({ phase: 'replacing', waitsFor: 'its task to stop' })
+    const untilMs = clock.monotonicMs() + memberStopMaxMs
+    while (names.some((name) => volumes.holdersOf(name).length > 0) && clock.monotonicMs() < untilMs)
+      await delay(clock, pollMs, request?.signal)
+  }
+
+  private async createEmpty(id: string, name: string): Promise<void> {
+    const folder = join(this.folderOf(id), name, '_data')
+    await makeDataFolder(folder, process.env)
+    await syncFileSystem(folder)
   }
 
   private async download(

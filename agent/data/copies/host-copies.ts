@@ -4,16 +4,25 @@ import { TimeLimit, type Clock } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { findLastChange } from '#engine/volume/last-change.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asksForBackups, BackupLabel } from '#model/data/backup-labels.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import {
+  backedUpWithLabel,
   backupSeriesLabel,
   type RepositoryAccess,
   type RestoreResult,
   type VolumeBackups,
 } from '#model/data/volume-backup.js'
-import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
+import type {
+  BackupsQuestion,
+  CopyRestoreOrder,
+  EmptyRestoreOrder,
+  HeldCopies,
+  HeldCopy,
+  ListedBackup,
+} from '#model/data/volume-copy.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import type { HeldStamp } from '#model/data/volume-stamp.js'
 import type { MoveRecord } from '../moves/move-records.js'
@@ -26,7 +35,7 @@ export interface HostCopiesDeps {
   moves: Pick<Bucket<MoveRecord>, 'list'>
   backups: Pick<VolumeBackups, 'list'> & {
     restoreKept(
-      kept: { name: string; from: string; labels: Record<string, string> }[],
+      kept: { name: string; from?: string; labels: Record<string, string> }[],
     ): Promise<RestoreResult['Volumes']>
   }
   /** The repository that the labels of this host's volume name. */
@@ -94,7 +103,7 @@ export class HostCopies {
   }
 
   async restore({ volume, id, beside, labels, isDryRun }: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
-    const { volumes, backups } = this.deps
+    const { volumes } = this.deps
     const last = this.restores.get(volume)
     if (last?.id === id && !isDryRun) return last.result
     const names = [...new Set([volume, ...beside])]
@@ -109,7 +118,30 @@ export class HostCopies {
       if (await this.isKeptCopy(from, name)) kept.push({ name, from, labels: inherited })
     }
     if (isDryRun) return kept.map(({ name }) => ({ Name: name }))
-    const result = backups.restoreKept(kept)
+    return this.replace(volume, id, kept)
+  }
+
+  /** The empty volumes begin a new series, so that their backups make none of the old data expire. */
+  async restoreEmpty({ id, volumes: wanted }: EmptyRestoreOrder): Promise<RestoreResult['Volumes']> {
+    const { volumes } = this.deps
+    const volume = wanted[0]?.name ?? ''
+    const last = this.restores.get(volume)
+    if (last?.id === id) return last.result
+    const empty = wanted.map(({ name, labels }) => {
+      checkVolumeName(name)
+      const own = volumes.has(name) ? volumes.labelsOf(name) : {}
+      const { [backupSeriesLabel]: _series, [backedUpWithLabel]: _with, ...others } = { ...labels, ...own }
+      return { name, labels: withLossesOf(others, {}) }
+    })
+    return this.replace(volume, id, empty)
+  }
+
+  private replace(
+    volume: string,
+    id: string,
+    replacements: Parameters<HostCopiesDeps['backups']['restoreKept']>[0],
+  ): Promise<RestoreResult['Volumes']> {
+    const result = this.deps.backups.restoreKept(replacements)
     this.restores.set(volume, { id, result })
     result.catch(() => this.restores.delete(volume))
     return result

@@ -1,6 +1,7 @@
 import { delay } from '#base/clock.js'
 import { kindOf, messageOf } from '#base/errors.js'
-import { ask } from '#model/questions/question.js'
+import { memberStopMaxMs } from '#model/data/volume-restore.js'
+import { answerWaitMaxMs, ask } from '#model/questions/question.js'
 
 const retryDelayMs = 500
 const retriesMax = 30
@@ -16,5 +17,16 @@ export const askAcrossSessions: typeof ask = async (deps, nodeId, question, body
       if (!isLost || retries >= retriesMax) throw thrown
     }
     await delay(deps.clock, retryDelayMs, signal)
+  }
+}
+
+/** As `askAcrossSessions`, for an order that may outlast a question, because it waits for a task to stop. */
+export const askUntilAnswered: typeof ask = async (deps, nodeId, question, body, signal) => {
+  for (let waitedMs = answerWaitMaxMs; ; waitedMs += answerWaitMaxMs) {
+    try {
+      return await askAcrossSessions(deps, nodeId, question, body, signal)
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'deadline' || waitedMs > memberStopMaxMs) throw thrown
+    }
   }
 }

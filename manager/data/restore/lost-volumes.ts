@@ -1,5 +1,7 @@
+import { must } from '#base/assert.js'
 import { groupBy } from '#base/group.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import type { BackupSource, PendingRestore } from '#model/data/volume-restore.js'
@@ -7,6 +9,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { groupsOfSlots, type VolumeGroup } from '../moves/groups.js'
 import { endMove, type MoveDeps } from '../moves/transitions.js'
 import { findBackupSecret } from '../rules/backup-plans.js'
+import { commandToGiveUp } from '../rules/volume-homes.js'
 
 /** Volumes that tasks of a restored swarm use together, and that no node is known to have yet. */
 export interface LostGroup extends VolumeGroup {
@@ -98,10 +101,10 @@ export function waitsFor({ volumes }: Pick<Placed, 'volumes'>): string {
 
 /** The reason and the remedies for tasks whose volumes only their old node has. */
 export function describeMissingBackup(group: LostGroup): string {
-  const service = group.slots[0]?.service.spec.name
+  const [{ service, slot }, volume = ''] = [must(group.slots[0], 'a service uses the group'), group.volumes[0]]
   return (
     `${waitsFor(group)}, of which the restored swarm knows no backup. Bring ${group.sourceName} back with "skep swarm join MANAGER" there, ` +
-    `or run "skep volume restore ${group.volumes[0]} --node NODE --from REPOSITORY --secret SECRET". ` +
-    `"skep service update --volume-policy fresh ${service}" starts it without that data, or with a volume of that name on the node that you constrain it to`
+    `or run "skep volume restore ${volume} --node NODE --from REPOSITORY --secret SECRET". ` +
+    `"${commandToGiveUp(volumeUserOf(service, slot), { volume })}" starts it without that data`
   )
 }

@@ -10,7 +10,7 @@ import {
 } from '#model/data/volume-copy.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { askAcrossSessions } from './ask-again.js'
+import { askUntilAnswered } from './ask-again.js'
 import { planTakeOver } from '../../control/restored-volumes.js'
 import { resolve } from '../../store/resolve.js'
 import { listNodeCopies, type CopiesDeps } from '../copies/list-copies.js'
@@ -56,7 +56,7 @@ export async function restoreCopy(
   const restored = { volumes, nodeId: copy.NodeID, backupNodeId: copy.HomeID, momentMs: momentMsOf(copy) }
   const changesNode = planTakeOver(deps.store.view(), restored).size > 0
   // From here on, it goes on without the client.
-  const results = await askAcrossSessions(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: false })
+  const results = await askUntilAnswered(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: false })
   try {
     if (changesNode) await record(restored)
   } catch (thrown) {

@@ -18,10 +18,13 @@ export function isPausing({ phase }: VolumeMove): boolean {
   return phase === 'stopping' || phase === 'finishing' || phase === 'switched'
 }
 
-/** Whether the task has to stop now, because its volume leaves its node, or was taken over by another, or the balancer moves it. */
+/**
+ * Whether the task has to stop now, because its volume leaves its node, was taken over by another or is being restored, or
+ * because the balancer moves it.
+ */
 export function stopsForMove(tx: ReadTx, task: Task): boolean {
   const { oldTaskId, member } = tx.get('service', task.serviceId)?.move ?? {}
-  if (oldTaskId === task.id && member?.volumeMoveId === '') return true
+  if (task.stopsForRestore || (oldTaskId === task.id && member?.volumeMoveId === '')) return true
   return movesFromNodeOf(tx, task).some((move) => isPausing(move) || awaitsSource(move))
 }
 

@@ -6,6 +6,7 @@ import {
   type LocalVolume,
   type VolumeUser,
 } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { byCreation, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
@@ -281,7 +282,9 @@ export function homeProblem(
   const explain = (state: string, remedy: string): string =>
     waitText(task, home, state, `${remedy}${home.promotionHint ?? ''}`)
   const moveTo = (hostname: string): string =>
-    `run "skep service update --volume-policy fresh --constraint-add node.hostname==${hostname} ${task.serviceAnnotations.name}", and set --volume-policy stay once it runs`
+    hasVolumeOfSlot(task, home)
+      ? `run "skep volume restore ${home.volume} --id ${home.volume}"`
+      : `run "skep service update --volume-policy fresh --constraint-add node.hostname==${hostname} ${task.serviceAnnotations.name}", and set --volume-policy stay once it runs`
   const { rejoinedHostname: hostname } = home
   const rejoined = hostname && `If the new node ${hostname} is the same host, ${moveTo(hostname)}`
   if (!node) return explain('was removed from the swarm', rejoined ?? `Restore the data on a node, ${moveTo('NODE')}`)
@@ -298,9 +301,23 @@ export function homeProblem(
 
 /** The error of a task that waits for the node with its volume. `problem` continues "but". */
 export function waitText(task: VolumeUser, home: VolumeHome, problem: string, remedy: string): string {
-  const allow = `skep service update --volume-policy fresh ${task.serviceAnnotations.name}`
+  const allow = commandToGiveUp(task, home)
   const kind = home.volume.startsWith('/') ? 'directory' : 'volume'
   return `no suitable node (${home.nodeName} holds its ${kind} ${home.volume}, but ${problem}). ${remedy}. "${allow}" lets the task start on another node, without the data of ${home.nodeName}`
+}
+
+/** The command after which the task starts without its data. The policy fresh would untie the service's other slots too. */
+export function commandToGiveUp(task: VolumeUser, home: Pick<VolumeHome, 'volume'>): string {
+  const { name } = task.serviceAnnotations
+  if (hasVolumeOfSlot(task, home)) return `skep volume restore ${home.volume} --empty --node NODE`
+  // Without a policy, the other slots still prefer the nodes with their directories.
+  const hasDataOfSlot = dataOf(task).some(({ isPerSlot }) => isPerSlot)
+  return `skep service update ${hasDataOfSlot ? '--label-rm skep.volume-policy' : '--volume-policy fresh'} ${name}`
+}
+
+/** Whether the home is that of a named volume, in a service whose slots have data of their own. */
+function hasVolumeOfSlot(task: VolumeUser, { volume }: Pick<VolumeHome, 'volume'>): boolean {
+  return !volume.startsWith('/') && dataOf(task).some(({ isPerSlot }) => isPerSlot)
 }
 
 function usesVolume(task: Task, name: string): boolean {

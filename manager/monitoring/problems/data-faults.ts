@@ -15,7 +15,10 @@ export function directoryFaults(tx: ReadTx): Fault[] {
     const home = service && directoryRecordsOf(tx, source, name).find(({ role }) => role === 'home')
     if (!home) return []
     const users = [volumeUserOf(service, 1), ...tx.tasksByService(service.id).filter(isPlaced)]
-    if (!users.some((user) => singleWriterDataOf(service, user).some((data) => data.source === source))) return []
+    const data = users.flatMap((user) => singleWriterDataOf(service, user)).find((one) => one.source === source)
+    if (!data) return []
+    // For a moment, the policy fresh would untie the other slots too.
+    const keep = data.isPerSlot ? '' : ' To keep it there instead, set --volume-policy to fresh and then back to stay.'
     return [
       {
         code: 'data-left-behind',
@@ -23,7 +26,7 @@ export function directoryFaults(tx: ReadTx): Fault[] {
         key: source,
         level: 'problem',
         message: `${name} has started on ${away.nodeName} without its data. The data is in ${describeDirectory(home)} on ${home.nodeName}.`,
-        remedy: `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${name}". What it wrote on ${away.nodeName} stays there. To keep it there instead, set --volume-policy to fresh and then back to stay.`,
+        remedy: `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${name}". What it wrote on ${away.nodeName} stays there.${keep}`,
       },
     ]
   })

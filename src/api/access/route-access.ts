@@ -213,6 +213,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/volumes/:name/move': { role: 'admin' },
   'POST /skep/v1/volumes/:name/promote': { role: 'admin' },
   'POST /skep/v1/volumes/:name/restore-copy': { role: 'admin' },
+  'POST /skep/v1/volumes/:name/restore-empty': { role: 'admin' },
   'POST /swarm/init': { role: 'admin' },
   'POST /swarm/join': { role: 'admin' },
   'POST /swarm/leave': { role: 'admin' },

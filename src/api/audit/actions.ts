@@ -122,6 +122,7 @@ export const commandNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/volume-moves/:id/cancel': 'volume move',
   'POST /skep/v1/volumes/:name/restore-as': 'volume restore',
   'POST /skep/v1/volumes/:name/restore-copy': 'volume restore',
+  'POST /skep/v1/volumes/:name/restore-empty': 'volume restore',
 }
 
 /** The command that a refusal of the route names. */

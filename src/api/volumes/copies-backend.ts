@@ -1,5 +1,11 @@
 import type { DataProtection } from '#model/data/protection.js'
-import type { CopyRestoreRequest, CopyRestoreResult, VolumeCopies } from '#model/data/volume-copy.js'
+import type {
+  CopyRestoreRequest,
+  CopyRestoreResult,
+  EmptyRestoreRequest,
+  EmptyRestoreResult,
+  VolumeCopies,
+} from '#model/data/volume-copy.js'
 
 /** The copies of volumes: on a manager those of the whole swarm, elsewhere those of this host. */
 export interface CopiesBackend {
@@ -8,6 +14,8 @@ export interface CopiesBackend {
   listOnNodes(volume: string, signal: AbortSignal): Promise<VolumeCopies>
   /** Makes a kept or unused volume the live one. Throws `conflict` while a container runs with either. */
   restore(request: CopyRestoreRequest, signal: AbortSignal): Promise<CopyRestoreResult>
+  /** Gives the volume's tasks an empty one, and keeps the data aside. Throws `unavailable` unless this host is a manager. */
+  restoreEmpty(request: EmptyRestoreRequest): Promise<EmptyRestoreResult>
   /** Of the service with this name, or of all. Throws `unavailable` unless this host is a manager. */
   listProtection(service?: string): Promise<DataProtection[]>
 }

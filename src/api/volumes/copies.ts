@@ -22,12 +22,19 @@ export function volumeCopyRoutes(deps: StackCopiesDeps): Route[] {
     exchange.json(200, await copies.restore(request, signal))
   }
 
+  const restoreEmpty: Handler = async (exchange) => {
+    const { query } = exchange
+    const request = { volume: exchange.param('name'), node: query.text('node'), isAlone: query.flag('alone') }
+    exchange.json(200, await copies.restoreEmpty(request))
+  }
+
   const listProtection: Handler = async (exchange) =>
     exchange.json(200, exchange.filter(await copies.listProtection(exchange.query.text('service')), filterProtection))
 
   return [
     { method: 'GET', path: '/skep/v1/volumes/:name/copies', handle: list },
     { method: 'POST', path: '/skep/v1/volumes/:name/restore-copy', handle: restore },
+    { method: 'POST', path: '/skep/v1/volumes/:name/restore-empty', handle: restoreEmpty },
     { method: 'GET', path: '/skep/v1/volume-protection', handle: listProtection },
   ]
 }

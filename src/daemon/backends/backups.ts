@@ -4,7 +4,7 @@ import { HostBackups } from '#agent/data/backups/host-backups.js'
 import { LockOwners } from '#agent/data/backups/lock-owners.js'
 import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
 import type { Clock } from '#base/clock.js'
-import { invalid, notFound, unavailable } from '#base/errors.js'
+import { invalid, kindOf, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import {
@@ -19,6 +19,7 @@ import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { stackBackupsSince } from '#model/data/volume-backup.js'
+import type { MemberStop } from '#model/data/volume-restore.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { AgentHost } from '#node/agent-host.js'
@@ -29,6 +30,8 @@ import { Proxies } from '#registry/proxies.js'
 import { findBackupOpenedBy } from '#manager/data/rules/recorded-backups.js'
 import { proxySettings, type DaemonConfig } from '../config.js'
 import type { HostParts } from '../host-parts.js'
+
+const stopMembersTimeoutMs = 10_000
 
 interface BackupsDeps {
   parts: HostParts
@@ -60,7 +63,11 @@ export async function openBackups({
     checks: db.bucket('backup-checks'),
     lockOwners: new LockOwners(join(config['data-root'], 'backup-cache/lock-owners'), { ids, clock }),
     onRestored: (names) => agent.copiedVolumes.noteRestored(names),
-    runningUsers: (volume) => findRunningUsers(parts, volume, () => false).map(({ name }) => name),
+    runningUsers: (volume, exceptTaskIds = []) =>
+      findRunningUsers(parts, volume, (id) => exceptTaskIds.includes(id)).flatMap(({ name, isTask }) =>
+        isTask ? [] : name,
+      ),
+    stopMembers: (stop) => stopMembers(swarm, stop),
     moments,
     async identity() {
       const identity = swarm.membership?.identity
@@ -82,6 +89,17 @@ export async function openBackups({
   })
   await backups.recover()
   return backups
+}
+
+/** Without a leader that can do it, no task stops, and the restore is refused if one is in its way. */
+async function stopMembers(swarm: SwarmNode, stop: MemberStop): Promise<string[]> {
+  try {
+    const answer = await swarm.membership?.session.dispatcher().stopMembers(stop, { timeoutMs: stopMembersTimeoutMs })
+    return answer?.taskIds ?? []
+  } catch (thrown) {
+    if (kindOf(thrown) === 'conflict') throw thrown
+    return []
+  }
 }
 
 export function backupsBackend(

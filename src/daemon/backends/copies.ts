@@ -5,10 +5,12 @@ import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import type { CopiesBackend } from '#api/volumes/copies-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { listCopies, listNodeCopies, type CopiesDeps } from '#manager/data/copies/list-copies.js'
 import { listProtection } from '#manager/data/copies/list-protection.js'
 import { findNamedCopy, restoreCopy } from '#manager/data/restore/restore-copy.js'
+import { restoreEmpty } from '#manager/data/restore/restore-empty.js'
 import type { DataProtection } from '#model/data/protection.js'
 import {
   copyOfBackup,
@@ -16,6 +18,8 @@ import {
   sortCopies,
   type CopyRestoreRequest,
   type CopyRestoreResult,
+  type EmptyRestoreRequest,
+  type EmptyRestoreResult,
   type VolumeCopies,
 } from '#model/data/volume-copy.js'
 import type { Answers } from '#model/questions/question.js'
@@ -30,6 +34,7 @@ interface DaemonCopiesDeps {
   answers: Answers
   backups: HostBackups
   schedules: Pick<BackupSchedules, 'findAccess'>
+  ids: IdSource
   clock: Clock
 }
 
@@ -53,6 +58,7 @@ export class DaemonCopies implements CopiesBackend {
     answers.set(questions.compareStamp, (held) => parts.volumes.stamps.compare(held))
     answers.set(questions.volumeBackups, (question) => this.here.listBackups(question))
     answers.set(questions.copyRestore, (order) => this.here.restore(order))
+    answers.set(questions.emptyRestore, (order) => this.here.restoreEmpty(order))
     answers.set(questions.repositoryPlace, (path) => this.locateRepository(path))
   }
 
@@ -92,6 +98,17 @@ export class DaemonCopies implements CopiesBackend {
       Volumes: await this.here.restore({ volume, id, beside, labels: {}, isDryRun: false }),
       Left: [],
     }
+  }
+
+  async restoreEmpty(request: EmptyRestoreRequest): Promise<EmptyRestoreResult> {
+    const { swarm, ids } = this.deps
+    checkVolumeName(request.volume)
+    const cluster = this.findCluster()
+    if (!cluster) throw unavailable("only a swarm's manager gives tasks an empty volume: run the command there")
+    const node = request.node === 'self' ? swarm.membership?.identity?.nodeId : request.node
+    return restoreEmpty(cluster, { ...request, node, id: ids.hexId() }, (restored) =>
+      swarm.control().recordRestoredVolumes(restored),
+    )
   }
 
   async listProtection(service?: string): Promise<DataProtection[]> {

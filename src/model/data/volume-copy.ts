@@ -92,6 +92,17 @@ export interface CopyRestoreResult extends Pick<RestoreResult, 'Volumes'> {
   Left: string[]
 }
 
+/** A user's request to give up the data of a volume. */
+export type EmptyRestoreRequest = Omit<CopyRestoreRequest, 'id'>
+
+/** Has a node set these volumes aside if it has them, and create empty ones. Repeating an `id` does nothing more. */
+export interface EmptyRestoreOrder {
+  id: string
+  volumes: { name: string; labels: Record<string, string> }[]
+}
+
+export type EmptyRestoreResult = Required<Pick<RestoreResult, 'Hostname' | 'Volumes'>>
+
 export function copyOfHeld(
   { kind, id, path, timeMs, bytes }: HeldCopy,
   place: Pick<VolumeCopy, 'Volume' | 'NodeID' | 'NodeName' | 'HomeID'>,

@@ -37,3 +37,17 @@ export interface RestoreReport {
   /** Once done: the node has all writes from before this time. */
   momentMs?: number
 }
+
+/** A node is about to replace these volumes, and asks the leader to stop the members of clusters that use them. */
+export interface MemberStop {
+  volumes: string[]
+  /** Only checks that they may stop. */
+  isDryRun: boolean
+}
+
+export interface StoppedMembers {
+  taskIds: string[]
+}
+
+/** How long a restore waits for them. */
+export const memberStopMaxMs = 600_000

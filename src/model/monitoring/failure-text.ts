@@ -62,7 +62,7 @@ export function describeRevisionMessage(outcome: string, message: string): strin
 
 /** See `waitText`, whose last sentence offers a start without the data. That is no remedy to be followed in a hurry. */
 const homeError =
-  /^no suitable node \((\S+) holds its (volume|directory) (.+?), but (.+?)\)\. (?:(The volume cannot move: .*)\. Or )?(.*)\. "skep service update --volume-policy fresh \S+" lets /s
+  /^no suitable node \((\S+) holds its (volume|directory) (.+?), but (.+?)\)\. (?:(The volume cannot move: .*)\. Or )?(.*)\. "skep [^"]+" lets the task start on /s
 /** The first words of the remedies that the errors of waiting tasks contain. */
 const remedyStart = /(?<=\.) (?=(?:Bring|To go on|If its disk|Add such|Or run)\b)/
 

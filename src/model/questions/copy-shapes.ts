@@ -1,5 +1,12 @@
 import type { RepositoryAccess } from '../data/volume-backup.js'
-import type { BackupsQuestion, CopyRestoreOrder, HeldCopies, HeldCopy, ListedBackup } from '../data/volume-copy.js'
+import type {
+  BackupsQuestion,
+  CopyRestoreOrder,
+  EmptyRestoreOrder,
+  HeldCopies,
+  HeldCopy,
+  ListedBackup,
+} from '../data/volume-copy.js'
 import type { HeldStamp } from '../data/volume-stamp.js'
 import { complete, flag, fraction, listOf, mapOf, maybe, oneOf, text } from '../schema/json-check.js'
 
@@ -45,6 +52,11 @@ export const copyRestoreOrder = complete<CopyRestoreOrder>({
   beside: listOf(text),
   labels: mapOf(text),
   isDryRun: flag,
+})
+
+export const emptyRestoreOrder = complete<EmptyRestoreOrder>({
+  id: text,
+  volumes: listOf(complete<EmptyRestoreOrder['volumes'][number]>({ name: text, labels: mapOf(text) })),
 })
 
 export const restoredVolume = complete<{ Name: string; KeptAs?: string }>({ Name: text, KeptAs: maybe(text) })

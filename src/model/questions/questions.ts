@@ -152,6 +152,12 @@ export const questions = {
     body: json(copies.copyRestoreOrder),
     answer: json(listOf(copies.restoredVolume), 256 * 1024),
   }),
+  emptyRestore: question({
+    kind: 'empty-restore',
+    since: '0.4.0',
+    body: json(copies.emptyRestoreOrder),
+    answer: json(listOf(copies.restoredVolume), 256 * 1024),
+  }),
   /** Where a restic repository is stored: `disk` is the node's own, also behind a server, and `share` any other host. */
   repositoryPlace: question({
     kind: 'repository-place',

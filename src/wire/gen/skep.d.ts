@@ -2307,6 +2307,9 @@ export namespace skep {
             /** Task confinement. */
             confinement?: (skep.v1.Confinement.$Properties|null);
 
+            /** Task stopsForRestore. */
+            stopsForRestore?: (boolean|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -2401,6 +2404,9 @@ export namespace skep {
 
                 /** Task confinement */
                 confinement?: (skep.v1.Confinement.$Properties|null);
+
+                /** Task stopsForRestore */
+                stopsForRestore?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25283,6 +25289,142 @@ export namespace skep {
 
             /** Shape of a KnownVolume. */
             type $Shape = skep.v1.KnownVolume.$Properties;
+        }
+
+        /**
+         * Properties of a MemberStop.
+         * @deprecated Use skep.v1.MemberStop.$Properties instead.
+         */
+        interface IMemberStop extends skep.v1.MemberStop.$Properties {
+        }
+
+        /** Represents a MemberStop. */
+        class MemberStop {
+
+            /**
+             * Constructs a new MemberStop.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MemberStop.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MemberStop volumes. */
+            volumes: string[];
+
+            /** MemberStop isDryRun. */
+            isDryRun: boolean;
+
+            /**
+             * Creates a new MemberStop instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MemberStop instance
+             */
+            static create(properties: skep.v1.MemberStop.$Shape): skep.v1.MemberStop & skep.v1.MemberStop.$Shape;
+            static create(properties?: skep.v1.MemberStop.$Properties): skep.v1.MemberStop;
+
+            /**
+             * Encodes the specified MemberStop message. Does not implicitly {@link skep.v1.MemberStop.verify|verify} messages.
+             * @param message MemberStop message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MemberStop.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemberStop message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MemberStop & skep.v1.MemberStop.$Shape} MemberStop
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MemberStop & skep.v1.MemberStop.$Shape;
+        }
+
+        namespace MemberStop {
+
+            /** Properties of a MemberStop. */
+            interface $Properties {
+
+                /** MemberStop volumes */
+                volumes?: (string[]|null);
+
+                /** MemberStop isDryRun */
+                isDryRun?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MemberStop. */
+            type $Shape = skep.v1.MemberStop.$Properties;
+        }
+
+        /**
+         * Properties of a StoppedMembers.
+         * @deprecated Use skep.v1.StoppedMembers.$Properties instead.
+         */
+        interface IStoppedMembers extends skep.v1.StoppedMembers.$Properties {
+        }
+
+        /** Represents a StoppedMembers. */
+        class StoppedMembers {
+
+            /**
+             * Constructs a new StoppedMembers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StoppedMembers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StoppedMembers taskIds. */
+            taskIds: string[];
+
+            /**
+             * Creates a new StoppedMembers instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoppedMembers instance
+             */
+            static create(properties: skep.v1.StoppedMembers.$Shape): skep.v1.StoppedMembers & skep.v1.StoppedMembers.$Shape;
+            static create(properties?: skep.v1.StoppedMembers.$Properties): skep.v1.StoppedMembers;
+
+            /**
+             * Encodes the specified StoppedMembers message. Does not implicitly {@link skep.v1.StoppedMembers.verify|verify} messages.
+             * @param message StoppedMembers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StoppedMembers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoppedMembers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StoppedMembers & skep.v1.StoppedMembers.$Shape} StoppedMembers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoppedMembers & skep.v1.StoppedMembers.$Shape;
+        }
+
+        namespace StoppedMembers {
+
+            /** Properties of a StoppedMembers. */
+            interface $Properties {
+
+                /** StoppedMembers taskIds */
+                taskIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StoppedMembers. */
+            type $Shape = skep.v1.StoppedMembers.$Properties;
         }
 
         /**

@@ -1,4 +1,5 @@
 import type { KnownVolume, MissingVolume } from '#model/data/volume-location.js'
+import type { MemberStop, StoppedMembers } from '#model/data/volume-restore.js'
 import type { Network } from '#model/network.js'
 import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 import type { Node, NodeDescription } from '#model/node.js'
@@ -252,6 +253,10 @@ export const dispatcherService = service('Dispatcher', {
     nodes,
     { readOnly: true },
   ),
+  // A repeated call may replace a task that only waits for the restore.
+  stopMembers: unary(codec<MemberStop>(skep.v1.MemberStop), codec<StoppedMembers>(skep.v1.StoppedMembers), nodes, {
+    readOnly: true,
+  }),
   // Repeating the call has the same result.
   wakeService: unary(codec<WakeServiceRequest>(skep.v1.WakeServiceRequest), emptyCodec, nodes, {
     readOnly: true,

@@ -50,6 +50,42 @@ describe('services with local volumes in a swarm', function () {
     assert.notEqual(await hostOf('db'), home)
   })
 
+  it('restores one replica, or gives its data up, while the other one runs on', async () => {
+    const mount = ['--mount', 'src=kv{{.Task.Slot}},dst=/data,volume-label=own=yes']
+    const flags = ['-d', '--no-resolve-image', '--init', '--name', 'kv', '--replicas', '2', ...mount]
+    await manager.skep('service', 'create', ...flags, 'busybox:latest', 'sleep', '1d')
+    const findTask = async (slot: number) =>
+      must(
+        (await converged(manager, 'kv', 2)).find(({ Slot }) => Slot === slot),
+        `kv.${slot} runs`,
+      )
+    const first = await findTask(1)
+    const restore = async (...options: string[]): Promise<{ said: string; files: string }> => {
+      const old = await findTask(2)
+      const said = await manager.skep('volume', 'restore', 'kv2', ...options)
+      await eventually('it is replaced', async () => (await findTask(2)).ID !== old.ID)
+      return { said, files: await manager.skep('exec', 'kv.2', 'ls', '/data') }
+    }
+    await manager.skep('exec', 'kv.2', 'touch', '/data/saved')
+    writeFileSync(join(lab.folder, 'restic'), 'RESTIC_PASSWORD=correct horse\n')
+    await manager.skep('secret', 'create', 'restic', join(lab.folder, 'restic'))
+    await manager.skep('volume', 'backup', 'kv2', '--to', join(lab.folder, 'repository'), '--secret', 'restic')
+    await manager.skep('exec', 'kv.2', 'touch', '/data/later')
+
+    const restored = await restore()
+    assert.equal(restored.files, 'saved')
+    const emptied = await restore('--empty')
+    assert.match(emptied.said, /^kv2 starts empty on h\d\.\nThe former data of kv2 is kept as volume kv2\.old-/)
+    assert.equal(emptied.files, '')
+    assert.equal((await restore('--id', /kv2\.old-\w+/.exec(restored.said)?.[0] ?? '')).files, 'later\nsaved')
+    const nodeId = must(first.NodeID, 'it has a node')
+    assert.equal((await restore('--empty', '--node', nodeId)).files, '')
+    assert.equal((await findTask(2)).NodeID, nodeId)
+    assert.equal(await manager.skep('--node', nodeId, 'volume', 'inspect', '-f', '{{.Labels.own}}', 'kv2'), 'yes')
+    assert.equal((await findTask(1)).ID, first.ID)
+    await manager.skep('service', 'rm', 'kv')
+  })
+
   it('runs a command beside a service on another node, and gives it the volume only at 0 replicas or on request', async () => {
     await manager.docker('network', 'create', '-d', 'overlay', 'back')
     writeFileSync(join(lab.folder, 'key'), 'hush')

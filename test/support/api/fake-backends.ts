@@ -576,7 +576,13 @@ export function fakeDeps(): FakeDeps {
       connectDocker: noContent,
       runStep: noContent,
     },
-    copies: { list: noContent, listOnNodes: noContent, restore: noContent, listProtection: noContent },
+    copies: {
+      list: noContent,
+      listOnNodes: noContent,
+      restore: noContent,
+      restoreEmpty: noContent,
+      listProtection: noContent,
+    },
     standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     http: {
       listRoutes: async () => [],

@@ -99,6 +99,7 @@ export class FakeDispatcher {
       detachNetwork: async () => ({}),
       renameAttachment: async () => ({}),
       findNetwork: async ({ network }) => Promise.reject(notFound(`network ${network} not found`)),
+      stopMembers: async () => ({ taskIds: [] }),
       reportMissingVolume: async () => ({ copies: '' }),
       wakeService: async () => ({}),
       listNeeds: async () => ({ volumes: [], images: [] }),

@@ -65,6 +65,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '{"volume":"data","id":"data.old-1","beside":[],"labels":{},"isDryRun":true}',
     '[{"Name":"data"}]',
   ],
+  emptyRestore: ['empty-restore', '{"id":"r","volumes":[{"name":"data","labels":{}}]}', '[{"Name":"data"}]'],
   repositoryPlace: ['repository-place', '"/backups"', '"share"'],
   volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],
   volumeMove: [

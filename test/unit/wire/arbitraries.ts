@@ -337,6 +337,7 @@ export const anyTask = record<Task>(
       attachments: list(record<VolumeAttachment>({ id, source: text, target: text })),
     }),
     inPlace: fc.boolean(),
+    stopsForRestore: fc.boolean(),
     rejection: record<NonNullable<Task['rejection']>>({ message: text, err: text }),
     attempts: count,
   },
@@ -346,6 +347,7 @@ export const anyTask = record<Task>(
   'jobIteration',
   'volumes',
   'inPlace',
+  'stopsForRestore',
   'rejection',
   'attempts',
 )

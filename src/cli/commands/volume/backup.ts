@@ -4,7 +4,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { BackupOptions } from '#client/volume-backups.js'
 import type { BackupMessage, BackupProgress, RestoreResult, VolumeBackup } from '#model/data/volume-backup.js'
-import { chooseBackup, isVolumeId, restoreFromNode } from './choose-copy.js'
+import { chooseBackup, describeKept, isVolumeId, restoreEmpty, restoreFromNode } from './choose-copy.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -96,6 +96,7 @@ export const restore = verb({
   summary: 'Restore a local volume from its last backup, or an earlier one',
   details: [
     'Restores all volumes of the backup, or none. No running container may be using them.',
+    'A member of a cluster, or a replica with its own volume, is stopped and started again while the others run.',
     'Their current data is kept as an old copy. With --node, the tasks that use them move to that node.',
     'Without --id or --at, warns if another copy is newer, and prompts on a terminal.',
     'With --as, restores only this volume under a new name, while the original stays in use.',
@@ -109,6 +110,7 @@ export const restore = verb({
     alone: flag.bool("Leave the backup's other volumes as they are"),
     as: flag.string('Restore as a new volume of this name, beside the original'),
     at: flag.string('Restore the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
+    empty: flag.bool('Give up the data, and go on with empty volumes'),
     from: flag.string(repositoryHelp),
     id: flag.string('Restore this backup, old copy or unused volume from "skep volume copies"'),
     node: flag.string("The node to restore on (default: the volume's node)"),
@@ -119,6 +121,7 @@ export const restore = verb({
     const at = flags.at === undefined ? undefined : timeQuery(flags.at, context.clock.nowMs())
     const choice = { at, as: flags.as, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
     const given = { ...(await readAccess(flags.from, flags)), ...choice }
+    if (flags.empty) return restoreEmpty(context, volume, given)
     if (isVolumeId(volume, flags.id)) return restoreFromNode(context, volume, flags.id, given)
     const options = await chooseBackup(context, volume, given)
     const onProgress = progressOf(context, volume, flags.quiet)
@@ -134,9 +137,7 @@ export const restore = verb({
       ...restored.flatMap(({ Name, FormerDriver }) =>
         FormerDriver === undefined ? [] : `${Name} was a mount (${FormerDriver}), and is now a plain local volume.`,
       ),
-      ...restored.flatMap(({ Name, KeptAs }) =>
-        KeptAs === undefined ? [] : `The former data of ${Name} is kept as volume ${KeptAs}, until you remove it.`,
-      ),
+      ...describeKept(restored),
     ]
     context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
   },

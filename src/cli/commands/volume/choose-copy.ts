@@ -1,6 +1,7 @@
 import { humanSize } from '#base/byte-size.js'
 import { invalid, kindOf, messageOf } from '#base/errors.js'
 import type { BackupOptions } from '#client/volume-backups.js'
+import type { RestoreResult } from '#model/data/volume-backup.js'
 import {
   commandForCopy,
   describeCopy,
@@ -139,11 +140,28 @@ export async function restoreFromNode(
   const lines = [
     `Restored ${restored.map(({ Name }) => Name).join(', ')} from ${describeCopy(copy)}.`,
     ...left.map((name) => `${name} has no copy of that moment, and was left as it is.`),
-    ...restored.flatMap(({ Name, KeptAs }) =>
-      KeptAs === undefined ? [] : `The former data of ${Name} is kept as volume ${KeptAs}, until you remove it.`,
-    ),
+    ...describeKept(restored),
   ]
   context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
+}
+
+export async function restoreEmpty(context: Context, volume: string, options: BackupOptions): Promise<void> {
+  const { node, alone, at, as, id, repository } = options
+  if ([at, as, id, repository].some((value) => value !== undefined))
+    throw invalid('--empty uses no backup: leave out --as, --at, --from and --id')
+  const { Hostname: host, Volumes: emptied } = await context.api.volumes.copies.restoreEmpty(volume, { node, alone })
+  const names = emptied.map(({ Name }) => Name)
+  const lines = [
+    `${names.join(', ')} ${names.length > 1 ? 'start' : 'starts'} empty on ${host}.`,
+    ...describeKept(emptied),
+  ]
+  context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
+}
+
+export function describeKept(restored: RestoreResult['Volumes']): string[] {
+  return restored.flatMap(({ Name, KeptAs }) =>
+    KeptAs === undefined ? [] : `The former data of ${Name} is kept as volume ${KeptAs}, until you remove it.`,
+  )
 }
 
 function warn({ stderr }: Context, text: string): void {

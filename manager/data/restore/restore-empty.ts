@@ -1,0 +1,67 @@
+import { conflict, notFound, unavailable } from '#base/errors.js'
+import type { RestoredVolumes } from '#model/data/volume-backup.js'
+import type { EmptyRestoreRequest, EmptyRestoreResult } from '#model/data/volume-copy.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
+import { askUntilAnswered } from './ask-again.js'
+import { findVolumesBeside } from '../../control/backups.js'
+import { findVolumeHomes, planTakeOver } from '../../control/restored-volumes.js'
+import { resolve } from '../../store/resolve.js'
+import type { ReadTx } from '../../store/store.js'
+import type { CopiesDeps } from '../copies/list-copies.js'
+import { findMemberTasks } from '../rules/member-restores.js'
+import { listMountLabels } from '../rules/protection-gaps.js'
+
+/**
+ * Gives the tasks of a volume an empty one, and has the leader `record` that they follow it if it is on another node. `id`
+ * is new for each request.
+ */
+export async function restoreEmpty(
+  deps: CopiesDeps,
+  { id, volume, node, isAlone }: EmptyRestoreRequest & { id: string },
+  record: (restored: RestoredVolumes) => Promise<void>,
+): Promise<EmptyRestoreResult> {
+  const tx = deps.store.view()
+  const named = node === undefined ? undefined : resolve(tx, 'node', node)
+  const homeId = findHome(tx, volume, named)
+  const target = named ?? tx.get('node', homeId)
+  if (!target || target.status.state === NodeState.down) {
+    const state = target ? `${nodeName(target)} is down` : `the node of ${volume} was removed`
+    throw unavailable(`${state}: choose another node for the empty volume with --node`)
+  }
+  const names = [volume, ...(isAlone ? [] : findVolumesBeside(tx, volume, homeId))]
+  const location = findLocation(tx, volume, homeId)
+  // An empty volume has all writes from before the old one was created.
+  const momentMs = location?.data?.createdMs ?? location?.meta.createdAtMs ?? 0
+  const restored = { volumes: names, nodeId: target.id, backupNodeId: homeId, momentMs }
+  const changesNode = planTakeOver(tx, restored).size > 0
+  const volumes = names.map((name) => ({ name, labels: labelsOf(tx, name, homeId) }))
+  const results = await askUntilAnswered(deps, target.id, questions.emptyRestore, { id, volumes })
+  if (changesNode) await record(restored)
+  return { Hostname: nodeName(target), Volumes: results }
+}
+
+function findHome(tx: ReadTx, volume: string, named: Node | undefined): string {
+  const homeIds = findVolumeHomes(tx, volume)
+  // The volumes of a global service have no record.
+  if (named && (homeIds.includes(named.id) || findMemberTasks(tx, named.id, [volume]).length > 0)) return named.id
+  const [homeId, second] = homeIds
+  if (homeId === undefined)
+    throw notFound(
+      `no service is tied to a volume ${volume}: check its name with "skep volume copies", or for a global service use --node`,
+    )
+  if (second !== undefined)
+    throw conflict(`services on ${homeIds.length} nodes each have a volume ${volume}: choose one with --node`)
+  return homeId
+}
+
+function findLocation(tx: ReadTx, volume: string, nodeId: string): VolumeLocation | undefined {
+  return tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).find((one) => one.nodeId === nodeId)
+}
+
+/** The labels that a task would have created the volume with, such as its stack's. */
+function labelsOf(tx: ReadTx, volume: string, nodeId: string): Record<string, string> {
+  const location = findLocation(tx, volume, nodeId)
+  return Object.fromEntries((location ? listMountLabels(tx, location) : []).flatMap((labels) => Object.entries(labels)))
+}
