@@ -80,6 +80,8 @@ async function main(words: readonly string[]): Promise<number> {
       ])
       await requireLogDriver(config['log-driver'], new Plugins(systemClock))
       for (const warning of config.warnings ?? []) process.stderr.write(`${warning}\n`)
+      // The daemon would start, but not with the setting that the file means.
+      if (config.warnings) return 1
       process.stdout.write('configuration OK\n')
       return 0
     }
