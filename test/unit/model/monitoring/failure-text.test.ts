@@ -52,7 +52,7 @@ describe('the sentences about a failure', () => {
   })
 
   it('name the node with the volume, and offer no start without the data', () => {
-    const task = { serviceAnnotations: { name: 'db' } } as VolumeUser
+    const task = { serviceAnnotations: { name: 'db' }, spec: {} } as VolumeUser
     const explain = (state: string, remedy: string): unknown =>
       explainWait('A task', waitText(task, { nodeName: 'host2', volume: 'data' } as VolumeHome, state, remedy))
     assert.deepEqual(explain('is down', 'Bring host2 back'), {
