@@ -15,6 +15,7 @@ import {
   type Task,
   type TaskStatus,
 } from '#model/task.js'
+import { asksForOwnAddress } from '../orchestrator/rules/slot-addresses.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -106,7 +107,7 @@ class Allocator implements LoopHandler {
   *read(tx: ReadTx): Steps {
     for (const tasks of tx.listInParts('task')) {
       this.state.restoreTasks(tasks, this.deps.clock, this.deps.log)
-      for (const task of tasks) if (task.status.state === TaskState.new) this.tasks.add(task.id)
+      for (const task of tasks) if (needsAddresses(task)) this.tasks.add(task.id)
       yield
     }
     for (const { networkId, address, restsUntilMs } of this.deps.released?.resting() ?? [])
@@ -128,7 +129,7 @@ class Allocator implements LoopHandler {
         this.state.restoreTasks([{ ...task, networks: regained }], this.deps.clock, this.deps.log)
       if (change.action === 'remove' || task.status.state > TaskState.running) this.releaseTask(task, nowMs)
       else if (isWithdrawn(task)) this.checkRemovedNetworks(task)
-      else if (task.status.state === TaskState.new && !this.stuckTasks.has(task.id)) this.tasks.add(task.id)
+      else if (needsAddresses(task) && !this.stuckTasks.has(task.id)) this.tasks.add(task.id)
     } else if (change.table === 'service') {
       this.leases.sweepSoon()
       if (change.action === 'remove') {
@@ -287,7 +288,7 @@ class Allocator implements LoopHandler {
   private allocateTask(tx: WriteTx, id: string): void {
     const task = tx.get('task', id)
     this.stuckTasks.delete(id)
-    if (!task || task.status.state !== TaskState.new || task.desiredState > TaskState.complete) return
+    if (!task || !needsAddresses(task) || task.desiredState > TaskState.complete) return
     // The newest spec may be ahead of the events seen so far, so its endpoint is allocated first.
     if (task.serviceId !== '') this.allocateService(tx, task.serviceId)
     const service = task.serviceId === '' ? undefined : tx.get('service', task.serviceId)
@@ -296,8 +297,7 @@ class Allocator implements LoopHandler {
     try {
       const problem = service && this.problems.get(service.id)
       if (problem !== undefined) throw new Error(problem)
-      const { wanted, asked } = this.attachments(tx, task, service)
-      const networks = this.state.attach(task.id, wanted, asked, this.deps.clock.monotonicMs())
+      const networks = this.attach(tx, task, service)
       const status: TaskStatus = {
         state: TaskState.pending,
         timestampMs,
@@ -313,11 +313,16 @@ class Allocator implements LoopHandler {
       this.stuckTasks.add(id)
       const err = messageOf(thrown)
       if (task.status.err === err) return
-      tx.update('task', {
-        ...task,
-        status: { ...task.status, timestampMs, message: 'waiting for networks and ports', err },
-      })
+      const message = asksForOwnAddress(task) ? task.status.message : 'waiting for networks and ports'
+      tx.update('task', { ...task, status: { ...task.status, timestampMs, message, err } })
     }
+  }
+
+  private attach(tx: ReadTx, task: Task, service: Service | undefined): NetworkAttachment[] {
+    const nowMs = this.deps.clock.monotonicMs()
+    if (asksForOwnAddress(task)) return this.slots.replaceAddresses(task, nowMs)
+    const { wanted, asked } = this.attachments(tx, task, service)
+    return this.state.attach(task.id, wanted, asked, nowMs)
   }
 
   /** The task's networks, with the addresses it asks for on each. Throws while one of them is not ready. */
@@ -424,6 +429,8 @@ class Allocator implements LoopHandler {
     this.loop.wakeAfter('retry', Math.max(1, Math.min(retryPeriodMs, freeInMs)), () => this.retry())
   }
 }
+
+const needsAddresses = (task: Task): boolean => task.status.state === TaskState.new || asksForOwnAddress(task)
 
 /**
  * Deletes a batch of the network's withdrawn tasks, which would otherwise block its removal while they are in the task

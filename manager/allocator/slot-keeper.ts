@@ -19,7 +19,8 @@ const slotAddressesSince = '0.4.0'
 /**
  * Lets the slots of a cluster keep their addresses, for software that stores them, such as Redis Cluster. The service
  * records them, and each new task of the slot gets them at once, so that it can be prepared while the old one runs. It
- * starts when the old one has ended. If that cannot be known, because its node is down, see `takeSlotAddresses`.
+ * starts when the old one has ended. If that cannot be known, because its node is down, a task on another node gets
+ * addresses of its own, and a later task gets the slot's again.
  */
 export class SlotKeeper {
   constructor(private readonly state: Allocations) {}
@@ -46,6 +47,15 @@ export class SlotKeeper {
       .filter((one) => findUnkept(service, one, networkIds).length > 0)
       .sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
     if (newest) this.keep(tx, service, newest, findUnkept(service, newest, networkIds), nowMs)
+  }
+
+  /** The task's networks with addresses of its own in place of its slot's. Throws if there are none. */
+  replaceAddresses({ id, networks }: Task, nowMs: number): NetworkAttachment[] {
+    const shared = networks.filter(({ isSlotAddress }) => isSlotAddress)
+    const wanted = shared.map(({ isSlotAddress: _, ...attachment }) => attachment)
+    const own = this.state.attach(id, wanted, [], nowMs)
+    this.state.detach(id, shared, nowMs)
+    return networks.map((one) => own[shared.indexOf(one)] ?? one)
   }
 
   /** Frees the addresses of slots without a task, as after scaling down, on the networks that are full. */

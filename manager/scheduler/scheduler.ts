@@ -35,7 +35,7 @@ import { MemberHosts } from '../orchestrator/rules/member-hosts.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
 import type { Steps } from '../store/steps.js'
-import { takeSlotAddresses } from '../orchestrator/rules/slot-addresses.js'
+import { asksForOwnAddress, risksDoubleAddress, waitsForOwnAddress } from '../orchestrator/rules/slot-addresses.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
@@ -122,6 +122,8 @@ export class Scheduler implements LoopHandler {
       else {
         this.noteTask(change.object)
         if (change.action === 'update') this.noteFailure(change.old, change.object)
+        if (change.old && asksForOwnAddress(change.old) && !asksForOwnAddress(change.object))
+          this.retry(({ id }) => id === change.object.id)
       }
     } else if (change.table === 'volume') {
       if (change.action === 'remove') this.volumes.removeVolume(change.object.id)
@@ -346,6 +348,11 @@ export class Scheduler implements LoopHandler {
     if (isOvertakenByMove(tx, task, node.id)) return false
     const { volumes = [] } = decision
     if (!volumes.every(({ id }) => isUsable(tx.get('volume', id)))) return false
+    if (risksDoubleAddress(tx, task, node.id)) {
+      const status = { ...task.status, timestampMs, appliedAtMs: timestampMs, message: waitsForOwnAddress, err: '' }
+      if (!asksForOwnAddress(task)) tx.update('task', { ...task, status })
+      return false
+    }
     const message =
       task.nodeId === '' ? 'scheduler assigned task to node' : 'scheduler confirmed task can run on preassigned node'
     const status: TaskStatus = {
@@ -365,7 +372,6 @@ export class Scheduler implements LoopHandler {
       ...(volumes.length > 0 && { volumes: { attachments: volumes } }),
       ...(decision.inPlace && { inPlace: true }),
     })
-    takeSlotAddresses(tx, task.id)
     return true
   }
 

@@ -7,7 +7,7 @@ import { NodeState } from '#model/node.js'
 import { conditionAllows, restartDelayMs } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
 import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
-import type { Task } from '#model/task.js'
+import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { isGivenUpEarly, recordEarlyReplacement } from './early-replacement.js'
 import { HeldStarts, findBlockingTask } from './held-starts.js'
@@ -20,7 +20,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
 import { countRestart } from '../rules/restart-count.js'
-import { takeSlotAddresses } from '../rules/slot-addresses.js'
+import { risksDoubleAddress } from '../rules/slot-addresses.js'
 import { wantedBeside } from '../rules/slot-tasks.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
 import { newTask, serviceForReplacement, serviceInVersionOf, type NewTask, type TaskFactory } from '../task-factory.js'
@@ -33,6 +33,11 @@ interface DelayedStart {
   elapsed: boolean
   /** Set until the predecessor has stopped or its node is gone. */
   waitsFor?: { taskId: TaskId; nodeId: string }
+}
+
+/** Whether the task's node has prepared it with its slot's addresses, and the old task's node was lost before that one's end. */
+function isPreparedInVain(tx: ReadTx, task: Task): boolean {
+  return task.desiredState === TaskState.ready && isPlaced(task) && risksDoubleAddress(tx, task, task.nodeId)
 }
 
 /**
@@ -95,10 +100,10 @@ export class RestartSupervisor {
    * Stops a task and, if its policy allows, creates a replacement in its slot. A task whose node is down, unreachable,
    * removed, drained, shut down or cut off did not fail: it is replaced without a delay, and this does not count as an attempt. A
    * task that is still waiting to start is left until then, so that a missing image does not cause a tight loop. A
-   * task that stops for the move of its volume is replaced at once, whatever its policy says.
+   * task that stops for the move of its volume, or was prepared in vain, is replaced at once, whatever its policy says.
    */
   restart(tx: WriteTx, cluster: Cluster | undefined, service: Service, task: Task): void {
-    const isMoved = stopsForMove(tx, task)
+    const isMoved = stopsForMove(tx, task) || isPreparedInVain(tx, task)
     if (isMoved) this.cancel(task.id)
     if (this.delays.has(task.id) || !isWanted(task)) return
     tx.update('task', { ...task, desiredState: TaskState.shutdown })
@@ -207,7 +212,8 @@ export class RestartSupervisor {
       this.cancel(taskId)
       const task = tx.get('task', taskId)
       // The tasks of a removed service are told to stop a moment later.
-      if (!task || task.desiredState >= TaskState.running || !tx.get('service', task.serviceId)) continue
+      const service = task && tx.get('service', task.serviceId)
+      if (!service || task.desiredState >= TaskState.running) continue
       if (task.status.state > TaskState.running) {
         ended.push(taskId)
         continue
@@ -223,8 +229,8 @@ export class RestartSupervisor {
         continue
       }
       const desiredState = task.jobIteration === undefined ? TaskState.running : TaskState.complete
-      tx.update('task', { ...task, desiredState })
-      takeSlotAddresses(tx, taskId)
+      if (isPreparedInVain(tx, task)) this.restart(tx, tx.list('cluster')[0], service, task)
+      else tx.update('task', { ...task, desiredState })
       started++
     }
     return { started, ended }

@@ -1,6 +1,9 @@
+import { isUnreachable } from '#model/hosts/unreachable-host.js'
+import { NodeState } from '#model/node.js'
+import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
-import type { ReadTx, WriteTx } from '../../store/store.js'
+import type { ReadTx } from '../../store/store.js'
 import { othersInSlot } from './slot-tasks.js'
 
 /** Whether the task has the addresses of this attachment of another task. */
@@ -17,18 +20,26 @@ function placedSharers(tx: ReadTx, task: Task): Task[] {
 }
 
 /**
- * Call it in the transaction that gives a task its node, and in the one that lets it start. Once it has both, old tasks on
- * other nodes lose the addresses of its slot: no node sends them packets, and their own node disconnects them as soon as it
- * hears of that. On the same node, the new task waits for the old one instead.
+ * Whether the task, if it got this node, could come to run beside an older one with the same addresses, because nothing
+ * waits for that one's end. On the same node, the new task always waits for the old one.
  */
-export function takeSlotAddresses(tx: WriteTx, taskId: string): void {
-  const task = tx.get('task', taskId)
-  if (task?.desiredState !== TaskState.running || !isPlaced(task)) return
-  for (const old of placedSharers(tx, task)) {
-    if (old.desiredState < TaskState.shutdown || old.nodeId === task.nodeId) continue
-    const networks = old.networks.map((one) => (hasAddressOf(task, one) ? { ...one, addresses: [] } : one))
-    tx.update('task', { ...old, networks })
-  }
+export function risksDoubleAddress(tx: ReadTx, task: Task, nodeId: string): boolean {
+  return placedSharers(tx, task).some((old) => {
+    if (old.nodeId === nodeId || old.desiredState < TaskState.running) return false
+    if (task.desiredState === TaskState.running) return true
+    const node = tx.get('node', old.nodeId)
+    const isLost = !node || node.status.state === NodeState.down || isUnreachable(node)
+    return isLost && stopOnDisconnectMs(old.spec) === undefined
+  })
+}
+
+/** The message by which the scheduler asks the allocator for addresses that the task does not share with its slot. */
+export const waitsForOwnAddress = 'waiting for another address, because the task that it replaces may still run'
+
+export function asksForOwnAddress({ status, desiredState }: Task): boolean {
+  return (
+    status.state === TaskState.pending && status.message === waitsForOwnAddress && desiredState <= TaskState.running
+  )
 }
 
 /** Whether packets for the task's addresses go to another task of its slot. Of those that share them, exactly one does not yield. */

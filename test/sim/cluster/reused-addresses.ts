@@ -30,7 +30,7 @@ export async function allocatesAtNewLeader(): Promise<void> {
   }
 }
 
-/** Replaces the members of a cluster in several ways. Throws if a slot's container has another address afterwards. */
+/** Replaces the members of a cluster in several ways. Throws if a slot loses its address, or two containers have it. */
 export async function keepsSlotAddresses(): Promise<void> {
   const cluster = new SimCluster(1)
   const leader = () => must(cluster.leader, 'there is a leader')
@@ -52,14 +52,14 @@ export async function keepsSlotAddresses(): Promise<void> {
     await cluster.until('the members run', 30_000, () => cluster.containers.all.length === 3)
     const first = listAddresses()
     assert.match(first.join(), /^1 10\.\S+,2 10\.\S+,3 10\./)
-    const replace = async (what: string, count: number, act: () => unknown): Promise<void> => {
+    const replace = async (what: string, count: number, act: () => unknown, keeps = true): Promise<void> => {
       const old = cluster.containers.all
       await act()
       const isNew = (one: (typeof old)[number]): boolean => !old.includes(one)
       const isDone = (): boolean =>
         cluster.containers.all.length === 3 && cluster.containers.all.filter(isNew).length === count
       await cluster.until(what, 180_000, isDone)
-      assert.deepEqual(listAddresses(), first, what)
+      if (keeps) assert.deepEqual(listAddresses(), first, what)
     }
 
     await replace('the update', 3, () => {
@@ -67,12 +67,15 @@ export async function keepsSlotAddresses(): Promise<void> {
       void leader().control.updateService(id, meta.version, { ...spec, task: { ...spec.task, forceUpdate: 1 } }, false)
     })
     await cluster.run(10_000)
-    await replace('the cut', cluster.containers.all.filter(({ host }) => host === 'n2').length, async () => {
+    const cut = async (): Promise<void> => {
       cluster.wire.cut('n2', 'n1')
       cluster.wire.cut('n1', 'n2')
       await cluster.until('a replacement runs elsewhere', 60_000, () => cluster.containers.all.length > 3)
+      assert.equal(new Set(listAddresses()).size, cluster.containers.all.length, 'no address is there twice')
       cluster.wire.heal()
-    })
+    }
+    await replace('the cut', cluster.containers.all.filter(({ host }) => host === 'n2').length, cut, false)
+    await cluster.run(10_000)
     await replace('the power cut', 3, () => {
       for (const host of cluster.hosts) host.kill(true)
       for (const host of cluster.hosts) host.start()

@@ -95,7 +95,7 @@ describe('the addresses of a cluster’s slots', () => {
     assert.match(stored(swarm, twin)?.status.err ?? '', /to stop, which still has the address of its slot/)
   })
 
-  it('leave a task on a node that is down only when its replacement gets another node', async () => {
+  it('stay with a task that may still run, and return to the slot when that one has ended', async () => {
     await using swarm = await startMemberSwarm()
     const { manager } = swarm
     await swarm.create('db', { labels })
@@ -104,11 +104,40 @@ describe('the addresses of a cluster’s slots', () => {
     manager.agent.silent.add(old.nodeId)
     for (const id of ['n1', 'n2', 'n3'].filter((one) => one !== old.nodeId)) await setState(swarm, id, 'down')
     await setState(swarm, old.nodeId, 'down')
-    assert.deepEqual([addressOf(stored(swarm, old)), rowsOf(swarm)], [addressOf(old), [old.id]])
+    assert.deepEqual([addressOf(swarm.taskOf('db')), rowsOf(swarm)], [addressOf(old), [old.id]])
     await setState(swarm, spare, 'ready')
     await manager.pass(2_000, 1_000)
-    assert.deepEqual(stored(swarm, old)?.networks[0]?.addresses, [])
-    assert.deepEqual([addresses(swarm), rowsOf(swarm)], [[`1 ${addressOf(old)}`], [swarm.taskOf('db').id]])
+    const next = swarm.taskOf('db')
+    assert.deepEqual([next.status.state, addressOf(stored(swarm, old))], [TaskState.running, addressOf(old)])
+    assert.notEqual(addressOf(next), addressOf(old))
+    assert.deepEqual(swarm.names.ask('db.1'), [addressOf(next)])
+    await changeLeader(swarm)
+    await manager.agent.end(old.id, TaskState.shutdown)
+    await manager.updateSpec('db', forced)
+    await manager.pass(10_000, 2_000)
+    assert.deepEqual(addresses(swarm), [`1 ${addressOf(old)}`])
+  })
+
+  it('do not start on another node if the old task’s node is lost during an update', async () => {
+    await using swarm = await startMemberSwarm()
+    const { manager } = swarm
+    await swarm.create('db', { labels })
+    const old = swarm.taskOf('db')
+    manager.agent.silent.add(old.nodeId)
+    await manager.setNode(old.nodeId, (node) => ({ ...node, spec: { ...node.spec, availability: 'pause' } }))
+    await manager.updateSpec('db', forced)
+    assert.deepEqual(
+      [swarm.taskOf('db').status.state, addressOf(swarm.taskOf('db'))],
+      [TaskState.ready, addressOf(old)],
+    )
+    await setState(swarm, old.nodeId, 'down')
+    await manager.pass(20_000, 2_000)
+    const next = swarm.taskOf('db')
+    assert.deepEqual(
+      [next.status.state, next.spec.forceUpdate, manager.service('db').updateStatus?.state],
+      [TaskState.running, 1, 'completed'],
+    )
+    assert.notEqual(addressOf(next), addressOf(old))
   })
 
   it('need no spare address for an update, and are given up in a full subnet only without a task', async () => {
