@@ -373,7 +373,8 @@ describe('names in containers', function () {
     const asked = await upstream(one, (query) => ({
       answers: [address(query.questions?.[0]?.name ?? '', '203.0.113.7')],
     }))
-    await serveNames([one])
+    const upstreams = [{ address: one, fromHost: false }]
+    await controller.serveNames('c', { upstreams, ndotsSet: false, search: ['Example.org.'] })
     const slots = [{ slot: '2', hostname: 'db-2', addresses: [] }]
     const names = { slots, listsStarting: false, isInCluster: false, isMember: false }
     await cluster.apply('incremental', [{ action: 'update', service: serviceRow('back', 'db', '', { names }) }], 4789)
@@ -382,6 +383,7 @@ describe('names in containers', function () {
       assert.equal(codeOf(await ask(`${name}.example.org`)), codes.noSuchName)
     }
     assert.deepEqual(asked, [])
+    assert.deepEqual(dataOf(await ask('db-2.example.com')), ['203.0.113.7'], 'that is no search domain')
     await hosts.clock.advance(1_000)
     assert.deepEqual(dataOf(await ask('db-2.example.org')), ['203.0.113.7'], 'by itself, it is an outside name')
   })

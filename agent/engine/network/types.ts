@@ -189,4 +189,6 @@ export interface ResolverSettings {
   upstreams: Upstream[]
   /** Whether the container set `ndots` above 0: then single-label names are tried with a search domain. */
   ndotsSet: boolean
+  /** The container's search domains. Absent without any. */
+  search?: string[]
 }

@@ -231,7 +231,8 @@ export class DnsService implements SandboxWatcher, Disposable {
     const zone = { scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.deps.rng }
     const found = resolve(zone, question)
     if (found.kind === 'answer' && found.isVacant) client.vacant.add(question.name)
-    return found.kind === 'forward' && client.vacant.isSearch(question.name) ? { kind: 'absent' } : found
+    const isSearch = found.kind === 'forward' && client.vacant.isSearch(question.name, client.settings.search ?? [])
+    return isSearch ? { kind: 'absent' } : found
   }
 
   private overlayScopeOf(networkId: string): NameScope | undefined {

@@ -140,6 +140,7 @@ function throughResolver(conf: ResolvConf, settings: DnsSettings, resolverAddres
     resolver: {
       upstreams: servers.map((address) => ({ address, fromHost })),
       ndotsSet: Number(ndots?.slice('ndots:'.length) ?? 0) > 0,
+      ...(conf.search.length > 0 && { search: conf.search }),
     },
   }
 }

@@ -4,6 +4,8 @@ import type { Clock } from '#base/clock.js'
 const searchMs = 1_000
 const namesMax = 256
 
+const plain = (name: string): string => name.toLowerCase().replace(/\.$/, '')
+
 /**
  * The names of the swarm that one container has just asked for, and that have no address at the moment. Its resolver goes
  * on with each search domain (resolv.conf(5)), so `db-2.example.org` follows `db-2`. An outside server must not answer
@@ -16,7 +18,7 @@ export class VacantNames {
   constructor(private readonly clock: Clock) {}
 
   add(asked: string): void {
-    const name = asked.toLowerCase()
+    const name = plain(asked)
     this.askedAtMs.delete(name)
     this.askedAtMs.set(name, this.clock.monotonicMs())
     for (const oldest of this.askedAtMs.keys()) {
@@ -25,11 +27,11 @@ export class VacantNames {
     }
   }
 
-  /** Whether the name is one of them with a domain after it. */
-  isSearch(asked: string): boolean {
+  /** Whether the name is one of them with one of these domains after it. `api.example.com` is no search for `api` otherwise. */
+  isSearch(asked: string, domains: readonly string[]): boolean {
     for (const [name, atMs] of this.askedAtMs) {
       if (this.clock.monotonicMs() - atMs >= searchMs) this.askedAtMs.delete(name)
-      else if (asked.toLowerCase().startsWith(`${name}.`)) return true
+      else if (domains.some((domain) => plain(asked) === `${name}.${plain(domain)}`)) return true
     }
     return false
   }

@@ -70,7 +70,11 @@ describe('resolv.conf', () => {
     const upstreams = ['127.0.0.1', '192.0.2.53'].map((address) => ({ address, fromHost: true }))
     assert.deepEqual(plan.resolver, { upstreams, ndotsSet: false })
     const asked = planned({ text: host }, { servers: ['192.0.2.1'] }, { network: 'names' })
-    assert.deepEqual(asked.resolver, { upstreams: [{ address: '192.0.2.1', fromHost: false }], ndotsSet: true })
+    assert.deepEqual(asked.resolver, {
+      upstreams: [{ address: '192.0.2.1', fromHost: false }],
+      ndotsSet: true,
+      search: ['a.example', 'b.example'],
+    })
   })
 
   it("names the servers behind systemd-resolved's stub, or leads to the stub if they are unknown", () => {
@@ -80,7 +84,7 @@ describe('resolv.conf', () => {
     const stub = { upstreams: [{ address: '127.0.0.53', fromHost: true }], ndotsSet: false }
     const unlisted = planned({ text })
     assert.deepEqual(unlisted, { text: `nameserver ${own}\nsearch a.example\n`, resolver: stub })
-    assert.deepEqual(planned({ text }, {}, { network: 'names' }).resolver, stub)
+    assert.deepEqual(planned({ text }, {}, { network: 'names' }).resolver, { ...stub, search: ['a.example'] })
     assert.deepEqual(linesOf(planned({ text }, { servers: ['192.0.2.1'] }))[0], 'nameserver 192.0.2.1')
   })
 })
