@@ -4,7 +4,7 @@ import type { NetworkEndpoint, NetworkService, NetworkSlot } from '#model/networ
 import { foreseeHostnames, hostnameOf, isHostname } from '#model/networks/task-hostnames.js'
 import type { Node } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { clusterLabel, clusterOf, parseCluster } from '#model/services/service-cluster.js'
+import { clusterOf, isOneMember } from '#model/services/service-cluster.js'
 import type { TemplateNode } from '#model/services/task-template-values.js'
 import { trafficCheckOf } from '#model/services/traffic.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
@@ -22,7 +22,7 @@ export function addTaskNames(tx: ReadTx, task: Task, rows: readonly NetworkEndpo
   )
   const service = named.length > 0 ? tx.get('service', task.serviceId) : undefined
   if (!service) return
-  const hostname = hostnameOf(task, templateNodeOf(task.nodeId, tx.get('node', task.nodeId)))
+  const hostname = hostnameOf(task, service.spec, templateNodeOf(task.nodeId, tx.get('node', task.nodeId)))
   const isStopping = task.desiredState >= TaskState.shutdown
   // It is listed before its container runs, so that a program finds itself among the tasks from its first moment.
   const isListed = task.desiredState >= TaskState.running && !isStopping && listsStartingTasks(service.spec)
@@ -46,7 +46,7 @@ export function serviceNamesOf(service: Service, networkId: string): Pick<Networ
   const listsStarting = asksForStartingTasks(spec) && !trafficCheckOf({ spec: spec.task })
   const isInCluster = clusterOf(spec) !== undefined
   if (slots.length === 0 && !listsStarting && !isInCluster) return {}
-  return { names: { slots, listsStarting, isInCluster, isMember: isInCluster && isOneMember(spec) } }
+  return { names: { slots, listsStarting, isInCluster, isMember: isOneMember(spec) } }
 }
 
 function slotsOf({ spec, slotAddresses }: Service, networkId: string): NetworkSlot[] {
@@ -64,13 +64,6 @@ function slotsOf({ spec, slotAddresses }: Service, networkId: string): NetworkSl
 
 function asksForStartingTasks({ labels }: ServiceSpec): boolean {
   return valueOf(serviceSettings.startingTasks, labels) === true
-}
-
-/** Whether a service of a cluster is one member among other services, as `etcd1` is in the cluster `etcd`. */
-function isOneMember({ mode, labels }: ServiceSpec): boolean {
-  return (
-    mode.kind === 'replicated' && mode.replicas === 1 && parseCluster(labels[clusterLabel] ?? '').name !== undefined
-  )
 }
 
 function templateNodeOf(id: string, node: Node | undefined): TemplateNode {

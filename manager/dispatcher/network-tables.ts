@@ -15,6 +15,7 @@ import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { EndpointMode, type Service } from '#model/service.js'
+import { clusterLabel } from '#model/services/service-cluster.js'
 import { sleepStateOf } from '#model/services/sleep.js'
 import { ownPortsOf } from '#model/http/task-routes.js'
 import { TaskState } from '#model/task-state.js'
@@ -349,7 +350,8 @@ function stepOf<Row extends NetworkEndpoint | NetworkService>(
 /** Whether the rows of a service's tasks may differ after this change of the service. */
 function concernsTaskRows(old: Service, next: Service): boolean {
   if (listsStartingTasks(old.spec) !== listsStartingTasks(next.spec)) return true
-  return old.specVersion !== next.specVersion && next.spec.labels[httpLabel] !== undefined
+  const shapesRows = ({ spec }: Service): boolean => httpLabel in spec.labels || clusterLabel in spec.labels
+  return old.specVersion !== next.specVersion && (shapesRows(old) || shapesRows(next))
 }
 
 function addOwnPorts(tx: ReadTx, task: Task, rows: NetworkEndpoint[]): void {

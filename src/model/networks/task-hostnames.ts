@@ -1,10 +1,13 @@
 import { StatusError } from '#base/errors.js'
+import { httpRoutesOf, namesOf } from '../http/http-route.js'
 import type { ServiceSpec } from '../service.js'
+import { clusterOf } from '../services/service-cluster.js'
 import type { TaskTemplateValues } from '../services/task-template.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '../services/task-template-values.js'
 import { isOneOff } from '../jobs/one-off.js'
 import type { Annotations } from '../object.js'
 import { PreStartLabel } from '../settings/own-labels.js'
+import { TaskState } from '../task-state.js'
 import type { Task } from '../task.js'
 
 /* The host names of tasks, as the name server knows them: in lower case, and only those that DNS can carry. */
@@ -14,12 +17,28 @@ const foreseenSlotsMax = 100
 /** Without `--hostname`, a container has the start of its id as its host name. */
 const shortIdLength = 12
 
-/** The name that leads to the task. Undefined without one, and for a default host name until the container has started. */
-export function hostnameOf(task: Task, node: TemplateNode): string | undefined {
+/** The name that leads to the task, whose service has this spec. Undefined without one. */
+export function hostnameOf(task: Task, spec: ServiceSpec, node: TemplateNode): string | undefined {
   const template = task.spec.container?.hostname ?? ''
-  if (template === '') return task.status.container?.containerId.slice(0, shortIdLength) || undefined
+  if (template === '') return defaultHostnameOf(task)
   const name = borrowsSpec(task.serviceAnnotations) ? '' : fillInName(template, taskTemplateValues(task, node))
-  return isHostname(name) ? name : undefined
+  return isHostname(name) && !leadsOutside(name, spec, node.hostname) ? name : undefined
+}
+
+/** A task without a health check reports no process before it serves, so its name costs the nodes no further message. */
+function defaultHostnameOf({ status: { state, container } }: Task): string | undefined {
+  const hasStarted = state >= TaskState.running || (container?.pid ?? 0) > 0
+  return (hasStarted && container?.containerId.slice(0, shortIdLength)) || undefined
+}
+
+/**
+ * Agents take their node's name, and web applications their route's, only to show it. Whoever asks for it means the host
+ * or the HTTP proxy, unless the service is a cluster.
+ */
+function leadsOutside(name: string, spec: ServiceSpec, nodeHostname: string): boolean {
+  const isRouted = (one: string): boolean => one === name || one === name.replace(/^[^.]+\./, '*.')
+  const isTaken = name === nodeHostname.toLowerCase() || httpRoutesOf(spec.labels).flatMap(namesOf).some(isRouted)
+  return isTaken && !clusterOf(spec)
 }
 
 const foreseen = new WeakMap<ServiceSpec, readonly string[]>()
@@ -41,7 +60,8 @@ export function isHostname(name: string): boolean {
   return name.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(name) && name !== 'localhost'
 }
 
-function fillInSlots(template: string, { name, labels, mode }: ServiceSpec): string[] {
+function fillInSlots(template: string, spec: ServiceSpec): string[] {
+  const { name, labels, mode } = spec
   const count = mode.kind === 'replicated' ? Math.min(mode.replicas, foreseenSlotsMax) : Number(mode.kind === 'global')
   const names: string[] = []
   for (let slot = 1; slot <= count; slot++) {
@@ -55,6 +75,7 @@ function fillInSlots(template: string, { name, labels, mode }: ServiceSpec): str
       },
     })
     if (!isHostname(hostname.replaceAll(/\{\{\.node[.a-z]+\}\}/g, 'node'))) break
+    if (leadsOutside(hostname, spec, '{{.Node.Hostname}}')) break
     names.push(hostname)
   }
   return names

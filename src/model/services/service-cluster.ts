@@ -43,6 +43,17 @@ export function clusterOf({
   return { key: `${stack ?? ''}/${short}`, name: stack ? `${stack}_${short}` : short, maxAway: settings.maxAway }
 }
 
+/** Whether a service of a cluster is one member among other services, as `etcd1` is in the cluster `etcd`. */
+export function isOneMember({ mode, labels }: Pick<ServiceSpec, 'mode' | 'labels'>): boolean {
+  return mode.kind === 'replicated' && mode.replicas === 1 && isInNamedCluster(labels)
+}
+
+/** Whether a service with these labels joins others in a cluster. */
+export function isInNamedCluster(labels: Readonly<Record<string, string>>): boolean {
+  const text = labels[clusterLabel]
+  return text !== undefined && labels[scheduleLabel] === undefined && clusterParser.tryParse(text)?.name !== undefined
+}
+
 function readSettings(text: string): ClusterSettings {
   const given = new Map<string, string>()
   for (const [at, item] of text

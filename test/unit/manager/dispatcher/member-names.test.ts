@@ -36,6 +36,35 @@ describe('the names of members', () => {
     assert.deepEqual(swarm.names.reverse(addressOf(web)), [`web.1.${web.id}.back`])
   })
 
+  it('cost no message for a default host name before a process runs', async () => {
+    await using swarm = await startMemberSwarm()
+    swarm.manager.agent.behave = () => 'hang'
+    await swarm.create('plain')
+    const report = async (pid: number): Promise<string[] | string> => {
+      const task = swarm.taskOf('plain')
+      const container = { containerId: '0123456789ab'.repeat(2), pid, exitCode: 0 }
+      await swarm.manager.store.update((tx) => tx.update('task', { ...task, status: { ...task.status, container } }))
+      await swarm.manager.quiet()
+      return swarm.names.ask('0123456789ab')
+    }
+    assert.deepEqual([await report(0), await report(7)], ['forward', [addressOf(swarm.taskOf('plain'))]])
+  })
+
+  it('leave the names of nodes and routes outside, except in a cluster', async () => {
+    await using swarm = await startMemberSwarm()
+    const { manager, names } = swarm
+    await swarm.create('agent', { container: { hostname: '{{.Node.Hostname}}' } })
+    const nodeName = manager.store.view().get('node', swarm.taskOf('agent').nodeId)?.description?.hostname ?? ''
+    for (const [name, route] of Object.entries({ git: 'git.example.org', wiki: '*.example.org' }))
+      await swarm.create(name, {
+        container: { hostname: `${name}.example.org` },
+        labels: { 'skep.http': `${route}=80` },
+      })
+    for (const name of [nodeName, 'git.example.org', 'wiki.example.org']) assert.equal(names.ask(name), 'forward', name)
+    await manager.updateSpec('agent', (spec) => ({ ...spec, labels: { 'skep.cluster': 'true' } }))
+    assert.deepEqual(names.ask(nodeName), [addressOf(swarm.taskOf('agent'))])
+  })
+
   it('stay inside while a slot has no task, and lead to the replacement of one that does not stop', async () => {
     await using swarm = await startMemberSwarm()
     const { manager, names } = swarm
@@ -124,8 +153,8 @@ describe('the names of members', () => {
       [named('b', ''), named('a', 'shop_b')],
     ])
       assert.match(await warningsOf(...services), /^the host name shop_b of service shop_a leads to service shop_b/)
-    assert.match(await warningsOf(named('a', '{{.Node.Hostname}}'), named('b', '{{.Node.Hostname}}')), /both have/)
-    for (const template of ['{{.Service.Name}}', '{{.Task.ID}}'])
+    assert.match(await warningsOf(named('a', 'x-{{.Node.Hostname}}'), named('b', 'x-{{.Node.Hostname}}')), /both have/)
+    for (const template of ['{{.Service.Name}}', '{{.Task.ID}}', '{{.Node.Hostname}}'])
       assert.equal(await warningsOf(named('a', template), named('b', template)), '')
     await control.apply(request({ networks, services: [named('a', 'left'), named('b', 'right')] }))
     assert.equal(await warningsOf(named('a', 'right'), named('b', 'left')), '')
