@@ -3,9 +3,11 @@ import { parseSeverity, severities, vulnerabilityLimitLabel } from '../engine-ap
 import { isOneOff } from '../jobs/one-off.js'
 import type { ServiceSpec } from '../service.js'
 import { autoscaleOf } from '../services/autoscale.js'
+import { isOneMember } from '../services/service-cluster.js'
 import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { parseTrafficCheck, trafficCheckLabel, type TrafficCheck } from '../services/traffic-check.js'
-import { declareSetting } from './setting.js'
+import { serviceSettings } from './service-settings.js'
+import { declareSetting, valueOf } from './setting.js'
 import { lowerCase, respellDuration } from './spelling.js'
 
 /** The settings in the labels of a service's containers. A change replaces the tasks. */
@@ -72,5 +74,7 @@ function explainWeakTrafficCheck({ selectsPrimary }: TrafficCheck, spec: Service
     return 'sends all traffic to one task, so the replicas that autoscaling adds take no load: leave one of them out'
   if (selectsPrimary && endpoint?.mode === 'dnsrr')
     return 'cannot close connections to a former primary with the endpoint mode dnsrr: use vip'
+  if (endpoint?.mode === 'dnsrr' && valueOf(serviceSettings.startingTasks, spec.labels) && !isOneMember(spec))
+    return "keeps starting tasks out of the service's name: let members use their host names or tasks.NAME"
   return undefined
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { Socket } from 'node:net'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import { converged, printLogs, running, startSwarm } from '../../lab/swarm.js'
@@ -165,6 +166,32 @@ describe('traffic checks', function () {
     await eventually('h1 answers alone', async () => (await answering()) === 'h1')
     web.setPassing(second, true)
     await eventually('both answer', async () => (await answering()) === 'h1,h2')
+
+    // The new tasks of a rolling update get traffic only once they pass, and the old ones serve until then.
+    const old = await running(first, 'web')
+    const check = 'interval=1s,timeout=20s,test=test -e /www/ready -a -e /flags/h3'
+    await first.skep(
+      ...['service', 'update', '-d', '--update-order', 'start-first', '--update-monitor', '1s'],
+      ...['--traffic-check', check, 'web'],
+    )
+    const isWithheld = async (): Promise<boolean> => (await statesOf('web')).includes('exits with code 1')
+    await eventually('a new task fails its check', isWithheld, { timeoutMs: 60_000 })
+    assert.equal(await answering(), 'h1,h2')
+    const ids = (await running(first, 'web')).map(({ ID }) => ID)
+    assert.deepEqual([ids.length, old.filter(({ ID }) => !ids.includes(ID))], [3, []])
+    web.setPassing(third, true)
+    const answers = new Set<string>()
+    const isComplete = async (): Promise<boolean> => {
+      answers.add(await ask(clients.get(first) ?? '', address, 80, '/', 30_000))
+      const { UpdateStatus: update } = await first.getJson<SwarmService>('/v1.45/services/web')
+      return update?.State === 'completed'
+    }
+    await eventually('the update is complete', isComplete, { timeoutMs: 120_000, everyMs: 100 })
+    assert.deepEqual(
+      [...answers].filter((answer) => !/^h[12]$/.test(answer)),
+      [],
+    )
+    await shows('web', 'h1, h2')
     await first.skep('service', 'rm', 'web')
   })
 

@@ -44,8 +44,8 @@ describe('the label of a traffic check', () => {
   })
 
   it('warns of traffic that it cannot guard', () => {
-    const warningOf = (rest: object): string => {
-      const TaskTemplate = { ContainerSpec: { Image: 'x:1', Labels: { 'skep.traffic-check': 'tcp=1,primary' } } }
+    const warningOf = (rest: object, check = 'tcp=1,primary'): string => {
+      const TaskTemplate = { ContainerSpec: { Image: 'x:1', Labels: { 'skep.traffic-check': check } } }
       return settingWarnings(serviceSpec.fromJson({ Name: 'db', TaskTemplate, ...rest }, '')).join()
     }
     assert.equal(warningOf({}), '')
@@ -53,6 +53,8 @@ describe('the label of a traffic check', () => {
     assert.match(warningOf({ EndpointSpec: { Ports: [{ TargetPort: 1, PublishMode: 'host' }] } }), /ports in host mode/)
     assert.match(warningOf({ Mode: { ReplicatedJob: {} } }), /no effect on a job/)
     assert.match(warningOf({ Labels: { 'skep.autoscale': 'min=1,max=3,cpu=70%' } }), /take no load/)
+    const listing = { EndpointSpec: { Mode: 'dnsrr' }, Labels: { 'skep.dns.starting-tasks': 'true' } }
+    assert.match(warningOf(listing, 'tcp=1'), /keeps starting tasks out of the service's name/)
   })
 
   it('is hidden from viewers, because its command may have a password', () => {
