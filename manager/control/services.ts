@@ -3,7 +3,8 @@ import type { ServiceTaskCounts, WrittenService } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { isBack, lacksPrimary } from '#model/services/traffic.js'
+import { getsTraffic, isBack, lacksPrimary } from '#model/services/traffic.js'
+import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
 import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
@@ -160,7 +161,8 @@ export function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
     if (wanted && task.status.state === TaskState.running && !down) running.push(task)
   }
   counts.running = running.length
-  const withoutTraffic = job ? 0 : (lacksPrimary(running) ? running : running.filter((task) => !isBack(task))).length
+  const hasNoPrimary = lacksPrimary(running) && !listPrimaryPeers(view, service.id).some(getsTraffic)
+  const withoutTraffic = job ? 0 : (hasNoPrimary ? running : running.filter((task) => !isBack(task))).length
   if (mode.kind === 'replicated' && !job) counts.desired = mode.replicas
   // Swarm mode shows the number that may run at once, also when all are done.
   if (mode.kind === 'replicatedJob')

@@ -4,6 +4,7 @@ import { reportsEqual } from '#model/schema/equality.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { isPrimary } from '#model/services/traffic.js'
 import { BatchWriter } from './batch-writer.js'
+import { listCandidates } from '../orchestrator/rules/primary-peers.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'
 import type { Store, WriteTx } from '../store/store.js'
 
@@ -70,7 +71,7 @@ export class StatusBatcher {
 function setPrimaryClaim(tx: WriteTx, task: Task, status: TaskStatus): void {
   delete status.primaryClaim
   if (!isPrimary({ ...task, status })) return
-  const claims = tx.tasksByService(task.serviceId).map((other) => other.status.primaryClaim ?? 0)
+  const claims = listCandidates(tx, task.serviceId).map((other) => other.status.primaryClaim ?? 0)
   status.primaryClaim = task.status.primaryClaim ?? claims.reduce((a, b) => Math.max(a, b), 0) + 1
 }
 

@@ -2,6 +2,7 @@ import type { NetworkEndpoint } from '#model/networks/network-table.js'
 import { NodeState } from '#model/node.js'
 import { getsTraffic, isPrimary, newestPrimary, trafficCheckOf } from '#model/services/traffic.js'
 import type { Task } from '#model/task.js'
+import { listCandidates } from '../orchestrator/rules/primary-peers.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 
 /** Takes a task out of traffic in its rows if it fails its check, if its node is down, or if another is the newer primary. */
@@ -29,9 +30,9 @@ export function listRivals(tx: ReadTx, event: StoreEvent): Task[] {
   return tx.tasksByNode(event.object.id).flatMap((task) => (isPrimary(task) ? listClaimants(tx, task) : []))
 }
 
-/** The tasks of its service that say that they are the primary. */
+/** The task and its rivals, if they say that they are the primary. */
 function listClaimants(tx: ReadTx, { serviceId }: Task): Task[] {
-  return tx.tasksByService(serviceId).filter(isPrimary)
+  return listCandidates(tx, serviceId).filter(isPrimary)
 }
 
 function hasLiveNode(tx: ReadTx, { nodeId }: Task): boolean {

@@ -6,7 +6,8 @@ import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
-import { isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
 import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted } from '../orchestrator/slots.js'
 import { isTaskDirty } from '../orchestrator/task-factory.js'
 import type { ReadTx } from '../store/store.js'
@@ -67,7 +68,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
       return { outcome: 'running', message: obstacle ?? `${counts.up} of ${needed} tasks are ready` }
     return { outcome: 'running', message: 'its tasks have just started', isUp: true }
   }
-  if (lacksPrimary(tx.tasksByService(service.id))) {
+  if (lacksPrimary(tx.tasksByService(service.id)) && !listPrimaryPeers(tx, service.id).some(getsTraffic)) {
     const isOver = watch.hasHeld(`${service.id} no primary`, limits.waitingMaxMs)
     return { outcome: isOver ? 'failed' : 'running', message: startFailures.noPrimary }
   }

@@ -4,6 +4,7 @@ import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/mon
 import type { Service } from '#model/service.js'
 import { waitsForPreStart } from '#model/task.js'
 import { directoryFaults, imageVolumeFaults } from './data-faults.js'
+import { listPrimaryPeers } from '../../orchestrator/rules/primary-peers.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
@@ -105,6 +106,7 @@ export function judgeService(tx: ReadTx, nodes: readonly Node[], service: Servic
     wasDown: down !== undefined && isOpenProblem(down),
     awaitsWork: service.startOrder?.waitsFor === waitsForPreStart || dependencies?.some(isBusy) === true,
     findMissingNode: (slot) => findMissingNode(tx, nodes, slot),
+    primaryPeers: listPrimaryPeers(tx, service.id),
   }
   const tasks = tx.tasksByService(service.id)
   return [...serviceFaults(facts, tasks), ...wakeFaults(service), ...imageVolumeFaults(service, tasks)]

@@ -39,6 +39,8 @@ export interface ServiceFacts {
   wasDown: boolean
   /** Whether its `pre_start` or the update of a dependency is under way. */
   awaitsWork: boolean
+  /** The tasks of other services that may be its primary. */
+  primaryPeers?: readonly Task[]
   findMissingNode(slot: readonly Task[]): string | undefined
 }
 
@@ -52,13 +54,14 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
   const slots = slotsOf(facts, tasks)
   const running = slots.filter((slot) => slot.some((task) => runs(facts, task))).length
   const up = slots.flat().filter((task) => runs(facts, task))
-  const isServing = up.some(getsTraffic)
+  const candidates = [...up, ...(facts.primaryPeers ?? []).filter((task) => runs(facts, task))]
+  const isServing = up.length > 0 && candidates.some(getsTraffic)
   const [trouble] = slots
     .flatMap((slot) => {
       const found = troubleOf(facts, slot, isServing)
       return found ? { ...found, slot } : []
     })
-    .concat(primaryTroubles(facts, slots, up))
+    .concat(isServing ? [] : primaryTroubles(facts, slots, up))
     .sort((a, b) => Number(a.isPassing) - Number(b.isPassing) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
   const code = isJob(facts.service) ? 'job-failed' : 'service-down'
   const fault = (
@@ -86,7 +89,7 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
     const remedy = placementRemedy(name)
     return [fault('is down', { kind: 'waiting', reason, remedy, isPassing: false, slot: tasks.toSorted(byNewest) })]
   }
-  const others = [...ofLoop, ...rivalPrimaryFaults(facts, up)]
+  const others = [...ofLoop, ...rivalPrimaryFaults(facts, candidates)]
   if (!trouble || (trouble.isPassing && ofLoop.length > 0)) return others
   const wanted = mode.kind === 'replicated' ? mode.replicas : slots.length
   const describeState = (): string => {

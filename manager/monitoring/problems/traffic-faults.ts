@@ -6,13 +6,14 @@ import type { ServiceFacts, ServiceFault } from './task-faults.js'
 /** In a switchover, the new primary may pass before the old one has failed. */
 const switchMaxMs = 45_000
 
-/** `running` are the service's tasks that run on nodes that are not down. */
+/** `running` are the service's tasks and their peers, if they run on nodes that are not down. */
 export function rivalPrimaryFaults({ service, nowMs }: ServiceFacts, running: readonly Task[]): ServiceFault[] {
   const primaries = running.filter(isPrimary)
   const newest = newestPrimary(primaries)
-  if (!newest || primaries.length === 1) return []
+  if (newest?.serviceId !== service.id || primaries.length === 1) return []
   const { name } = service.spec
-  const nameOf = ({ slot, nodeId }: Task): string => `${name}.${slot || nodeId}`
+  const nameOf = ({ serviceId, serviceAnnotations, slot, nodeId }: Task): string =>
+    `${serviceId === service.id ? name : serviceAnnotations.name}.${slot || nodeId}`
   const names = listSome(primaries.map(nameOf).sort())
   return [
     {

@@ -3,6 +3,7 @@ import { StartCondition, UpdateState, type Service, type ServiceDependency } fro
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { isOneMember } from '#model/services/service-cluster.js'
 import { isBack, lacksPrimary } from '#model/services/traffic.js'
 import type { ReadTx } from '../../store/store.js'
 import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'
@@ -80,7 +81,7 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
   const { jobIteration } = service.jobStatus ?? {}
   const current = tasks.filter((task) => task.jobIteration === jobIteration && !isOutdated(service, task, view))
   const ready = current.filter((task) => isReady(task, condition))
-  if (condition === StartCondition.healthy && lacksPrimary(ready)) return false
+  if (condition === StartCondition.healthy && lacksPrimary(ready) && !isOneMember(service.spec)) return false
   const slots = groupBySlot(service, ready).size
   if (mode.kind === 'replicated') return slots >= mode.replicas
   if (mode.kind === 'replicatedJob')

@@ -7,6 +7,7 @@ import type { SwarmService } from '../engine-api/extensions.js'
 import type { ObjectFinding, TaskSummary } from '../engine-api/swarm-changes.js'
 import type { Node } from '../engine-api/swarm.js'
 import { stackLabel } from '../stacks/stack.js'
+import { isInNamedCluster } from '../services/service-cluster.js'
 
 /** The colour of a state. `busy` passes by itself, and `idle` is neither good nor bad. */
 export type Tone = 'good' | 'busy' | 'warning' | 'bad' | 'idle'
@@ -159,7 +160,9 @@ export function serviceHealth(
   if (has('service-restarting')) return health('bad', 'keeps failing')
   if (has('job-failed')) return health('bad', 'failed')
   const hasTask = (traffic: string): boolean => current.some(({ Skep }) => Skep?.Traffic?.State === traffic)
-  const isServed = serving.some(({ Skep }) => Skep?.Traffic?.State !== 'replica')
+  // The primary of a cluster with a service for each member may be another service, so only the leader misses it.
+  const mayBeReplica = desired === 1 && isInNamedCluster(labels ?? {}) && !has('service-down')
+  const isServed = serving.some(({ Skep }) => mayBeReplica || Skep?.Traffic?.State !== 'replica')
   if (!isServed && (hasTask('off') || hasTask('replica')))
     return {
       ...health(problems.length > 0 ? 'bad' : 'warning', hasTask('replica') ? 'no primary' : 'no traffic'),

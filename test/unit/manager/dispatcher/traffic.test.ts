@@ -3,6 +3,7 @@ import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { encodeTraffic } from '#api/tasks/encode-traffic.js'
 import { must } from '#base/assert.js'
 import { decideSleep } from '#manager/activities/sleep/decide-sleep.js'
+import { countTasks } from '#manager/control/services.js'
 import { judgeService, withIds } from '#manager/monitoring/problems/judge.js'
 import { linkTrafficToDependencies } from '#manager/monitoring/problems/result-causes.js'
 import { findUnmet } from '#manager/orchestrator/start-order/conditions.js'
@@ -39,11 +40,11 @@ describe('the managers, with tasks that have a traffic check', () => {
   const view = () => fixture.store.view()
   const serviceOf = (name: string): Service => must(view().get('service', name), 'the service exists')
   /** Each task runs, and has no result yet. */
-  const create = async (name: string, check: string, over: Partial<ServiceSpec> = {}): Promise<void> => {
+  const create = async (name: string, check: string, over: Partial<ServiceSpec> = {}, some = slots): Promise<void> => {
     const task = taskSpec({ container: containerSpec({ labels: { 'skep.traffic-check': check } }) })
     const spec = serviceSpec(name, { task, mode: { kind: 'replicated', replicas: 3 }, ...over })
     await fixture.store.update((tx) => tx.create('service', service(name, { spec })))
-    for (const slot of slots) {
+    for (const slot of some) {
       const networks = [{ network, addresses: [`10.0.1.${name.length}${slot}/24`], aliases: [], driverOptions: {} }]
       await fixture.assign(`${name}${slot}`, `n${slot}`, { serviceId: name as ServiceId, slot, spec: task, networks })
       await agents[slot - 1]?.report(`${name}${slot}`, { state: TaskState.running })
@@ -121,6 +122,24 @@ describe('the managers, with tasks that have a traffic check', () => {
     assert.deepEqual(problemsOf('db'), [
       'warning: Several tasks of db pass the check for the primary: db.1, db.2. Only db.2 gets traffic.',
     ])
+  })
+
+  it('have one primary among the services of a cluster that are a member each', async () => {
+    const member = { labels: { 'skep.cluster': 'pg' }, mode: { kind: 'replicated' as const, replicas: 1 } }
+    await create('a', 'tcp=80,primary', member, [1])
+    await create('bb', 'tcp=80,primary', member, [1])
+    for (const name of ['a', 'bb']) await report(name, false, 1)
+    assert.match(problemsOf('bb').join(), /has no primary/)
+    await report('a', true, 1)
+    assert.deepEqual([problemsOf('bb'), verdictOf('bb', true)], [[], 'completed'])
+    assert.equal(countTasks(view(), serviceOf('bb')).withoutTraffic, undefined)
+    const web = service('web', { spec: serviceSpec('web', needing('bb', 'service_healthy')) }) as Service
+    assert.deepEqual(findUnmet(view(), web), [])
+    await report('bb', true, 1)
+    assert.deepEqual([await backends('a'), await backends('bb')], ['', 'bb1'])
+    assert.match(problemsOf('bb').join(), /^warning: Several tasks/)
+    await report('bb', false, 1)
+    assert.equal(await backends('a'), 'a1')
   })
 
   it('complete no change while a task fails, and name a node that does not run the check', async () => {
