@@ -3,10 +3,11 @@ import { UpdateState, type Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { openRolloutOf, taskIdIn } from '#model/services/rollout-record.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { startFailures, waitingMaxMs } from '#model/services/start-limits.js'
+import { failingMinMs, startFailures, waitingMaxMs } from '#model/services/start-limits.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { TaskState } from '#model/task-state.js'
 import { waitsForPreStart } from '#model/task.js'
+import { budgetOf, membersIn } from '../orchestrator/rules/stop-budget.js'
 import { findUnmet } from '../orchestrator/start-order/conditions.js'
 import { hasSurplusMembers } from '../orchestrator/wanted-stops.js'
 import type { ReadTx } from '../store/store.js'
@@ -32,7 +33,7 @@ export function judgeService(tx: ReadTx, service: Service, watch: Watch, waiters
   if (hasActivity(service, 'held')) return judgeHeld(tx, service, watch, waiters)
   if (service.canary) return waitsAtCanary
   // The rollout decides whether its tasks have failed, by the service's failure action.
-  if (hasActivity(service, 'update')) return { outcome: 'running', message: 'is being updated' }
+  if (hasActivity(service, 'update')) return judgeUpdate(tx, service, watch)
   // Members that are away hold up the change, but are not its failure.
   if (hasSurplusMembers(tx, service)) return { outcome: 'running', message: 'is being scaled down' }
   const verdict = judgeTasks(tx, service, watch)
@@ -57,6 +58,17 @@ export function judgeFirstPull(tx: ReadTx, service: Service, watch: Watch): Verd
 }
 
 const waitsAtCanary: Verdict = { outcome: 'running', message: 'its canary is not promoted yet' }
+
+/** An update may wait for a member of its cluster without a limit, unless that member's own update has failed. */
+function judgeUpdate(tx: ReadTx, service: Service, watch: Watch): Verdict {
+  const awaited = service.stopWait?.members ?? []
+  const budget = awaited.length > 0 ? budgetOf(tx, service) : undefined
+  const broken =
+    budget && membersIn(tx, budget).find((one) => awaited.includes(one.name) && hasActivity(one.service, 'failed'))
+  if (broken && watch.hasHeld(`${service.id} ${broken.name}`, failingMinMs))
+    return { outcome: 'failed', message: startFailures.failedMember(broken.name) }
+  return { outcome: 'running', message: 'is being updated' }
+}
 
 /** A version may wait for as long as its dependencies and its `pre_start` are on their way. */
 function judgeHeld(tx: ReadTx, service: Service, watch: Watch, waiters: readonly string[]): Verdict {

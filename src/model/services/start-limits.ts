@@ -23,5 +23,6 @@ export const startFailures = {
   rolledBackDependency: (name: string): string =>
     `it waits for ${name}, which was rolled back. Deploy or update ${name} again`,
   pausedDependency: (name: string, message: string): string => `it waits for ${name} (${message})`,
+  failedMember: (name: string): string => `it waits for ${name}, whose update has failed`,
   failedDependency: (name: string, why: string): string => `it waits for ${name}, which does not start either (${why})`,
 }

@@ -292,6 +292,18 @@ describe('an update of a cluster', () => {
     }
   })
 
+  it('fails in all of its services once it has failed in one, but not for a member that is only away', async () => {
+    const verdictsOf = (swarm: Swarm): unknown[] => ['a', 'b', 'c'].map((name) => swarm.verdict(name))
+    await using swarm = await Swarm.start(...trio())
+    await swarm.lose('a.1')
+    await swarm.deploy(trio({ image: 'v2' }))
+    assert.deepEqual(verdictsOf(swarm), ['running', 'running', 'running'])
+    await swarm.bringBack(1)
+    await swarm.lose('a.1')
+    await swarm.pass(30)
+    assert.deepEqual(verdictsOf(swarm), ['failed', 'failed', 'failed'])
+  })
+
   it('rolls back by itself within the budget', async () => {
     const update = { failureAction: 'rollback' } as const
     await using swarm = await Swarm.start(specOf('db', { update }))
