@@ -4,7 +4,7 @@ import { outdatedPlan, type AppliedChange, type ApplyResult, type ChangeRequest 
 import { deepEqual } from '#model/schema/equality.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import { findImageChange } from '#model/images/image-change.js'
-import { ClusterWarnings } from '../activities/clusters/warnings.js'
+import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import type { ControlDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
 import { changeBytesMax } from '../stacks/record.js'

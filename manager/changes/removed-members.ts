@@ -1,6 +1,6 @@
 import { listSome } from '#base/list-some.js'
 import type { Service } from '#model/service.js'
-import { budgetOf, findStopWait } from '../orchestrator/rules/stop-budget.js'
+import { budgetOf, describeBudget, findStopWait } from '../orchestrator/rules/stop-budget.js'
 import type { ReadTx } from '../store/store.js'
 
 /**
@@ -22,7 +22,7 @@ export function refuseRemovedMembers(tx: ReadTx, removed: readonly Service[]): s
     const away =
       wait.waitsFor.length > 0 ? ` while ${listSome(wait.waitsFor.map(({ name }) => name))} is away` : ' at once'
     const names = leaving.map(({ spec }) => spec.name)
-    return `${listSome(names)} cannot be removed${away}, because only ${budget.maxAway} of the members of ${budget.name} may be away. Scale to 0 first, which waits for its turn, or use "skep service rm ${names.join(' ')}"`
+    return `${listSome(names)} cannot be removed${away}, because ${describeBudget(budget)}. Scale to 0 first, which waits for its turn, or use "skep service rm ${names.join(' ')}"`
   })
   return [...new Set(reasons)]
 }

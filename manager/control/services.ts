@@ -9,8 +9,7 @@ import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
-import { proceedWithoutMembers } from '../activities/clusters/proceed.js'
-import { ClusterWarnings } from '../activities/clusters/warnings.js'
+import { proceedWithoutMembers, withClusterWarnings } from '../activities/clusters/requests.js'
 import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
 import { resolveOwn } from '../specs/access/refusal.js'
@@ -117,10 +116,6 @@ function resolveToRun(tx: WriteTx, actor: Actor, ref: string): Service {
   checkServiceAccess(tx, actor, service.spec, service)
   tx.actor = actor
   return service
-}
-
-function withClusterWarnings(tx: WriteTx, { service, warnings }: Written): Written {
-  return { service, warnings: [...warnings, ...new ClusterWarnings(tx.base, tx).of(service)] }
 }
 
 function answerOf({ service, warnings: ofSpec }: Written, { emptyVolumes }: VolumeSurvey): WrittenService {

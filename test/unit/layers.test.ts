@@ -140,14 +140,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/history',
     'manager/users',
   ],
-  'manager/changes': [
-    ...onOrchestrator,
-    'manager/specs',
-    'manager/stacks',
-    'manager/activities',
-    'manager/control',
-    'manager/allocator',
-  ],
+  'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
   'manager/swarm-backup': [...withWire, 'manager/store', 'manager/trust', 'manager/history', 'manager/data/restore'],
 
   // The agent makes a host a member of a swarm: task manager > executor > engine.

@@ -1,7 +1,7 @@
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { findWait } from './waits.js'
+import { findWait } from '../../orchestrator/stop-waits.js'
 import { budgetOf, membersIn, servicesFreedBy } from '../../orchestrator/rules/stop-budget.js'
 import { trialLeftMs } from '../../orchestrator/update/turns.js'
 import { stoppedTogether, wantedStopsOf } from '../../orchestrator/wanted-stops.js'

@@ -1,15 +1,16 @@
 import { listSome } from '#base/list-some.js'
+import { proceedRemedy } from '#model/hosts/node-members.js'
 import { Availability, NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots, maySleep } from '#model/services/sleep.js'
-import { findWait } from './waits.js'
-import { membersOf } from '../../orchestrator/rules/members.js'
-import { matchesPlacement } from '../../orchestrator/rules/placement.js'
-import { budgetOf, hasVolumeEach, type Budget } from '../../orchestrator/rules/stop-budget.js'
-import { outdatedMembersOf } from '../../orchestrator/update/turns.js'
-import { wantedStopsOf } from '../../orchestrator/wanted-stops.js'
-import type { ReadTx } from '../../store/store.js'
+import { findWait } from './stop-waits.js'
+import { membersOf } from './rules/members.js'
+import { matchesPlacement } from './rules/placement.js'
+import { budgetOf, hasVolumeEach, type Budget } from './rules/stop-budget.js'
+import { outdatedMembersOf } from './update/turns.js'
+import { wantedStopsOf } from './wanted-stops.js'
+import type { ReadTx } from '../store/store.js'
 
 /**
  * The warnings about clusters for one change of services. A flaw of a cluster is named once, with the change that causes it.
@@ -43,7 +44,7 @@ function warnOfWait(tx: ReadTx, service: Service): string[] {
   const stops = wantedStopsOf(tx, service).filter(({ cause }) => cause === 'update' || cause === 'scaling')
   const wait = findWait(tx, service, stops)
   if (!wait) return []
-  return [`${wait.message} "skep service proceed ${service.spec.name}" overrides that`]
+  return [`${wait.message} ${proceedRemedy(service.spec.name)}`]
 }
 
 /** Replicas with a volume each often form a quorum, but only a declaration makes their update wait. */

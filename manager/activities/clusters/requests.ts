@@ -1,11 +1,18 @@
 import { invalid } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { Service } from '#model/service.js'
-import { findWait } from './waits.js'
+import { ClusterWarnings } from '../../orchestrator/cluster-warnings.js'
 import { budgetOf } from '../../orchestrator/rules/stop-budget.js'
+import { findWait } from '../../orchestrator/stop-waits.js'
 import { wantedStopsOf } from '../../orchestrator/wanted-stops.js'
+import type { Written } from '../../specs/write-spec.js'
 import type { WriteTx } from '../../store/store.js'
 import { recordDecision } from '../rules/decisions.js'
+
+/** Adds what a user's change of one service means for its cluster. Call it in the transaction of the change. */
+export function withClusterWarnings(tx: WriteTx, { service, warnings }: Written): Written {
+  return { service, warnings: [...warnings, ...new ClusterWarnings(tx.base, tx).of(service)] }
+}
 
 /**
  * Lets the stops of the service's cluster go on without the members that they wait for. The other members still take

@@ -1,11 +1,11 @@
 import { groupBy } from '#base/group.js'
 import { nodeName } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
-import { memberKeyOf, membersOf, type Member } from '../../orchestrator/rules/members.js'
-import { budgetOf, findStopWait } from '../../orchestrator/rules/stop-budget.js'
-import { findUpdateWait, type UpdateWait } from '../../orchestrator/update/turns.js'
-import { stoppedTogether, type WantedStop } from '../../orchestrator/wanted-stops.js'
-import type { ReadTx } from '../../store/store.js'
+import { memberKeyOf, membersOf, type Member } from './rules/members.js'
+import { budgetOf, findStopWait } from './rules/stop-budget.js'
+import { findUpdateWait, type UpdateWait } from './update/turns.js'
+import { stoppedTogether, type WantedStop } from './wanted-stops.js'
+import type { ReadTx } from '../store/store.js'
 
 export interface Wait {
   /** `The drain of host2 waits for db.3, because only 1 member of db may be away.` */
