@@ -17,7 +17,7 @@ import { healthCheck, one } from './specs.js'
 export const shapes = ['replicas', 'services', 'global'] as const
 type Shape = (typeof shapes)[number]
 
-/** The life of a cluster of three members on four hosts. */
+/** The life of a cluster of three members, in a swarm with three workers. */
 class QuorumLife {
   private image = 'app:0'
   private replicas = 3
@@ -243,7 +243,7 @@ class QuorumLife {
 async function withLife(shape: Shape, seed: number, work: (life: QuorumLife) => Promise<void>): Promise<void> {
   const cluster = new SimCluster(seed)
   try {
-    await cluster.found(1, 3)
+    await cluster.found(seed > shapes.length ? 3 : 1, 3)
     const life = new QuorumLife(cluster, shape)
     await life.begin()
     await work(life)

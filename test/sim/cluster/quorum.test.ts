@@ -1,7 +1,7 @@
 import { lifeTimeoutMs } from './life.js'
 import { keepsQuorum, shapes, waitsForDeadHost } from './quorum-life.js'
 
-/** The shapes take turns. */
+/** The shapes take turns. From their second round on, the swarm has three managers. */
 const seedCount = Number(process.env['QUORUM_SEEDS'] ?? 1)
 
 describe('a simulated cluster', () => {

@@ -504,6 +504,22 @@ export const clusterFaults: readonly PlantedFault[] = [
     check: () => waitsForDeadHost('services'),
   },
   {
+    name: 'an update that has waited for a member of its cluster never asks again',
+    plant: () => {
+      const refused = new WeakSet<Rollout>()
+      return replaceMethod(
+        Rollout.prototype,
+        'mayStop',
+        (original) =>
+          function (this: Rollout, ...args: unknown[]) {
+            if (!original.apply(this, args)) refused.add(this)
+            return !refused.has(this)
+          },
+      )
+    },
+    check: () => waitsForDeadHost('services'),
+  },
+  {
     name: 'a promoted node does not become a manager',
     plant: () => replaceMethod(ManagerRole.prototype, 'change', nothing),
     check: life(30),
