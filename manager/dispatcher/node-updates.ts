@@ -15,7 +15,7 @@ import { BatchWriter } from './batch-writer.js'
 import { batch } from '../store/batch.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Store, WriteTx } from '../store/store.js'
-import { finishReboot } from './reboots.js'
+import { doubtMembersAfterBoot, finishReboot } from './reboots.js'
 
 interface NodeUpdate {
   status: Partial<Node['status']>
@@ -142,6 +142,7 @@ function decide(
     ...(description && { description: withOwnKeys(tx, nodeId, sanitizeDescription(description)) }),
     ...(observedRole && { observedRole }),
   }
+  doubtMembersAfterBoot(tx, node, changed)
   if (!deepEqual(changed, node)) tx.update('node', finishReboot(tx, node, withOutages(node, changed, nowMs), nowMs))
 }
 

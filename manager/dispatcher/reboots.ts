@@ -1,5 +1,8 @@
 import { nodeName, type Node } from '#model/node.js'
 import { isRebooting, rebootGraceMs, rebootLabel, rebootMarkOf, rebootRecoveryMs } from '#model/hosts/reboot.js'
+import { ofEarlierBoot } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { budgetOf } from '../orchestrator/rules/stop-budget.js'
 import type { WriteTx } from '../store/store.js'
 
 /**
@@ -19,4 +22,18 @@ export function finishReboot(tx: WriteTx, old: Node, node: Node, nowMs: number):
   const { [rebootLabel]: _, ...labels } = node.spec.labels
   const spec = { ...node.spec, labels, availability: restore ?? node.spec.availability }
   return { ...node, spec, specChangedAfter: old.meta.version }
+}
+
+/**
+ * A node is ready a moment before it reports what a reboot has done to its tasks. Members of clusters must not count as
+ * back in that moment, or a stop that has waited for them would take a second one.
+ */
+export function doubtMembersAfterBoot(tx: WriteTx, old: Node, node: Node): void {
+  const [before, now] = [old.description?.bootId, node.description?.bootId]
+  if (before === undefined || now === undefined || before === now) return
+  for (const task of tx.tasksByNode(node.id)) {
+    const service = task.status.state === TaskState.running ? tx.get('service', task.serviceId) : undefined
+    if (service && budgetOf(tx, service))
+      tx.update('task', { ...task, status: { ...task.status, appliedBy: ofEarlierBoot } })
+  }
 }

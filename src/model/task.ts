@@ -66,7 +66,7 @@ export interface TaskStatus {
    * tasks at that moment. The highest counts.
    */
   primaryClaim?: number
-  /** The manager or node that wrote this. */
+  /** The manager or node that wrote this, or `ofEarlierBoot`. */
   appliedBy: string
   appliedAtMs?: number
 }
@@ -165,3 +165,6 @@ export function writtenSources({ spec }: Pick<Task, 'spec'>): string[] {
     (type === 'volume' || type === 'bind') && source !== '' && !readOnly ? source : [],
   )
 }
+
+/** The `appliedBy` of a status from before its host's reboot. The node's next news replaces it, and a repeated report does not. */
+export const ofEarlierBoot = 'an earlier boot'

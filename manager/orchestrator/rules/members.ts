@@ -4,7 +4,7 @@ import { isRebooting } from '#model/hosts/reboot.js'
 import type { Service } from '#model/service.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
 import { isBack } from '#model/services/traffic.js'
-import { isPlaced, type Task } from '#model/task.js'
+import { isPlaced, ofEarlierBoot, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { matchesPlacement } from './placement.js'
 import { stopsForMove } from '../../data/rules/moving-volumes.js'
@@ -13,7 +13,8 @@ import type { ReadTx } from '../../store/store.js'
 /**
  * - `back`: its task runs, is healthy, and nobody has decided to stop it.
  * - `unheard`: it may be back, but nobody can count on that. Its node does not report, as after a change of the leader, or
- *   is about to reboot, or its traffic check has no result yet. It counts as away, yet stopping it is not free.
+ *   is about to reboot, or has just done so. Or its traffic check has no result yet. It counts as away, yet stopping it is
+ *   not free.
  * - `failing`: it runs, and fails its traffic check. It counts as away too, and stopping it is not free either, because
  *   all members fail together for a moment while they elect a leader.
  * - `leaving`: its task still runs, and has to stop.
@@ -108,5 +109,6 @@ export function stateOfTask(tx: ReadTx, task: Task): MemberState {
   if (task.desiredState > TaskState.running || stopsForMove(tx, task)) return 'leaving'
   if (!isBack(task)) return task.status.traffic ? 'failing' : 'unheard'
   const awaitsReboot = node.spec.availability === Availability.pause && isRebooting(node)
-  return node.status.state === NodeState.ready && !awaitsReboot ? 'back' : 'unheard'
+  const isHeard = node.status.state === NodeState.ready && task.status.appliedBy !== ofEarlierBoot
+  return isHeard && !awaitsReboot ? 'back' : 'unheard'
 }
