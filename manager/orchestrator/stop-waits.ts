@@ -1,4 +1,5 @@
 import { groupBy } from '#base/group.js'
+import { isRebooting } from '#model/hosts/reboot.js'
 import { nodeName } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { memberKeyOf, membersOf, type Member } from './rules/members.js'
@@ -30,12 +31,17 @@ export function findWait(tx: ReadTx, service: Service, stops: readonly WantedSto
     const wait = findStopWait(tx, stoppedTogether(tx, budget, stop), stop.cause)
     return wait && { ...wait, retryInMs: Infinity }
   }
+  const isQueued = ({ cause, task }: WantedStop): boolean =>
+    cause === 'reboot' && !isRebooting(tx.get('node', task.nodeId))
+  const inOrder = stops.toSorted((a, b) => Number(isQueued(a)) - Number(isQueued(b)))
   // Each host reboots by itself.
-  for (const group of groupBy(stops, ({ cause, task }) => (cause === 'reboot' ? task.nodeId : cause)).values()) {
+  for (const group of groupBy(inOrder, ({ cause, task }) => (cause === 'reboot' ? task.nodeId : cause)).values()) {
     const [first, ...rest] = group
     const wait = first && ask(first)
     if (!wait || !rest.every(ask)) continue
     const { reason, waitsFor, stopped = [], retryInMs } = wait
+    // A later host waits for its turn, and not for the members of the one that is rebooting.
+    if (waitsFor.length > 0 && isQueued(first) && tx.list('node').some(isRebooting)) continue
     const members = waitsFor.map(({ name }) => name)
     const inTheWay = members.length > 0 ? members : stopped.map(({ name }) => name)
     return { message: `${describeStop(tx, service, first)} ${reason}.`, members, inTheWay, retryInMs }

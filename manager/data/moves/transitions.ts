@@ -10,7 +10,7 @@ import {
   type VolumeMove,
 } from '#model/data/volume-move.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { Availability, NodeState, type Node } from '#model/node.js'
+import { Availability, hasFailedDisk, NodeState, type Node } from '#model/node.js'
 import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
 import { outlastsOutage } from './interrupted-failovers.js'
 import { MovePlanner, planDrain } from './plan.js'
@@ -144,6 +144,8 @@ function completeWait(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
 
 /** For whom the tasks have to wait before they stop. Empty if they may. */
 function findWait(tx: ReadTx, { cause, sourceId, volumes }: VolumeMove): string {
+  // A member that cannot write is away already, and only this move brings it back.
+  if (cause === 'failover' && hasFailedDisk(tx.get('node', sourceId))) return ''
   const tasks = tasksUsingVolumes(tx, sourceId, volumes)
   return findStopWait(tx, tasks, cause === 'drain' || cause === 'rebalance' ? cause : 'move')?.reason ?? ''
 }

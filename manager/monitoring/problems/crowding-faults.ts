@@ -9,7 +9,7 @@ import { budgetOf, describeBudget, membersIn, type Budget } from '../../orchestr
 import type { ReadTx } from '../../store/store.js'
 
 /**
- * The hosts that have more members of a cluster than may be away. That is a problem if the host's loss leaves no majority
+ * The hosts that have half of a cluster, or more members than may be away. That is a problem if the host's loss leaves no majority
  * and another node could take a member. Otherwise it is a warning, which sends no alert. A swarm of one host gets neither.
  */
 export function crowdingFaults(tx: ReadTx): Fault[] {
@@ -26,7 +26,8 @@ function judgeCluster(tx: ReadTx, budget: Budget, first: Service): Fault[] {
   return tx.list('node').flatMap((node): Fault[] => {
     // A member counts once it is there, and not while an update or a move only prepares that.
     const here = members.filter(({ nodeId }) => nodeId === node.id)
-    if (here.length <= budget.maxAway || node.status.state === NodeState.down) return []
+    const endsQuorum = here.length > 1 && 2 * here.length >= members.length
+    if ((here.length <= budget.maxAway && !endsQuorum) || node.status.state === NodeState.down) return []
     const couldTakeOne = (other: Node): boolean =>
       other.spec.availability === Availability.active &&
       other.status.state !== NodeState.down &&
@@ -34,7 +35,6 @@ function judgeCluster(tx: ReadTx, budget: Budget, first: Service): Fault[] {
       here.some(({ service }) => matchesPlacement(service.spec.task.placement, other))
     const isLeaving = (bound.get(node.id)?.length ?? 0) < here.length
     const isAvoidable = tx.list('node').some((other) => other.id !== node.id && couldTakeOne(other))
-    const endsQuorum = 2 * here.length >= members.length
     if (!endsQuorum && !isAvoidable) return []
     const [host, names] = [nodeName(node), listSome(here.map(({ name }) => name).sort())]
     const message = endsQuorum

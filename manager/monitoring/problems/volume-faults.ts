@@ -16,6 +16,7 @@ import { isDeadHost } from '#model/hosts/outages.js'
 import { diskObstacleOf } from '#model/node.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
+import { cannotStop } from '#model/services/service-cluster.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
@@ -33,9 +34,12 @@ export function moveFaults(tx: ReadTx): Fault[] {
       .map(asSentence)
       .join(' '),
     remedy: moveRemedy(move),
-    isPassing: !moveHasEnded(move) && (move.Error === '' || moveAwaitsMembers(move)),
+    isPassing: !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(move))),
   }))
 }
+
+const hasTooManyMembers = (move: VolumeMoveJson): boolean =>
+  moveAwaitsMembers(move) && move.Error.startsWith(cannotStop)
 
 export function backupFaults(tx: ReadTx, nowMs: number): Fault[] {
   if (holdsSchedules(tx))
@@ -95,7 +99,11 @@ function placeOf(
   return { subject: { kind: 'volume', id: name, name }, key: homeId, nodeId }
 }
 
-function moveRemedy({ Volumes: [volume = ''], Phase, SourceName, TargetName, Takeover }: VolumeMoveJson): string {
+function moveRemedy(move: VolumeMoveJson): string {
+  const { Volumes, Services, Phase, SourceName, TargetName, Takeover } = move
+  const [volume = ''] = Volumes
+  if (hasTooManyMembers(move))
+    return `Risk the quorum with "skep service proceed ${Services[0] ?? ''}", or run "skep volume move --cancel ${volume}".`
   if (Phase === 'done')
     return `Bring ${SourceName} back if you need those writes. Otherwise run "skep node rm ${SourceName}".`
   if (Takeover) return 'See "skep volume moves".'

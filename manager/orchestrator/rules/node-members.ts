@@ -64,9 +64,8 @@ export function describeUndrainedMembers(tx: ReadTx, node: Node): string[] {
   )
 }
 
-/** Why the node's host may not go down now. The only host of a swarm always may, because nothing could ever spare it. */
+/** Why the node's host may not go down now. */
 export function listHostWaits(tx: ReadTx, nodeId: string): HostWaitJson[] {
-  if (tx.count('node') === 1) return []
   return runningMembersOn(tx, nodeId).flatMap(({ budget, members }) => {
     const wait = findStopWait(
       tx,

@@ -3,10 +3,11 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { keepsData, writtenDataOf } from '#model/data/task-data.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { clusterOf } from '#model/services/service-cluster.js'
+import { cannotStop, clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
 import { mayBeAtWork, memberKeyOf, membersOf, stateOfTask, type Member } from './members.js'
 import { othersInSlot } from './slot-tasks.js'
+import { VolumeHomes } from '../../data/rules/volume-homes.js'
 import type { ReadTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 
@@ -46,6 +47,8 @@ export function findStopWait(
   cause: StopCause,
   isAway = ({ state }: Member): boolean => state !== 'back',
 ): StopWait | undefined {
+  // Nothing could ever take over from the only host of a swarm.
+  if ((cause === 'drain' || cause === 'reboot') && tx.count('node') === 1) return undefined
   const asked = new Set<string>()
   for (const { serviceId } of tasks) {
     const service = asked.has(serviceId) ? undefined : tx.get('service', serviceId)
@@ -86,14 +89,23 @@ function checkBudget(
   const members = membersIn(tx, budget)
   const stopped = members.filter(isStopped)
   const stoppedCount = Math.max(1, stopped.filter(counts).length)
-  const away = members.filter((member) => isAway(member) && counts(member) && !isStopped(member))
+  const away = members.filter(
+    (member) => isAway(member) && counts(member) && !isStopped(member) && (budget.isDeclared || hasHadNode(tx, member)),
+  )
   if (stopped.length === 0 || stoppedCount + away.length <= budget.maxAway) return undefined
   const waitsFor = stoppedCount > budget.maxAway ? [] : away
   const what =
     waitsFor.length > 0
       ? `waits for ${listSome(waitsFor.map(({ name }) => name))}`
-      : `cannot stop ${stoppedCount} at once`
+      : `${cannotStop} ${stoppedCount} at once`
   return { budget, stopped, waitsFor, reason: `${what}, because ${describeBudget(budget)}` }
+}
+
+/** An update goes past a replica that has never fitted on a node, so the default does too. */
+function hasHadNode(tx: ReadTx, { service, key }: Member): boolean {
+  const slot = Number(key)
+  if (tx.tasksBySlot(service.id, slot).some(({ nodeId }) => nodeId !== '')) return true
+  return new VolumeHomes(tx).requiredBy(volumeUserOf(service, slot)).length > 0
 }
 
 export function describeBudget({ name, isDeclared, maxAway }: Budget): string {

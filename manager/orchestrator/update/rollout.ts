@@ -203,7 +203,10 @@ export class Rollout {
     // not get a version that has yet to prove itself.
     const mendsAll = view.cluster !== undefined && (this.rollingBack || (!this.hasBegun && !this.inProgress()))
     this.hasBegun = true
-    while (this.active.size < parallelism || mendsAll) {
+    // Slots that are held wait for a member that is away, which may need the new version to come back.
+    const areAllHeld = (): boolean =>
+      [...this.active.values()].every((work) => work.phase === 'starting' && work.isHeld)
+    while (this.active.size < parallelism || mendsAll || (view.cluster && areAllHeld())) {
       if (actions.length >= actionsMax && this.waiting.size > 0) {
         this.unfinished = true
         break

@@ -21,7 +21,7 @@ import { mayBeAtWork, stateOfTask } from '../rules/members.js'
 import type { StopGate } from '../stop-gate.js'
 import { findProgress } from './progress.js'
 import { rolloutConfigOf } from './order.js'
-import { rollBack, rollbackCompletedMessage } from './roll-back.js'
+import { rollBack, rollbackCompletedMessage, servicesRolledBackWith } from './roll-back.js'
 import { concernsRollout, isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { awaitsStableTask, chooseCanarySlots } from '../canary/slots.js'
@@ -314,9 +314,20 @@ export class UpdateSupervisor {
         })
       case 'rollback':
         this.log.info('update rolled back', { service: serviceId, reason: action.message })
-        return rollBack(tx, serviceId, action.message, this.clock.nowMs())
+        return this.rollBack(tx, serviceId, action.message)
       default:
         return unreachable(action)
+    }
+  }
+
+  private rollBack(tx: WriteTx, serviceId: ServiceId, message: string): void {
+    const service = tx.get('service', serviceId)
+    if (!service) return
+    const others = servicesRolledBackWith(tx, service)
+    rollBack(tx, serviceId, message, this.clock.nowMs())
+    for (const { id } of others) {
+      this.cancel(id)
+      rollBack(tx, id, `update rolled back because that of ${service.spec.name} has failed`, this.clock.nowMs())
     }
   }
 

@@ -69,7 +69,9 @@ export class ServiceCheck {
    */
   async listUpgradeWaits(api: EngineApi, nodeId: string): Promise<string[]> {
     const { HostWaits: waits } = await readNodeMembers(api, nodeId)
-    return waits.filter((wait) => !wait.IsCrowded && !this.allows(wait)).map(describeHostWait)
+    return waits
+      .filter((wait) => !wait.IsCrowded && !this.allows(wait))
+      .map(({ Reason, Services: [service = ''] }) => `${Reason}. --allow-degraded ${service} overrides that`)
   }
 
   private allows({ Services: services }: HostWaitJson): boolean {

@@ -153,7 +153,7 @@ export const problemCodes = {
   'members-together': {
     section: 'services',
     check: 'cluster',
-    meaning: 'A host runs more members of a cluster than may be away.',
+    meaning: 'A host runs half of a cluster, or more members than may be away.',
     remedy: 'Run "skep swarm rebalance", after adding a node if needed.',
   },
   'data-left-behind': {

@@ -39,7 +39,10 @@ describe('the drain of a node with a member of a cluster', () => {
 
   it('holds back the upgrade and the reboot of another host, and --allow-degraded lifts only the first', async () => {
     const [api, check] = [new EngineApi(new Client({ host: daemon.host })), new ServiceCheck()]
-    assert.match(String(await check.listUpgradeWaits(api, 'n2')), /^db.\d waits for db.\d/)
+    assert.match(
+      String(await check.listUpgradeWaits(api, 'n2')),
+      /^db.\d waits for db.\d.* --allow-degraded db overrides that$/,
+    )
     const context = { api, clock: systemClock, signal: new AbortController().signal } as unknown as Context
     await check.begin(context, ['db'], 60_000, new Faults())
     assert.deepEqual(await check.listUpgradeWaits(api, 'n2'), [])

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
 import { serviceFaults } from '#manager/monitoring/problems/service-faults.js'
 import { findStopWait } from '#manager/orchestrator/rules/stop-budget.js'
 import type { Control } from '#model/control.js'
@@ -315,6 +316,49 @@ describe('an update of a cluster', () => {
     )
   })
 
+  it('rolls its services back together, so that only one member tries a bad version', async () => {
+    const update = { failureAction: 'rollback' } as const
+    await using swarm = await Swarm.start(...trio({ update }))
+    swarm.manager.agent.behave = (task) => (imageOf(task) === 'v2' ? 'fail' : 'run')
+    await swarm.deploy(trio({ update, image: 'v2' }))
+    const states = ['a', 'b', 'c'].map((name) => swarm.service(name).updateStatus?.state)
+    assert.deepEqual(
+      [swarm.images, swarm.stopped.length, states],
+      ['a.1:v1 b.1:v1 c.1:v1', 1, Array(3).fill('rollback_completed')],
+    )
+  })
+
+  it('mends a member that breaks while the image for another one is pulled', async () => {
+    await using swarm = await Swarm.start(specOf('db'))
+    const { agent } = swarm.manager
+    agent.behave = (task) => (task.status.state < TaskState.running ? 'hang' : 'run')
+    await swarm.deploy([specOf('db', { image: 'v2' })], 0)
+    await agent.end(swarm.task('db.3').id, TaskState.failed)
+    await swarm.pass(2)
+    assert.deepEqual(swarm.stopped, [])
+    agent.behave = (task) => (task.slot === 3 && imageOf(task) === 'v1' ? 'hang' : 'run')
+    await swarm.bringBack()
+    assert.deepEqual([swarm.images, swarm.fewest], ['db.1:v2 db.2:v2 db.3:v2', 2])
+  })
+
+  it('does not count on a member whose host has rebooted, before its node reports on it', async () => {
+    await using swarm = await Swarm.start(specOf('db'))
+    const { store, clock, agent } = swarm.manager
+    const [rebooted, drained] = swarm.running as [Task, Task]
+    const updates = new NodeUpdates(store, clock)
+    const boot = (bootId: string) =>
+      updates.ready(rebooted.nodeId, { ...store.view().get('node', rebooted.nodeId)!.description!, bootId }, '')
+    await boot('first')
+    await updates.markRestarting(rebooted.nodeId)
+    await swarm.setNode(drained.nodeId, { availability: 'drain' })
+    await boot('second')
+    await swarm.pass(2)
+    assert.deepEqual([swarm.stopped, swarm.service().stopWait?.members], [[], [nameOf(rebooted)]])
+    await agent.end(rebooted.id, TaskState.failed)
+    await swarm.pass(4)
+    assert.deepEqual([swarm.stopped, swarm.fewest], [[nameOf(drained)], 2])
+  })
+
   it('gives a member that restarts meanwhile the version that it had', async () => {
     await using swarm = await Swarm.start(specOf('db'))
     swarm.stuck.add('db.1')
@@ -489,6 +533,35 @@ describe('a member that has to leave its node', () => {
         await swarm.bringBack(2)
         assert.deepEqual([swarm.stopped, swarm.service().stopWait], [[nameOf(leaving)], undefined])
       }
+  })
+
+  it('waits for nobody on the only host of a swarm', async () => {
+    await using swarm = await Swarm.start()
+    await swarm.manager.store.update((tx) => ['n2', 'n3'].forEach((id) => tx.remove('node', id)))
+    await swarm.deploy([specOf('db', { cluster: false, hasVolumes: true })], 2)
+    await swarm.setNode('n1', { availability: 'drain' })
+    assert.equal(swarm.stopped.length, 3)
+  })
+
+  it('does not wait for an undeclared replica that has never had a node', async () => {
+    const spec = specOf('db', { cluster: false, hasVolumes: true, replicas: 4 })
+    spec.task.placement!.maxReplicas = 1
+    await using swarm = await Swarm.start(spec)
+    await swarm.setNode('n1', { availability: 'drain' })
+    await swarm.setNode('n2', { availability: 'drain' })
+    assert.deepEqual([swarm.stopped.length, swarm.service().stopWait?.members], [1, swarm.stopped])
+  })
+
+  it('names the wait of the host that is rebooted, and none of those that come later', async () => {
+    await using swarm = await Swarm.start(specOf('db'))
+    const [later, current] = ['db.1', 'db.2'].map((name) => swarm.task(name).nodeId) as [string, string]
+    await swarm.setNode(later, { labels: { [rebootLabel]: formatRebootMark({ startedAtMs: 0 }) } })
+    const labels = { [rebootLabel]: formatRebootMark({ startedAtMs: 0, restore: 'active' }) }
+    await swarm.setNode(current, { labels, availability: 'pause' })
+    assert.equal(swarm.service().stopWait?.message, undefined)
+    await swarm.lose('db.3')
+    await swarm.control.proceedService('db')
+    assert.deepEqual(swarm.service().excused?.members, ['db.3'])
   })
 
   it('may stop together with another for a reboot only if a user says so', async () => {

@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { describeNodeMembers, warnOfMove } from '#manager/data/moves/member-warnings.js'
 import { crowdingFaults } from '#manager/monitoring/problems/crowding-faults.js'
+import { moveFaults } from '#manager/monitoring/problems/volume-faults.js'
+import { diskFailed } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import { MoveFixture, reserving, type Settings } from './fixture.js'
 
@@ -178,6 +180,18 @@ describe('the members of a cluster', () => {
       assert.deepEqual(swarm.phases, ['done'])
     })
 
+    it('do not wait with the failover from a failed disk', async () => {
+      const { id } = await swarm.control.moveVolume({ volume: 'data-1', target: 'n3' })
+      await swarm.settle()
+      await swarm.manager.store.update((tx) => {
+        const node = tx.get('node', 'n1')!
+        tx.update('node', { ...node, description: { ...node.description!, diskProblem: diskFailed } })
+        tx.update('volumeMove', { ...tx.get('volumeMove', id)!, cause: 'failover' })
+      })
+      await swarm.settle()
+      assert.deepEqual(swarm.phases, ['done'])
+    })
+
     it('are not rebalanced, and the plan says for whom they wait', async () => {
       const { moves, skipped } = await swarm.control.planRebalance()
       assert.deepEqual(moves, [])
@@ -209,6 +223,22 @@ describe('the members of a cluster', () => {
       (await swarm.control.getService('db')).decisions?.recent.at(-1)?.reason ?? '',
       /^Cancelled.*waits for db.3/,
     )
+  })
+
+  it('are a problem on a host with half of them, whatever their budget allows', async () => {
+    await deployOn(['n1', 'n1', 'n2'], { labels: { 'skep.cluster': 'max-away=2' }, ...withVolumes })
+    assert.deepEqual(faults(), ['problem: db loses its quorum if n1 fails. That host runs db.1, db.2.'])
+  })
+
+  it('report a move that would have to stop two of them, which no waiting helps', async () => {
+    for (const name of ['a', 'b']) await swarm.deploy(name, { labels: { 'skep.cluster': 'etcd' }, volumes: ['data'] })
+    await swarm.move()
+    const [fault] = moveFaults(view())
+    assert.match(`${fault?.message} ${fault?.remedy}`, /cannot stop 2 at once.*skep service proceed a/)
+    assert.equal(fault?.isPassing, false)
+    await swarm.control.proceedService('a')
+    await swarm.settle()
+    assert.deepEqual(swarm.phases, ['done'])
   })
 
   it('are only a warning on one host if no other node could take one', async () => {
