@@ -243,6 +243,8 @@ export class Dispatcher {
     this.liveness.onSessionBegun(nodeId)
     this.deps.log.info('node registered', { node: nodeId, session: session.id })
     await this.liveness.markReady(session, request, call)
+    // The request lives as long as the session, so the leader would hold a second status of every task in the swarm.
+    delete request.survivors
     stream.notify()
     while (await stream.wait()) {
       const message = this.news.takeMessage(session, news)

@@ -16,6 +16,7 @@ import { batch } from '../store/batch.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Store, WriteTx } from '../store/store.js'
 import { doubtMembersAfterBoot, finishReboot } from './reboots.js'
+import { statusToRecord } from './status-batcher.js'
 
 interface NodeUpdate {
   status: Partial<Node['status']>
@@ -111,8 +112,10 @@ export class NodeUpdates {
     for (const { taskId, status } of survivors) {
       const task = tx.get('task', taskId)
       if (task?.nodeId !== nodeId || !isPlaced(task) || status?.state !== TaskState.running) continue
-      const news = { ...status, appliedBy, appliedAtMs: Math.floor(this.clock.nowMs()) }
-      keepSurvivingTask?.(tx, node, reportsEqual(status, task.status) ? task : { ...task, status: news })
+      const current = reportsEqual(status, task.status)
+        ? task.status
+        : statusToRecord(tx, task, status, appliedBy, this.clock.nowMs())
+      keepSurvivingTask?.(tx, node, { ...task, status: current })
     }
   }
 }

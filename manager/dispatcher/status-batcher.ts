@@ -58,13 +58,21 @@ export class StatusBatcher {
   private decide(tx: WriteTx, taskId: string, reported: TaskStatus): void {
     const task = tx.get('task', taskId)
     if (!task || !isNews(reported, task.status)) return
-    const status = Object.assign({}, withRejection(task, reported), {
-      appliedBy: this.managerId,
-      appliedAtMs: Math.floor(this.clock.nowMs()),
-    })
-    if (status.traffic) setPrimaryClaim(tx, task, status)
-    tx.update('task', { ...task, status })
+    tx.update('task', { ...task, status: statusToRecord(tx, task, reported, this.managerId, this.clock.nowMs()) })
   }
+}
+
+/** A node's report, with the fields that only the leader sets. */
+export function statusToRecord(
+  tx: WriteTx,
+  task: Task,
+  reported: TaskStatus,
+  appliedBy: string,
+  nowMs: number,
+): TaskStatus {
+  const status = Object.assign({}, withRejection(task, reported), { appliedBy, appliedAtMs: Math.floor(nowMs) })
+  if (status.traffic) setPrimaryClaim(tx, task, status)
+  return status
 }
 
 /** Claims are ordered by their arrival, because the clocks of nodes differ. A node's own number does not count. */

@@ -1,6 +1,6 @@
 import { defaults } from '#model/defaults.js'
 import { TaskState } from '#model/task-state.js'
-import { isWithdrawn, waitsForStartOrder, type Task } from '#model/task.js'
+import { isPlaced, isWithdrawn, waitsForStartOrder, type Task } from '#model/task.js'
 import type { Service } from '#model/service.js'
 import { batch } from '../store/batch.js'
 import type { Steps } from '../store/steps.js'
@@ -8,6 +8,7 @@ import type { ReadTx } from '../store/store.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { raiseDesired } from './plan.js'
+import { hasTakenPlaceOf } from './restart/surviving-tasks.js'
 import { byStatusTime, isGlobal, isOver, isWanted } from './slots.js'
 
 /** New slots are checked together after this time, or when this many wait. */
@@ -43,7 +44,11 @@ function excessHistory(tasks: readonly Task[], limit: number): { remove: Task[];
   if (surplus <= 0) return { remove: [], again: false }
   // A task that ended but should run has yet to be restarted.
   const over = tasks.filter((task) => isOver(task) && !isWanted(task)).sort(byStatusTime)
-  return { remove: over.slice(0, surplus), again: over.length < surplus && tasks.length - over.length > 1 }
+  // Without this proof, a task on a node that was cut off would run on with data that another has changed meanwhile.
+  const stranded = tasks.filter((task) => isPlaced(task) && task.desiredState === TaskState.shutdown)
+  const proof = over.findLast((task) => stranded.some((old) => hasTakenPlaceOf(task, old)))
+  const spare = over.filter((task) => task !== proof)
+  return { remove: spare.slice(0, surplus), again: spare.length < surplus && tasks.length - spare.length > 1 }
 }
 
 /** Whether no node has anything of the task left, so that it can be deleted. */

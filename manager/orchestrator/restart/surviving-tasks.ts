@@ -30,7 +30,7 @@ export function keepSurvivingTask(tx: WriteTx, node: Node, task: Task): void {
   const service = tx.get('service', task.serviceId)
   if (!service || task.desiredState !== TaskState.shutdown || task.rejection) return
   const others = othersInSlot(tx, task).filter(({ jobIteration }) => jobIteration === task.jobIteration)
-  if (others.some((other) => hasTakenPlaceOf(task, other))) return
+  if (others.some((other) => isPlaced(other) || hasTakenPlaceOf(other, task))) return
   const waiting = others.filter(isWanted)
   const next = findNextVersion(tx, service, task, waiting)
   if (!next || isTaskDirty(next, task, node) || isAbandoned(service, task.specVersion)) return
@@ -42,10 +42,9 @@ export function keepSurvivingTask(tx: WriteTx, node: Node, task: Task): void {
   tx.update('task', { ...task, networks, desiredState })
 }
 
-/** Whether another task of the slot has a node, or has had one since. */
-function hasTakenPlaceOf(task: Task, other: Task): boolean {
-  const hasGotNode = other.nodeId !== '' && other.status.state >= TaskState.assigned
-  return isPlaced(other) || (hasGotNode && byCreation(other, task) > 0)
+/** Whether the other task of the slot is newer and has got a node. The reaper leaves one such task as the proof. */
+export function hasTakenPlaceOf(other: Task, task: Task): boolean {
+  return other.nodeId !== '' && other.status.state >= TaskState.assigned && byCreation(other, task) > 0
 }
 
 /** The service in the version that the slot would run next. Undefined if a job does not need the slot any more. */

@@ -98,10 +98,10 @@ describe('flows to a host that is cut off', function () {
       second.thaw()
     }
     vip = await virtualIp(first, 'web', 'back')
-    // The managers had given up its tasks, and others replace them.
+    // Its shell runs on, and the task of the removed service stops.
     await Promise.all([converged(first, 'shell', 3), converged(first, 'web', 3)])
     await eventually(
-      'its containers are those of the new tasks',
+      'it has one container of each service',
       async () => (await second.docker('ps', '-q')).split('\n').length === 2,
     )
     shell = (await netnsOf(second, 'shell.')) ?? ''

@@ -114,6 +114,44 @@ describe('a task that has run all the time while its node was down', () => {
     assert.deepEqual(stored()?.networks, old.networks)
   })
 
+  it('gets the newest claim if it has become the primary meanwhile, whatever number its node reports', async () => {
+    const container = containerSpec({ mounts, labels: { 'skep.traffic-check': 'tcp=5432,primary=true' } })
+    await manager.setNode('n1', (node) => ({
+      ...node,
+      description: { ...must(node.description, 'it has one'), engineVersion: '0.4.0' },
+    }))
+    await startAndCutOff({ task: taskSpec({ container }) })
+    const status = { ...old.status, traffic: { passes: true, reason: '' }, primaryClaim: 99 }
+    await reconnect([{ taskId: old.id, status }])
+    assert.ok(runsOn())
+    assert.equal(stored()?.status.primaryClaim, 1)
+  })
+
+  it('runs on and completes the update that was monitoring it', async () => {
+    await manager.create('db', { task: pinned })
+    await settle()
+    await update()
+    await manager.pass(2_000, 500)
+    old = must(manager.running('db')[0], 'the new version runs')
+    manager.agent.silent.add('n1')
+    await Promise.all([updates.down('n1', 'heartbeat failure'), settle()])
+    assert.equal(manager.service('db').updateStatus?.state, 'updating')
+    await reconnect()
+    await settle()
+    assert.ok(runsOn())
+    assert.equal(manager.service('db').updateStatus?.state, 'completed')
+  })
+
+  const scale = (replicas: number): Promise<void> =>
+    manager.updateSpec('db', (spec) => ({ ...spec, mode: { kind: 'replicated', replicas } }))
+  async function drainWithShortHistory(): Promise<void> {
+    await manager.store.update((tx) => {
+      const cluster = must(tx.list('cluster')[0], 'there is one')
+      const orchestration = { ...cluster.spec.orchestration, taskHistoryRetentionLimit: 1 }
+      tx.update('cluster', { ...cluster, spec: { ...cluster.spec, orchestration } })
+    })
+    await setAvailability('n2', 'drain')
+  }
   const update = (): Promise<void> =>
     manager.updateSpec('db', (spec) => ({ ...spec, task: { ...spec.task, forceUpdate: 1 } }))
   const moveRecord = (): Promise<void> =>
@@ -126,9 +164,13 @@ describe('a task that has run all the time while its node was down', () => {
     'its service was updated': [{ task: withVolume }, update],
     'its global service was updated': [{ mode: { kind: 'global' } }, update],
     'its job was started again': [{ mode: { kind: 'globalJob' } }, update],
-    'its service was scaled to 0': [
+    'its replacement has run and ended, however short the history is': [{}, drainWithShortHistory],
+    'its service was scaled to 0': [{ task: withVolume }, () => scale(0)],
+    'its service was scaled to 0 and back': [{ task: withVolume }, () => scale(0).then(() => scale(1))],
+    'its service was removed': [{ task: withVolume }, () => manager.store.update((tx) => tx.remove('service', 'db'))],
+    'a restore has asked for its stop': [
       { task: withVolume },
-      () => manager.updateSpec('db', (spec) => ({ ...spec, mode: { kind: 'replicated', replicas: 0 } })),
+      () => manager.store.update((tx) => tx.update('task', { ...must(stored(), 'it exists'), stopsForRestore: true })),
     ],
     'its node was drained': [{ task: pinned }, () => setAvailability('n1', 'drain')],
     'its node has ceased to meet its constraints': [
