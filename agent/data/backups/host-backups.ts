@@ -239,8 +239,11 @@ export class HostBackups implements VolumeBackups {
     return { ...result, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
   }
 
-  restoreKept(kept: Parameters<Restorer['restoreKept']>[1]): Promise<RestoreResult['Volumes']> {
-    return this.restorer.restoreKept(this.deps.ids.hexId(), kept)
+  restoreKept(
+    kept: Parameters<Restorer['restoreKept']>[1],
+    id = this.deps.ids.hexId(),
+  ): Promise<RestoreResult['Volumes']> {
+    return this.restorer.restoreKept(id, kept)
   }
 
   private async prepare(call: BackupCall): Promise<ResticRepository> {

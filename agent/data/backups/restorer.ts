@@ -115,10 +115,9 @@ export class Restorer {
     await this.replace(id, record)
     await this.cleanUp(id, record)
     return restored.map(({ name, driver, options }) => ({
-      Name: name,
+      ...describeRestored(volumes, name, id),
       // A rename cannot replace the content of a share, and the original may still be in use there.
       ...((driver !== 'local' || 'device' in options) && { FormerDriver: options['type'] ?? driver }),
-      ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }),
     }))
   }
 
@@ -150,10 +149,7 @@ export class Restorer {
     await restores.put(id, { ...record, isVerified: true })
     await this.replace(id, record)
     await this.cleanUp(id, record)
-    return kept.map(({ name }) => ({
-      Name: name,
-      ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }),
-    }))
+    return kept.map(({ name }) => describeRestored(volumes, name, id))
   }
 
   /**
@@ -234,6 +230,11 @@ export class Restorer {
   private folderOf(id: string): string {
     return join(this.deps.volumes.root, incomingFolder, id)
   }
+}
+
+/** Names the old copy that the restore with this id has left, if there is one. */
+export function describeRestored(volumes: VolumeStore, name: string, id: string): RestoreResult['Volumes'][number] {
+  return { Name: name, ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }) }
 }
 
 function lockedNamesOf({ volumes }: RestoreRecord): string[] {

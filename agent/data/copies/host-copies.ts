@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { notFound, unavailable } from '#base/errors.js'
+import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { findLastChange } from '#engine/volume/last-change.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
@@ -25,6 +25,7 @@ import type {
 } from '#model/data/volume-copy.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import type { HeldStamp } from '#model/data/volume-stamp.js'
+import { describeRestored } from '../backups/restorer.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'
@@ -36,6 +37,7 @@ export interface HostCopiesDeps {
   backups: Pick<VolumeBackups, 'list'> & {
     restoreKept(
       kept: { name: string; from?: string; labels: Record<string, string> }[],
+      id?: string,
     ): Promise<RestoreResult['Volumes']>
   }
   /** The repository that the labels of this host's volume name. */
@@ -118,7 +120,7 @@ export class HostCopies {
       if (await this.isKeptCopy(from, name)) kept.push({ name, from, labels: inherited })
     }
     if (isDryRun) return kept.map(({ name }) => ({ Name: name }))
-    return this.replace(volume, id, kept)
+    return this.remember(volume, id, this.deps.backups.restoreKept(kept))
   }
 
   /** The empty volumes begin a new series, so that their backups make none of the old data expire. */
@@ -127,21 +129,24 @@ export class HostCopies {
     const volume = wanted[0]?.name ?? ''
     const last = this.restores.get(volume)
     if (last?.id === id) return last.result
+    if (!/^[0-9a-f]{12,64}$/.test(id)) throw invalid('the id of a restore must be 12 to 64 hexadecimal digits')
+    // The daemon has restarted before it could answer, and has finished the restore at its start.
+    if (wanted.some(({ name }) => volumes.has(asideName(name, id))))
+      return wanted.map(({ name }) => describeRestored(volumes, name, id))
     const empty = wanted.map(({ name, labels }) => {
       checkVolumeName(name)
       const own = volumes.has(name) ? volumes.labelsOf(name) : {}
       const { [backupSeriesLabel]: _series, [backedUpWithLabel]: _with, ...others } = { ...labels, ...own }
       return { name, labels: withLossesOf(others, {}) }
     })
-    return this.replace(volume, id, empty)
+    return this.remember(volume, id, this.deps.backups.restoreKept(empty, id))
   }
 
-  private replace(
+  private remember(
     volume: string,
     id: string,
-    replacements: Parameters<HostCopiesDeps['backups']['restoreKept']>[0],
+    result: Promise<RestoreResult['Volumes']>,
   ): Promise<RestoreResult['Volumes']> {
-    const result = this.deps.backups.restoreKept(replacements)
     this.restores.set(volume, { id, result })
     result.catch(() => this.restores.delete(volume))
     return result
