@@ -1,10 +1,11 @@
 import { conflict } from '#base/errors.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
 import type { MemberStop, StoppedMembers } from '#model/data/volume-restore.js'
+import { nodeName } from '#model/node.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { findStopWait, hasVolumeEach } from '../../orchestrator/rules/stop-budget.js'
+import { findStopWait, hasVolumeEach, type StopWait } from '../../orchestrator/rules/stop-budget.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /*
@@ -26,10 +27,17 @@ export function findMemberTasks(tx: ReadTx, nodeId: string, volumes: readonly st
 export function checkMembersMayStop(tx: ReadTx, tasks: readonly Task[], volumes: readonly string[]): void {
   const wait = findStopWait(tx, tasks, 'move')
   if (!wait) return
-  const stopAll = `skep service scale ${wait.budget.services.map(({ spec }) => `${spec.name}=0`).join(' ')}`
-  throw conflict(
-    `the restore of ${volumes.join(', ')} ${wait.reason}. Try again later, or first stop all members with "${stopAll}"`,
-  )
+  throw conflict(`the restore of ${volumes.join(', ')} ${wait.reason}. Try again later, or ${suggestStop(tx, wait)}`)
+}
+
+/** A global service cannot be scaled, and its volumes stay on a drained node. */
+function suggestStop(tx: ReadTx, { budget, stopped: [member] }: StopWait): string {
+  const specs = budget.services.map(({ spec }) => spec)
+  const node = member?.service.spec.mode.kind === 'global' ? tx.get('node', member.nodeId) : undefined
+  if (member && node)
+    return `first stop this member with "skep node update --availability drain ${nodeName(node)}" and "skep service proceed ${member.service.spec.name}"`
+  const zeros = specs.flatMap(({ name, mode }) => (mode.kind === 'replicated' ? `${name}=0` : []))
+  return `first stop all members with "skep service scale ${zeros.join(' ')}"`
 }
 
 /**

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { proceedWithoutMembers } from '#manager/activities/clusters/requests.js'
 import { listProtection } from '#manager/data/copies/list-protection.js'
 import { restoreEmpty } from '#manager/data/restore/restore-empty.js'
 import { stopMembers } from '#manager/data/rules/member-restores.js'
@@ -91,6 +92,32 @@ describe('one member with volumes of its own', () => {
     assert.deepEqual([member(2), orders], [second, []])
     await stop(third, 'data-3')
     assert.equal(running().length, 3)
+  })
+
+  it('is restored beyond the budget after the steps that the refusal names', async () => {
+    await lose(member(3).nodeId)
+    const second = member(2)
+    await assert.rejects(stop(second, 'data-2'), /first stop all members with "skep service scale db=0"/)
+    await deploy('db', 0, ['data-{{.Task.Slot}}', 'log-{{.Task.Slot}}'])
+    assert.deepEqual(await stop(second, 'data-2'), [])
+    await giveUp('data-2')
+  })
+
+  it('of a global service is restored beyond the budget after a drain and an override', async () => {
+    const task = taskSpec({ container: containerSpec({ mounts: mountsOf('kv') }) })
+    await manager.create('kv', { mode: { kind: 'global' }, task, labels: { 'skep.cluster': 'true' } })
+    await settle()
+    await lose('n3')
+    const second = must(
+      running('kv').find(({ nodeId }) => nodeId === 'n2'),
+      'it runs on n2',
+    )
+    await assert.rejects(stop(second, 'kv'), /"skep node update --availability drain n2" and "skep service proceed kv"/)
+    await manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, availability: 'drain' } }))
+    await manager.store.update((tx) => proceedWithoutMembers(tx, manager.service('kv'), manager.clock.nowMs()))
+    await settle()
+    assert.deepEqual(await stop(second, 'kv'), [])
+    assert.equal(running('kv').length, 1)
   })
 
   it('is a single replica only if that belongs to a cluster', async () => {
