@@ -1,17 +1,15 @@
 /** Power cuts of hosts that run both daemons. A host loses its processes, its kernel's state, and what it has not synced. */
 import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Side } from '#model/hosts/migration.js'
-import { containerProcesses, powerCut } from '../../lab/faults.js'
 import { mountDisk } from '../../lab/lab-disk.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { cgroupsBelow, cgroupsOf, processesOf, removeAll, signal } from '../../lab/lab-paths.js'
 import type { TwoSwarms } from '../../support/hosts/docker-swarm.js'
+import { cutPowerAndCaches, diskOf } from '../../support/hosts/power-cut.js'
 
 const sidesOf = (swarms: TwoSwarms, n: number): LabHost[] => [swarms.lab.host(n), swarms.engine(n).host]
-const diskOf = (side: LabHost): string => `${side.folder}.disk`
 
 /** Gives each daemon a disk of its own. Call it before they start. */
 export function mountDisks(swarms: TwoSwarms): void {
@@ -25,24 +23,10 @@ export function syncDisks(swarms: TwoSwarms): void {
 }
 
 export async function cutPower(swarms: TwoSwarms, hosts: readonly number[]): Promise<void> {
-  const { lab } = swarms
   const sides = hosts.flatMap((n) => sidesOf(swarms, n))
-  for (const n of hosts) lab.host(n).cutOff()
-  const pids = sides.flatMap((side) => [
-    ...processesOf(side.folder).map(({ pid }) => pid),
-    ...containerProcesses(lab, side),
-  ])
-  for (const pid of pids) signal(pid, 'SIGKILL')
-  for (const side of sides) copyDisk(diskOf(side), `${diskOf(side)}.cut`)
-  for (const side of sides) {
-    thaw(side)
-    await powerCut(lab, side)
-    await removeAll(side.execRoot, side.cgroupParent)
-    rmSync(join(side.folder, 'dockerd.pid'), { force: true })
-    execFileSync('umount', ['-l', side.dataRoot])
-    renameSync(`${diskOf(side)}.cut`, diskOf(side))
-    execFileSync('mount', ['-o', 'loop', diskOf(side), side.dataRoot])
-  }
+  for (const n of hosts) swarms.lab.host(n).cutOff()
+  await cutPowerAndCaches(swarms.lab, sides)
+  for (const side of sides) rmSync(join(side.folder, 'dockerd.pid'), { force: true })
 }
 
 /** The lab needs `rebootingDaemon`. */
@@ -60,21 +44,4 @@ export async function boot(swarms: TwoSwarms, hosts: readonly number[], first: S
     }),
   )
   await swarms.waitForNodes()
-}
-
-/** The file of a mounted disk lacks what is only in the page cache. A copy counts if the kernel wrote nothing meanwhile. */
-function copyDisk(from: string, to: string): void {
-  let changedAtMs: number
-  do {
-    changedAtMs = statSync(from).mtimeMs
-    execFileSync('cp', [from, to])
-  } while (statSync(from).mtimeMs !== changedAtMs)
-}
-
-/** With cgroup v1, a frozen process outlives SIGKILL. */
-function thaw({ cgroupParent }: LabHost): void {
-  const files = cgroupsOf(cgroupParent)
-    .flatMap(cgroupsBelow)
-    .map((path) => join(path, 'freezer.state'))
-  for (const file of files.filter(existsSync)) writeFileSync(file, 'THAWED')
 }
