@@ -4,9 +4,9 @@
 #   scripts/setup.sh            what skepd itself needs, the npm packages, the build
 #   scripts/setup.sh --demo     also what the demo needs
 #   scripts/setup.sh --test     also what `npm test` needs
-#   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine and programs from other sources
+#   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine, clustered software and programs from other sources
 #   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
-#   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium and programs from other sources
+#   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium, Patroni and programs from other sources
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. setup-other-sources.sh lists the
@@ -103,12 +103,19 @@ if [ $with_long = 1 ] && [ "${CI:-}" = true ]; then
   need apparmor apparmor_parser
   need systemd systemd-analyze
 fi
-if [ $with_long = 1 ] || [ $with_bench = 1 ]; then need chromium chromium; fi
+if [ $with_long = 1 ] || [ $with_bench = 1 ]; then
+  need chromium chromium
+  need etcd-server etcd
+  need etcd-client etcdctl
+  need python3-etcd '/usr/lib/python3/dist-packages/etcd/__init__.py'
+  need patroni patroni
+fi
 if [ $with_long = 1 ]; then
   need libnss3-tools certutil
   need unbound /usr/sbin/unbound
   need mariadb-server-core /usr/sbin/mariadbd
   need mariadb-client-core mariadb
+  need nats-server /usr/sbin/nats-server
 fi
 if [ $with_host = 1 ]; then
   need qemu-system-x86 qemu-system-x86_64
