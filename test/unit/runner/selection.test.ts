@@ -23,8 +23,8 @@ describe('the choice of tests', () => {
   })
 
   it('has the main path of each feature in the short run', () => {
-    // Their main paths need Docker's engine, or are the other features' paths again.
-    const onlyLong = ['manual', 'migration']
+    // Their main paths need Docker's engine or clustered software, or are the other features' paths again.
+    const onlyLong = ['clusters', 'manual', 'migration']
     const features = readdirSync(join(root, 'test/e2e')).filter((name) => !onlyLong.includes(name))
     assert.deepEqual(
       features.filter((name) => !names(short).includes(`test/e2e/${name}/${mainPathFile}`)),

@@ -1,0 +1,229 @@
+import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
+import { currentRelease } from '#model/release.js'
+import { allWell, leaderOf } from '../../lab/faults.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { programsFolder } from '../../lab/lab-paths.js'
+import type { Lab } from '../../lab/lab.js'
+import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
+import { joinSwarm, nodes, tasks, updateState } from '../../lab/swarm.js'
+import { listContainers } from '../../support/clusters/containers.js'
+import { assertSuccess, deployStack, runSkep, settling } from '../../support/clusters/stacks.js'
+import { backupToolOrSkip } from '../../support/data/backup-tools.js'
+import { eventually } from '../../support/eventually.js'
+import { cutPowerAndCaches } from '../../support/hosts/power-cut.js'
+import { rebootingDaemon, type RebootingHosts } from '../../support/hosts/rebooting-hosts.js'
+import type { WatchedCluster } from './watched-cluster.js'
+
+export interface ClusterSwarm {
+  lab: Lab
+  /** The three hosts of the swarm. The lab has a fourth, without a daemon. */
+  hosts: LabHost[]
+  power: RebootingHosts
+  clusters: WatchedCluster[]
+}
+
+/** Something that happens to all clusters at once. They are judged afterwards. */
+export interface Step {
+  name: string
+  /** It needs three managers, because it takes one away. */
+  stopsDaemons?: true
+  /** It needs disks that lose what is not synced. */
+  cutsPower?: true
+  run(swarm: ClusterSwarm, context: Mocha.Context): Promise<void>
+}
+
+/** Ten seconds of writes, in which skep would make its next wrong move. */
+const writesToObserve = 40
+
+/** Lets all of them end before it throws, so that no command runs on into the next step. */
+async function forEachCluster(swarm: ClusterSwarm, work: (cluster: WatchedCluster) => Promise<unknown>): Promise<void> {
+  for (const result of await Promise.allSettled(swarm.clusters.map(work)))
+    if (result.status === 'rejected') throw result.reason
+}
+
+const waitForWrites = (swarm: ClusterSwarm): Promise<void> =>
+  forEachCluster(swarm, ({ writer }) => writer.waitForWrites(writesToObserve))
+
+const newVersion = (): object => ({ environment: { VERSION: randomUUID() } })
+
+async function update({ lab }: ClusterSwarm, cluster: WatchedCluster): Promise<void> {
+  const primary = await cluster.findPrimary()
+  assertSuccess(await deployStack(lab, cluster.program, ['--detach=false'], newVersion()))
+  for (const { ended, quorum } of cluster.records) {
+    assert.deepEqual(ended.toSorted(), quorum.members, 'each member is replaced once')
+    if (primary !== undefined && ended.includes(primary)) assert.equal(ended.at(-1), primary, 'the primary is last')
+  }
+}
+
+const waitForFirstStop = ({ program, records }: WatchedCluster): Promise<boolean> =>
+  eventually(`a member of ${program.name} stops`, () => records.every(({ ended }) => ended.length > 0), settling)
+
+/** The clusters go on with two members each, until the user rolls back. */
+async function rollBack({ lab }: ClusterSwarm, { program, records, writer }: WatchedCluster): Promise<void> {
+  await writer.waitForWrites(writesToObserve)
+  assertSuccess(await runSkep(lab.host(1), ['stack', 'rollback', '--quiet', '--detach=false', program.stack]))
+  for (const { ended } of records) assert.equal(ended.length, 1, `the update has stopped ${ended.join()}`)
+}
+
+async function drain({ lab }: ClusterSwarm, host: LabHost): Promise<void> {
+  assertSuccess(await runSkep(lab.host(1), ['node', 'update', '--availability=drain', host.name]))
+  await eventually(`${host.name} is empty`, () => listContainers(lab).every((one) => one.host !== host), settling)
+}
+
+async function rebootAll({ lab, power }: ClusterSwarm): Promise<void> {
+  const env = { PATH: power.path, SKEP_HOST: `unix://${lab.host(1).socketPath}` }
+  const args = [join(programsFolder, 'skep'), 'node', 'reboot', '--all']
+  let hasEnded = false
+  const command = lab.outside.run(process.execPath, args, { env, timeoutMs: 900_000 }).finally(() => (hasEnded = true))
+  const rebooted = new Set<LabHost>()
+  for (;;) {
+    await eventually('a host reboots', () => hasEnded || power.ordered.length > 0, { timeoutMs: 900_000 })
+    const [host] = power.ordered
+    if (!host) break
+    // As the units in examples/systemd do at a shutdown.
+    await host.stop()
+    const directories = ['--data-root', host.dataRoot, '--exec-root', host.execRoot]
+    const stopContainers = [join(programsFolder, 'skepd'), 'stop-containers', ...directories]
+    await host.runOk(process.execPath, stopContainers, settling)
+    await power.turnOff(host)
+    await power.boot(host)
+    rebooted.add(host)
+  }
+  assertSuccess(await command)
+  assert.equal(rebooted.size, 3)
+}
+
+/** An earlier release has no clusters, so the new package has the same daemon. */
+async function upgrade(swarm: ClusterSwarm, context: Mocha.Context): Promise<void> {
+  const { lab, hosts, clusters } = swarm
+  using ssh = await SshHosts.create(lab, backupToolOrSkip(context, 'sshd'))
+  const installed = 'Package: skep\nStatus: install ok installed\nVersion: 0\nArchitecture: all\n'
+  for (const host of hosts) ssh.write(host, { 'var/lib/dpkg/status': installed, 'usr/bin/skep': skepScript })
+  const restarted: LabHost[] = []
+  ssh.beforeRestart = (host) => restarted.push(host)
+  const args = ['swarm', 'upgrade', `--package=${await ssh.makePackage('new.deb', currentRelease, rebootingDaemon)}`]
+  const env = { ...ssh.env, SKEP_HOST: 'ssh://host1' }
+  await lab.outside.runOk('skep', args, { env, input: 'a long passphrase', timeoutMs: 900_000 })
+  assert.equal(restarted.length, 3)
+  await waitForWrites(swarm)
+  for (const { ended } of clusters.flatMap(({ records }) => records)) assert.deepEqual(ended, [])
+}
+
+/** Kills the host of a primary, or else the leader's. Returns once the managers have noticed. */
+async function killHost(swarm: ClusterSwarm): Promise<{ dead: LabHost; survivor: LabHost }> {
+  const { lab, hosts, power, clusters } = swarm
+  const primaries = await Promise.all(clusters.map((cluster) => cluster.findPrimary()))
+  const primary = listContainers(lab).find(({ hostname }) => primaries.includes(hostname))
+  const dead = primary?.host ?? (await leaderOf(lab, lab.host(1)))
+  const survivor = hosts.find((host) => host !== dead) ?? dead
+  dead.cutOff()
+  await power.turnOff(dead)
+  const isDown = async (): Promise<boolean> => (await nodes(survivor)).some(({ status }) => status === 'Down')
+  await eventually(`${dead.name} is down`, isDown, settling)
+  return { dead, survivor }
+}
+
+async function boot({ lab, power }: ClusterSwarm, hosts: readonly LabHost[]): Promise<void> {
+  for (const host of hosts) host.heal()
+  await Promise.all(hosts.map((host) => power.boot(host)))
+  await allWell(lab.host(1), settling.timeoutMs)
+}
+
+async function killHostDuringUpdate(swarm: ClusterSwarm): Promise<void> {
+  const { lab, clusters } = swarm
+  await forEachCluster(swarm, async ({ program }) =>
+    assertSuccess(await deployStack(lab, program, ['--detach'], newVersion())),
+  )
+  await forEachCluster(swarm, waitForFirstStop)
+  const { dead, survivor } = await killHost(swarm)
+  const services = clusters.flatMap(({ program }) => program.services.map((name) => `${program.stack}_${name}`))
+
+  // The host may have died while another member was away, and skep may have chosen a stop before it knew.
+  const deadId = await survivor.skep('node', 'inspect', '--format={{.ID}}', dead.name)
+  for (const service of services) {
+    const haveStopped = async (): Promise<boolean> =>
+      (await tasks(survivor, service, { 'desired-state': ['shutdown'] })).every(
+        ({ NodeID, Status }) => NodeID === deadId || Status.State !== 'running',
+      )
+    await eventually(`the chosen stops of ${service} are done`, haveStopped, settling)
+  }
+  await forEachCluster(swarm, ({ writer }) => writer.waitForWrites(3))
+  for (const record of clusters.flatMap(({ records }) => records)) record.clear()
+
+  await waitForWrites(swarm)
+  await boot(swarm, [dead])
+  for (const service of services) await updateState(survivor, service, 'completed', settling.timeoutMs)
+}
+
+async function cutAllPower(swarm: ClusterSwarm): Promise<void> {
+  const { lab, hosts, clusters } = swarm
+  // Only the latest writes are in danger, as on hosts that have run for a while.
+  for (const { dataRoot } of hosts) execFileSync('sync', ['-f', dataRoot])
+  await forEachCluster(swarm, ({ writer }) => writer.waitForWrites(5))
+  for (const host of hosts) host.cutOff()
+  await cutPowerAndCaches(lab, hosts)
+  const records = clusters.flatMap((cluster) => cluster.records)
+  await eventually('no member is left', () => records.every(({ present }) => present.length === 0))
+  for (const record of records) record.clear()
+  for (const cluster of clusters) if (cluster.program.losesWritesInPowerCut) cluster.excuseWrites()
+  await boot(swarm, hosts)
+}
+
+export const steps: Step[] = [
+  { name: 'an update', run: (swarm) => forEachCluster(swarm, (cluster) => update(swarm, cluster)) },
+  {
+    name: 'a version that crashes',
+    run: (swarm) =>
+      forEachCluster(swarm, async (cluster) => {
+        const crashing = { entrypoint: ['sh', '-c', 'exit 3'] }
+        const { code, stdout, stderr } = await deployStack(swarm.lab, cluster.program, ['--detach=false'], crashing)
+        assert.equal(code, 1, `${stdout}${stderr}`)
+        await rollBack(swarm, cluster)
+      }),
+  },
+  {
+    name: 'a version that never joins',
+    run: (swarm) =>
+      forEachCluster(swarm, async (cluster) => {
+        const hanging = { entrypoint: ['sh', '-c', 'exec sleep 1d'], stop_signal: 'SIGKILL' }
+        assertSuccess(await deployStack(swarm.lab, cluster.program, ['--detach'], hanging))
+        await waitForFirstStop(cluster)
+        await rollBack(swarm, cluster)
+      }),
+  },
+  {
+    name: 'a drain',
+    async run(swarm) {
+      await drain(swarm, swarm.lab.host(2))
+      await waitForWrites(swarm)
+      await swarm.lab.host(1).skep('node', 'update', '--availability=active', 'h2')
+    },
+  },
+  { name: 'a reboot of all hosts', stopsDaemons: true, run: rebootAll },
+  { name: 'an upgrade of skep', stopsDaemons: true, run: upgrade },
+  {
+    name: 'a dead host',
+    stopsDaemons: true,
+    async run(swarm) {
+      const { dead } = await killHost(swarm)
+      await waitForWrites(swarm)
+      await boot(swarm, [dead])
+    },
+  },
+  { name: 'a dead host during an update', stopsDaemons: true, run: killHostDuringUpdate },
+  { name: 'a power cut of everything', stopsDaemons: true, cutsPower: true, run: cutAllPower },
+  {
+    // It changes the swarm's hosts, so it comes last.
+    name: 'a drain onto a new host',
+    async run(swarm) {
+      const { lab } = swarm
+      await lab.host(4).startDaemon()
+      await joinSwarm(lab.host(4), lab.host(1))
+      await allWell(lab.host(1), settling.timeoutMs)
+      await drain(swarm, lab.host(2))
+    },
+  },
+]
