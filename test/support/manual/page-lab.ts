@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Lab } from '../../lab/lab.js'
 import { builtDaemon, type Outcome } from '../../lab/lab-host.js'
@@ -59,6 +59,14 @@ export class PageLab {
     for (const host of this.lab.hosts) this.ssh.write(host, { 'usr/bin/skep': skepScript })
     writeFileSync(join(this.root, 'hosts'), this.lab.hosts.map(({ ipv4, n }) => `${ipv4} host${n}\n`).join(''))
     return this.ssh
+  }
+
+  /** Copies an example's files, with the lab's paths for the host directories in them. Returns the copy's directory. */
+  copyExample(name: string): string {
+    const [source, directory] = [join(repositoryRoot, 'examples', name), join(this.root, 'home', name)]
+    for (const path of readdirSync(source))
+      this.write({ path, content: readFileSync(join(source, path), 'utf8') }, directory)
+    return directory
   }
 
   /**

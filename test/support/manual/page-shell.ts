@@ -2,14 +2,15 @@ import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { LabHost, Outcome } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
+import { stretchByLoad } from '../eventually.js'
 import { pathWithDocker } from '../hosts/docker-client.js'
 
 /** The exit code of a script that did not end in time. */
 export const timedOutCode = 124
 
-/** Makes the root file system read-only, except for the directory `$1`, and runs the script `$3` in `$2`. */
+/** Makes the root file system read-only, except for the directory `$1`, and runs the script `$3` in `$2` for up to `$4` seconds. */
 const confined = `exec 2>&1
-mount --rbind "$1" "$1" && mount -o remount,bind,ro / && cd "$2" && exec timeout 180 bash -c "$3"`
+mount --rbind "$1" "$1" && mount -o remount,bind,ro / && cd "$2" && exec timeout "$4" bash -c "$3"`
 
 /**
  * Runs commands of the manual in bash, where `skep` and `docker` reach the host's daemon. Both streams are in `stdout`.
@@ -23,7 +24,9 @@ export function runInPageShell(
 ): Promise<Outcome> {
   const home = join(host.folder, 'home')
   mkdirSync(home, { recursive: true })
-  return host.run('unshare', ['--mount', 'sh', '-c', confined, 'sh', dirname(host.folder), directory, script], {
+  const timeoutMs = stretchByLoad(180_000)
+  const args = [dirname(host.folder), directory, script, String(timeoutMs / 1000)]
+  return host.run('unshare', ['--mount', 'sh', '-c', confined, 'sh', ...args], {
     env: {
       PATH: `${programsFolder}:${dirname(process.execPath)}:${pathWithDocker}`,
       SKEP_HOST: `unix://${host.socketPath}`,
@@ -32,6 +35,6 @@ export function runInPageShell(
       TMPDIR: home,
       ...env,
     },
-    timeoutMs: 200_000,
+    timeoutMs: timeoutMs + 20_000,
   })
 }
