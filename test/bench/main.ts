@@ -31,6 +31,7 @@ import { benchDeadHost } from './dead-host.js'
 import { DockerEngine } from './docker-engine.js'
 import { besideEarlier, measureRelease } from './earlier-figures.js'
 import { benchEncrypted } from './encrypted.js'
+import { benchFailover } from './failover.js'
 import { benchHosts } from './hosts.js'
 import { benchHttpChanges } from './http-changes.js'
 import { benchHttpCpu } from './http-cpu.js'
@@ -97,6 +98,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   users: (context) => benchUsers(context, resolve(values.daemon)),
   'dead-host': (context) => benchDeadHost(context, resolve(values.daemon)),
+  failover: (context) => benchFailover(context, resolve(values.daemon)),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   'http-cpu': (context) => benchHttpCpu(context, resolve(values.daemon)),
   'http-routes': (context) => benchHttpRoutes(context, resolve(values.daemon)),
