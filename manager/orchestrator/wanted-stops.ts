@@ -35,7 +35,9 @@ export function hasSurplusMembers(tx: ReadTx, { id, spec }: Service): boolean {
 
 /** Lowest first. A cluster keeps its lowest slots. */
 function slotsInUse(tx: ReadTx, serviceId: string): number[] {
-  return [...new Set(tx.tasksByService(serviceId).flatMap((task) => (task.desiredState < TaskState.remove ? task.slot : [])))]
+  return [
+    ...new Set(tx.tasksByService(serviceId).flatMap((task) => (task.desiredState < TaskState.remove ? task.slot : []))),
+  ]
 }
 
 /** The stops that are due for the service's members, by the store. Rebalancing and sleep never wait: they are left out. */

@@ -101,13 +101,11 @@ class BackupExchange {
     const backup = { repository: parseRepository(repository).text, secret, id: made.ID, timeMs: Date.parse(made.Time) }
     try {
       for (const { Name: volume, Series: series } of made.Volumes)
-        await this.deps.swarm
-          .control()
-          .recordBackup({
-            nodeId,
-            volume,
-            last: { ...backup, series, ...stampField(made.Stamp), ...creationField(made) },
-          })
+        await this.deps.swarm.control().recordBackup({
+          nodeId,
+          volume,
+          last: { ...backup, series, ...stampField(made.Stamp), ...creationField(made) },
+        })
     } catch (thrown) {
       throw unavailable(
         `backup ${made.ID.slice(0, 8)} was made, but the swarm has no record of it: ${messageOf(thrown)}`,
