@@ -172,7 +172,7 @@ async function cutAllPower(swarm: ClusterSwarm): Promise<void> {
   await boot(swarm, hosts)
 }
 
-export const steps: Step[] = [
+export const allSteps: Step[] = [
   { name: 'an update', run: (swarm) => forEachCluster(swarm, (cluster) => update(swarm, cluster)) },
   {
     name: 'a version that crashes',
