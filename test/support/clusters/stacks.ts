@@ -74,6 +74,12 @@ export async function startClusters(lab: Lab, programs: readonly Program[]): Pro
     programs.map(({ stack }) => `${stack}_default`),
   )
   for (const program of programs) await waitUntilFormed(lab, program)
+  // A rollback cannot return to a revision that was superseded before its verdict.
+  for (const { stack } of programs) {
+    const hasVerdict = async (): Promise<boolean> =>
+      (await manager.skep('stack', 'history', '--format', '{{.Outcome}}', stack)) !== 'running'
+    await eventually(`the deployment of ${stack} has ended`, hasVerdict, settling)
+  }
 }
 
 export async function waitUntilFormed(lab: Lab, program: Program): Promise<void> {
