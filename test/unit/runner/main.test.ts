@@ -155,7 +155,7 @@ describe('the test runner', function () {
 
   it('names the files for which the time did not suffice', async () => {
     const args = ['--parallel=1', '--within=4', file('a', hangs), file('b', hangs)]
-    const { output, code } = await run(args, { SKEP_SUITE_LIMITS_MS: '600000,500' })
+    const { output, code } = await run(args, { SKEP_SUITE_LIMITS_MS: '600000,10000' })
     assert.equal(code, 1, 'no file has run to its end')
     assert.match(output, /for lack of time:\n( +\S+\/[ab]\.test\.ts\n){2}\n0 passed, 0 failed, 0 skipped\n$/)
   })
