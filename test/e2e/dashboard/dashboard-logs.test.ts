@@ -194,8 +194,12 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     await page.getByRole('button', { name: 'Follow new lines' }).click()
     await lineWith('finished').waitFor()
     assert.ok((await readLines()).length <= 150)
-    const grownBytes = (await measureHeap()) - earlyBytes
-    assert.ok(grownBytes < 4_000_000, `the heap grew by ${grownBytes} bytes`)
+    // A starved browser may still have work queued that holds lines. A leak would stay.
+    await waitUntil('the heap is as small as before', async () => {
+      const grownBytes = (await measureHeap()) - earlyBytes
+      assert.ok(grownBytes < 4_000_000, `the heap grew by ${grownBytes} bytes`)
+      return true
+    })
     await manager.skep('service', 'rm', 'flood')
   })
 
