@@ -11,7 +11,7 @@ import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { isCapture } from '#engine/volume/volume-moments.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import { asideName } from '#model/data/kept-volume.js'
+import { asideName, describeRestored } from '#model/data/kept-volume.js'
 import { generalStopCommand, type RestoreRequest, type RestoreResult } from '#model/data/volume-backup.js'
 import { memberStopMaxMs, type MemberStop } from '#model/data/volume-restore.js'
 import { isAtLeast } from '#model/release.js'
@@ -230,11 +230,6 @@ export class Restorer {
   private folderOf(id: string): string {
     return join(this.deps.volumes.root, incomingFolder, id)
   }
-}
-
-/** Names the old copy that the restore with this id has left, if there is one. */
-export function describeRestored(volumes: VolumeStore, name: string, id: string): RestoreResult['Volumes'][number] {
-  return { Name: name, ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }) }
 }
 
 function lockedNamesOf({ volumes }: RestoreRecord): string[] {

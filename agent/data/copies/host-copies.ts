@@ -7,7 +7,7 @@ import { findLastChange } from '#engine/volume/last-change.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asksForBackups, BackupLabel } from '#model/data/backup-labels.js'
-import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
+import { asideName, describeRestored, keptAsideLabel } from '#model/data/kept-volume.js'
 import {
   backedUpWithLabel,
   backupSeriesLabel,
@@ -25,7 +25,6 @@ import type {
 } from '#model/data/volume-copy.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import type { HeldStamp } from '#model/data/volume-stamp.js'
-import { describeRestored } from '../backups/restorer.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'

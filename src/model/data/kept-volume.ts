@@ -21,3 +21,12 @@ export interface KeptVolume {
 export function asideName(name: string, moveId: string): string {
   return `${name.slice(0, 230)}.old-${moveId.slice(0, 12)}`
 }
+
+/** Names the old copy that the restore with this id has left, if there is one. */
+export function describeRestored(
+  volumes: { has(name: string): boolean },
+  name: string,
+  id: string,
+): { Name: string; KeptAs?: string } {
+  return { Name: name, ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }) }
+}
