@@ -6,6 +6,7 @@ import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, taskName, type NetworkAttachment, type Task } from '#model/task.js'
+import { memberKeyOf } from '../orchestrator/rules/members.js'
 import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -63,7 +64,7 @@ export class SlotKeeper {
     for (const networkId of this.state.full) {
       for (const service of tx.servicesUsing('network', networkId).filter(({ slotAddresses }) => slotAddresses)) {
         const tasks = tx.tasksByService(service.id)
-        const used = new Set(tasks.filter((task) => isWanted(task) || isPlaced(task)).map(slotOf))
+        const used = new Set(tasks.filter((task) => isWanted(task) || isPlaced(task)).map(memberKeyOf))
         const isSpare = (one: SlotAddresses): boolean => one.networkId === networkId && !used.has(one.slot)
         for (const { slot } of this.release(tx, service, isSpare, nowMs))
           log.warn('a slot without a task loses its address, because the subnet is full', {
@@ -79,7 +80,7 @@ export class SlotKeeper {
     useRelease(tx, slotAddressesSince, 'the address of a slot')
     for (const attachment of attachments) this.state.keepForSlot(task, attachment, nowMs)
     const added = attachments.map(({ network, addresses }) => ({
-      slot: slotOf(task),
+      slot: memberKeyOf(task),
       networkId: network.id,
       addresses,
     }))
@@ -113,7 +114,8 @@ export function keptAddressesOf(
   fixed: readonly string[] = [],
 ): string[] | undefined {
   if (fixed.length > 0) return undefined
-  return service?.slotAddresses?.kept.find((one) => one.slot === slotOf(task) && one.networkId === networkId)?.addresses
+  return service?.slotAddresses?.kept.find((one) => one.slot === memberKeyOf(task) && one.networkId === networkId)
+    ?.addresses
 }
 
 /**
@@ -151,5 +153,3 @@ function findUnkept(service: Service, task: Task, networkIds: readonly string[])
 }
 
 const isWanted = ({ desiredState }: Task): boolean => desiredState <= TaskState.running
-
-const slotOf = ({ slot, nodeId }: Pick<Task, 'slot' | 'nodeId'>): string => (slot > 0 ? String(slot) : nodeId)
