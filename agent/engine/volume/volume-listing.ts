@@ -27,7 +27,7 @@ export class VolumeListing {
   /** Throws `notFound`, also if the plugin does not have the volume any more. */
   async inspect(name: string): Promise<Volume> {
     const { records, plugins } = this.deps
-    const volume = await addPluginDetails(plugins, this.toApiVolume(name, await records.lookUp(name)))
+    const volume = await addPluginDetails(plugins, this.toApiVolume(name, await records.findOrAdopt(name)))
     if (!volume) throw noVolume(name)
     return volume
   }

@@ -85,7 +85,7 @@ export class VolumeRecords {
   }
 
   /** The volume's record. A plugin's volume without one gets a new record. Throws `notFound`. */
-  async lookUp(name: string): Promise<VolumeRecord> {
+  async findOrAdopt(name: string): Promise<VolumeRecord> {
     const known = this.byName.get(name)
     if (known) return known
     for (const plugin of await this.deps.plugins.all()) {

@@ -156,7 +156,7 @@ export class VolumeStore {
     parseBackupLabels(name, labels, 'host')
     parseCopyLabels(name, labels)
     // A plugin may have a volume of that name from another host.
-    if (!anonymous) await this.records.lookUp(name).catch(() => undefined)
+    if (!anonymous) await this.records.findOrAdopt(name).catch(() => undefined)
     return this.changes.run(name, async () => {
       const known = await this.records.checkInDriver(name)
       // Without a driver, any volume of that name matches.
@@ -215,7 +215,7 @@ export class VolumeStore {
 
   /** Throws `conflict` while a container uses it, and `notFound` unless `force` is set. */
   async remove(name: string, force: boolean): Promise<void> {
-    const found = await this.records.lookUp(name).catch((thrown: unknown) => {
+    const found = await this.records.findOrAdopt(name).catch((thrown: unknown) => {
       if (force) return undefined
       throw thrown
     })
@@ -477,7 +477,7 @@ export class VolumeStore {
   }
 
   private async hold(name: string, containerId: string): Promise<HeldVolume> {
-    await this.records.lookUp(name)
+    await this.records.findOrAdopt(name)
     if (!this.lockOf(name)) await this.absent.ensureStandIn(name)
     return this.changes.run(name, async () => {
       this.checkUnlocked(name)

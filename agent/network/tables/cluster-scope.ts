@@ -125,7 +125,7 @@ class ClusterScope implements NameScope {
     return (service.names?.slots ?? []).filter(({ slot }) => isMeant(slot)).flatMap(addressesOf)
   }
 
-  /** Of tasks with one name, such as a task and its replacement, those that are the most likely to answer. */
+  /** Several tasks can have one name, such as a task and its replacement. Prefers those that serve, then those that are not stopping. */
   private currentOf(tasks: readonly NetworkEndpoint[]): readonly NetworkEndpoint[] {
     const best = [tasks.filter(({ serving }) => serving), tasks.filter(({ stopping }) => !stopping)]
     return preferReachable(best.find(({ length }) => length > 0) ?? tasks, this.table.lost)

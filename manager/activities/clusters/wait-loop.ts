@@ -10,8 +10,8 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 
-/** Each look reads all tasks of a service, and the waits of an ordinary update are short. */
-const lookAfterMs = 200
+/** Changes within this time share one check, because it reads all tasks of a service. */
+const checkDelayMs = 200
 
 /**
  * Records on each service for whom its stops wait, and ends a user's override when it has done its work. It decides
@@ -44,7 +44,7 @@ class StopWaits implements LoopHandler {
       if (change.action !== 'remove') this.noteService(view, change.object)
     }
     if (this.watched.size === 0) return
-    for (const { id } of servicesFreedBy(view, change)) this.lookIn(id, lookAfterMs)
+    for (const { id } of servicesFreedBy(view, change)) this.scheduleCheck(id, checkDelayMs)
   }
 
   async run(): Promise<void> {
@@ -56,10 +56,10 @@ class StopWaits implements LoopHandler {
   private noteService(tx: ReadTx, service: Service): void {
     if (!service.stopWait && !service.excused && !budgetOf(tx, service)) return
     this.watched.add(service.id)
-    this.lookIn(service.id, lookAfterMs)
+    this.scheduleCheck(service.id, checkDelayMs)
   }
 
-  private lookIn(id: string, delayMs: number): void {
+  private scheduleCheck(id: string, delayMs: number): void {
     this.loop.wakeWithin(id, delayMs, () => this.due.add(id))
   }
 
@@ -70,7 +70,7 @@ class StopWaits implements LoopHandler {
     if (!service) return
     const { stopWait: old, ...rest } = service
     const wait = budgetOf(tx, service) && findWait(tx, service, wantedStopsOf(tx, service), nowMs)
-    if (wait) this.lookIn(id, wait.retryInMs)
+    if (wait) this.scheduleCheck(id, wait.retryInMs)
     if (old?.message === wait?.message && deepEqual(old?.members, wait?.members)) return
     // A wait has lasted for as long as one member has held it up.
     const sinceMs = old?.members.some((name) => wait?.members.includes(name)) ? old.sinceMs : nowMs
@@ -94,7 +94,7 @@ class StopWaits implements LoopHandler {
       const { name, state, task } = member
       if (!excused.members.includes(name)) return []
       const leftMs = trialLeftMs(member, nowMs)
-      if (leftMs > 0) this.lookIn(id, leftMs)
+      if (leftMs > 0) this.scheduleCheck(id, leftMs)
       const isBack = leftMs === 0 && (state === 'back' || state === 'leaving')
       return !isBack || joint.some((one) => one.id === task?.id) ? name : []
     })

@@ -16,7 +16,7 @@ export const startTimeoutText = 'timed out starting health check'
  */
 const shortage =
   /\b(EAGAIN|ENOMEM|EMFILE|ENFILE|ENOSPC)\b|resource temporarily unavailable|cannot allocate memory|too many open files|no space left/i
-/** What a check's shell or program prints when it cannot create a process or thread. */
+/** Matches the output of a health check that could not create a process or thread. */
 const forkFailure = /fork|thread|resource temporarily unavailable/i
 /**
  * A container this close to its own process limit counts as having reached it, because the check's processes have ended
