@@ -3,6 +3,7 @@ import type { AccessBackend } from './access/backend.js'
 import type { AuditBackend } from './audit/backend.js'
 import type { BuildBackend } from './build/backend.js'
 import type { ContainersBackend } from './containers/backend.js'
+import type { DockerBackend } from './migration/docker-route.js'
 import type { EventsBackend } from './events/backend.js'
 import type { ExecBackend } from './exec/backend.js'
 import type { HttpBackend } from './http/backend.js'
@@ -28,6 +29,7 @@ export interface Backends {
   access: AccessBackend
   audit: Pick<AuditBackend, 'read'>
   containers: ContainersBackend
+  docker: DockerBackend
   exec: ExecBackend
   images: ImagesBackend
   managerImages: ManagerImagesBackend

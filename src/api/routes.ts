@@ -13,6 +13,7 @@ import { execRoutes } from './exec/handlers.js'
 import { httpRoutes } from './http/handlers.js'
 import { imageRoutes } from './images/handlers.js'
 import { withManagerImages } from './images/manager-images.js'
+import { dockerRoute } from './migration/docker-route.js'
 import { migrationRoutes } from './migration/handlers.js'
 import { networkRoutes } from './networks/handlers.js'
 import { nodeRoutes } from './nodes/handlers.js'
@@ -68,6 +69,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...changeRoutes(deps),
     ...stackRoutes(deps),
     ...migrationRoutes(deps),
+    dockerRoute(deps.docker),
     ...traceRoutes(deps),
     ...httpRoutes(deps),
     ...statsRoutes(deps),

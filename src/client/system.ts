@@ -7,6 +7,7 @@ import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Duplex } from 'node:stream'
 import { jsonLines } from './streams.js'
+import type { DockerContents } from '#model/hosts/docker-contents.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 
@@ -21,6 +22,11 @@ export interface DiskUsage {
 /** The daemon and its host. */
 export class SystemClient {
   constructor(private readonly client: Client) {}
+
+  /** Not in Docker's API: what Docker has on the daemon's host. A daemon before 0.4.0 throws `notFound`. */
+  readDocker(socket?: string): Promise<DockerContents> {
+    return this.client.json('GET', '/skep/v1/docker', { query: { socket } })
+  }
 
   /** The answer to a ping: the daemon's newest API version and its role in a swarm. */
   async ping(signal?: AbortSignal): Promise<{ apiVersion: string; swarm: string; osType: string }> {

@@ -58,6 +58,7 @@ import { checkHost, hostCheckOptions } from './host-check.js'
 import { openHostParts } from './host-parts.js'
 import { DaemonMetrics } from './metrics/daemon-metrics.js'
 import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
+import { DockerReader } from './migration/docker-reader.js'
 import { NodeMigration } from './migration/node-migration.js'
 import { reload } from './reload.js'
 import { linkDockerSocket } from './rootless/docker-socket.js'
@@ -151,6 +152,7 @@ export async function startDaemon(
       ids,
       log,
     })
+    const docker = new DockerReader({ db: parts.db, ownHosts: config.host, clock })
     const moments = new VolumeMoments({
       volumes: parts.volumes,
       engine: parts.engine,
@@ -357,6 +359,7 @@ export async function startDaemon(
       access,
       audit,
       containers: parts.engine,
+      docker,
       exec: parts.engine.execs,
       images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids, managerImages),

@@ -176,6 +176,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/connection/user': { role: 'admin' },
   'POST /skep/v1/grants': { role: 'admin' },
   'GET /skep/v1/audit': { role: 'admin' },
+  'GET /skep/v1/docker': { role: 'admin' },
   'GET /skep/v1/http/trace': { role: 'admin' },
   'GET /skep/v1/images/:name/manifests': { role: 'admin' },
   'GET /skep/v1/images/:name/packages': { role: 'admin' },

@@ -571,6 +571,7 @@ export function fakeDeps(): FakeDeps {
       },
       cluster: () => undefined,
     },
+    docker: { read: noContent },
     migration: {
       open: () => ({ [Symbol.asyncDispose]: async () => undefined }),
       connectDocker: noContent,
