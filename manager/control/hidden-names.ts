@@ -48,7 +48,7 @@ export function withHiddenNames(control: Control, store: Store): Control {
     work: Promise<T>,
     clean?: (result: T, hide: Hide) => T,
   ): Promise<T> {
-    if (actor?.kind !== 'user') return work
+    if (actor?.kind !== 'user' && actor?.kind !== 'follower') return work
     const hide: Hide = (text) => hideNames(store.view(), rightsOf(store.view(), actor), text)
     const result = await work.catch((thrown: unknown) => {
       // A refusal names what the deployer has asked for, and other kinds decide whether a call is repeated.

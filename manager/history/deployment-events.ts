@@ -3,7 +3,7 @@ import type { ClusterEvent } from '#model/control.js'
 import { withoutPrivateText } from '#model/monitoring/problem-text.js'
 import type { Stack } from '#model/stacks/stack-record.js'
 
-/** The attribute `actor`: `user:NAME`, `socket`, `tls:NAME` or `loop:NAME`. It is absent if the actor is not known. */
+/** The attribute `actor`: `user:NAME`, `socket`, `tls:NAME`, `loop:NAME`, `follower:git` or `follower:image`, if it is known. */
 export function actorAttribute(actor: Actor | undefined): Record<string, string> {
   if (!actor || actor.kind === 'unknown') return {}
   return { actor: actor.kind === 'socket' ? actor.kind : `${actor.kind}:${actor.name}` }

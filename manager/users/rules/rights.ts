@@ -10,6 +10,7 @@ export function rightsOf(tx: ReadTx, actor: Actor | undefined): Rights {
     if (!user) throw new StatusError('forbidden', `user ${actor.name} was removed`)
     return user
   }
+  if (actor?.kind === 'follower') return { role: 'deployer', stacks: [actor.stack] }
   if ((actor === undefined || actor.kind === 'unknown') && tx.count('user') > 0)
     throw new StatusError('forbidden', 'this swarm has users, and the request does not say who has sent it')
   return adminRights

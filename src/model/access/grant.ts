@@ -2,6 +2,8 @@ import { invalid, messageOf } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
 import { familiarRepository, parseReference } from '../images/image-reference.js'
 import type { Meta } from '../object.js'
+import type { StackHold } from '../stacks/stack-hold.js'
+import type { StackLifetime } from '../stacks/stack-lifetime.js'
 import { matchesStack as matches } from './user.js'
 
 /** Each is a flag of `skep stack grant`. */
@@ -72,6 +74,9 @@ export interface StackGrants {
   grants: Grant[]
   /** See `protection.ts`. Only a name can be protected, and no pattern. */
   isProtected?: boolean
+  /** Only for a name. Both end with the stack. */
+  hold?: StackHold
+  lifetime?: StackLifetime
 }
 
 export interface GrantChange {

@@ -72,7 +72,7 @@ export interface StackDetails {
 export interface RevisionJson {
   Number: number
   CreatedAt: string
-  /** `Kind` is `user`, `socket`, `tls` or `unknown`. `Text` is for people, such as `TLS client ci`. */
+  /** `Kind` is `user`, `socket`, `tls`, `follower` or `unknown`. `Text` is for people, such as `TLS client ci`. */
   Actor: { Kind: Actor['kind']; Name?: string; Text: string }
   Cause: RevisionCause
   RollbackTo?: number

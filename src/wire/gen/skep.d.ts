@@ -2530,6 +2530,12 @@ export namespace skep {
             /** StackGrants isProtected. */
             isProtected?: (boolean|null);
 
+            /** StackGrants hold. */
+            hold?: (skep.v1.StackHold.$Properties|null);
+
+            /** StackGrants lifetime. */
+            lifetime?: (skep.v1.StackLifetime.$Properties|null);
+
             /**
              * Creates a new StackGrants instance using the specified properties.
              * @param [properties] Properties to set
@@ -2574,12 +2580,190 @@ export namespace skep {
                 /** StackGrants isProtected */
                 isProtected?: (boolean|null);
 
+                /** StackGrants hold */
+                hold?: (skep.v1.StackHold.$Properties|null);
+
+                /** StackGrants lifetime */
+                lifetime?: (skep.v1.StackLifetime.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackGrants. */
             type $Shape = skep.v1.StackGrants.$Properties;
+        }
+
+        /**
+         * Properties of a StackHold.
+         * @deprecated Use skep.v1.StackHold.$Properties instead.
+         */
+        interface IStackHold extends skep.v1.StackHold.$Properties {
+        }
+
+        /** Represents a StackHold. */
+        class StackHold {
+
+            /**
+             * Constructs a new StackHold.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackHold.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackHold reason. */
+            reason: string;
+
+            /** StackHold actor. */
+            actor?: (skep.v1.Actor.$Properties|null);
+
+            /** StackHold sinceMs. */
+            sinceMs: number;
+
+            /** StackHold isByAdmin. */
+            isByAdmin: boolean;
+
+            /**
+             * Creates a new StackHold instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackHold instance
+             */
+            static create(properties: skep.v1.StackHold.$Shape): skep.v1.StackHold & skep.v1.StackHold.$Shape;
+            static create(properties?: skep.v1.StackHold.$Properties): skep.v1.StackHold;
+
+            /**
+             * Encodes the specified StackHold message. Does not implicitly {@link skep.v1.StackHold.verify|verify} messages.
+             * @param message StackHold message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackHold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackHold message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackHold & skep.v1.StackHold.$Shape} StackHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackHold & skep.v1.StackHold.$Shape;
+        }
+
+        namespace StackHold {
+
+            /** Properties of a StackHold. */
+            interface $Properties {
+
+                /** StackHold reason */
+                reason?: (string|null);
+
+                /** StackHold actor */
+                actor?: (skep.v1.Actor.$Properties|null);
+
+                /** StackHold sinceMs */
+                sinceMs?: (number|null);
+
+                /** StackHold isByAdmin */
+                isByAdmin?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackHold. */
+            type $Shape = skep.v1.StackHold.$Properties;
+        }
+
+        /**
+         * Properties of a StackLifetime.
+         * @deprecated Use skep.v1.StackLifetime.$Properties instead.
+         */
+        interface IStackLifetime extends skep.v1.StackLifetime.$Properties {
+        }
+
+        /** Represents a StackLifetime. */
+        class StackLifetime {
+
+            /**
+             * Constructs a new StackLifetime.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackLifetime.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackLifetime durationMs. */
+            durationMs: number;
+
+            /** StackLifetime removesVolumes. */
+            removesVolumes: boolean;
+
+            /** StackLifetime isFromGrant. */
+            isFromGrant: boolean;
+
+            /** StackLifetime expiresAtMs. */
+            expiresAtMs: number;
+
+            /** StackLifetime hasEnded. */
+            hasEnded: boolean;
+
+            /**
+             * Creates a new StackLifetime instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackLifetime instance
+             */
+            static create(properties: skep.v1.StackLifetime.$Shape): skep.v1.StackLifetime & skep.v1.StackLifetime.$Shape;
+            static create(properties?: skep.v1.StackLifetime.$Properties): skep.v1.StackLifetime;
+
+            /**
+             * Encodes the specified StackLifetime message. Does not implicitly {@link skep.v1.StackLifetime.verify|verify} messages.
+             * @param message StackLifetime message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackLifetime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackLifetime message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackLifetime & skep.v1.StackLifetime.$Shape} StackLifetime
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackLifetime & skep.v1.StackLifetime.$Shape;
+        }
+
+        namespace StackLifetime {
+
+            /** Properties of a StackLifetime. */
+            interface $Properties {
+
+                /** StackLifetime durationMs */
+                durationMs?: (number|null);
+
+                /** StackLifetime removesVolumes */
+                removesVolumes?: (boolean|null);
+
+                /** StackLifetime isFromGrant */
+                isFromGrant?: (boolean|null);
+
+                /** StackLifetime expiresAtMs */
+                expiresAtMs?: (number|null);
+
+                /** StackLifetime hasEnded */
+                hasEnded?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackLifetime. */
+            type $Shape = skep.v1.StackLifetime.$Properties;
         }
 
         /**
@@ -7687,6 +7871,9 @@ export namespace skep {
             /** Actor name. */
             name?: (string|null);
 
+            /** Actor stack. */
+            stack?: (string|null);
+
             /**
              * Creates a new Actor instance using the specified properties.
              * @param [properties] Properties to set
@@ -7724,6 +7911,9 @@ export namespace skep {
 
                 /** Actor name */
                 name?: (string|null);
+
+                /** Actor stack */
+                stack?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -3847,6 +3847,8 @@ export const skep = $root.skep = (() => {
             StackGrants.prototype.meta = null;
             StackGrants.prototype.grants = $util.emptyArray;
             StackGrants.prototype.isProtected = null;
+            StackGrants.prototype.hold = null;
+            StackGrants.prototype.lifetime = null;
 
             let $oneOfFields;
 
@@ -3876,6 +3878,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.Grant.encode(message.grants[i], writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.isProtected != null)
                     writer.uint32(32).bool(message.isProtected);
+                if (message.hold != null)
+                    $root.skep.v1.StackHold.encode(message.hold, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.lifetime != null)
+                    $root.skep.v1.StackLifetime.encode(message.lifetime, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3939,6 +3945,18 @@ export const skep = $root.skep = (() => {
                             message._isProtected = "isProtected";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.hold = $root.skep.v1.StackHold.decode(reader, reader.size(), $undefined, _depth + 1, message.hold);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.lifetime = $root.skep.v1.StackLifetime.decode(reader, reader.size(), $undefined, _depth + 1, message.lifetime);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -3957,6 +3975,259 @@ export const skep = $root.skep = (() => {
             };
 
             return StackGrants;
+        })();
+
+        v1.StackHold = (function() {
+
+            const StackHold = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackHold.prototype.reason = "";
+            StackHold.prototype.actor = null;
+            StackHold.prototype.sinceMs = 0;
+            StackHold.prototype.isByAdmin = false;
+
+            StackHold.create = function(properties) {
+                return new StackHold(properties);
+            };
+
+            StackHold.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(10).string(message.reason);
+                if (message.actor != null)
+                    $root.skep.v1.Actor.encode(message.actor, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.sinceMs != null && !$Object.is(message.sinceMs, 0))
+                    writer.uint32(25).double(message.sinceMs);
+                if (message.isByAdmin != null && message.isByAdmin !== false)
+                    writer.uint32(32).bool(message.isByAdmin);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackHold.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackHold();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.actor = $root.skep.v1.Actor.decode(reader, reader.size(), $undefined, _depth + 1, message.actor);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isByAdmin = value;
+                            else
+                                delete message.isByAdmin;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackHold;
+        })();
+
+        v1.StackLifetime = (function() {
+
+            const StackLifetime = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackLifetime.prototype.durationMs = 0;
+            StackLifetime.prototype.removesVolumes = false;
+            StackLifetime.prototype.isFromGrant = false;
+            StackLifetime.prototype.expiresAtMs = 0;
+            StackLifetime.prototype.hasEnded = false;
+
+            StackLifetime.create = function(properties) {
+                return new StackLifetime(properties);
+            };
+
+            StackLifetime.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.durationMs != null && !$Object.is(message.durationMs, 0))
+                    writer.uint32(9).double(message.durationMs);
+                if (message.removesVolumes != null && message.removesVolumes !== false)
+                    writer.uint32(16).bool(message.removesVolumes);
+                if (message.isFromGrant != null && message.isFromGrant !== false)
+                    writer.uint32(24).bool(message.isFromGrant);
+                if (message.expiresAtMs != null && !$Object.is(message.expiresAtMs, 0))
+                    writer.uint32(33).double(message.expiresAtMs);
+                if (message.hasEnded != null && message.hasEnded !== false)
+                    writer.uint32(40).bool(message.hasEnded);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackLifetime.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackLifetime();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.durationMs = value;
+                            else
+                                delete message.durationMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.removesVolumes = value;
+                            else
+                                delete message.removesVolumes;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFromGrant = value;
+                            else
+                                delete message.isFromGrant;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.expiresAtMs = value;
+                            else
+                                delete message.expiresAtMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasEnded = value;
+                            else
+                                delete message.hasEnded;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackLifetime;
         })();
 
         v1.Grant = (function() {
@@ -11802,12 +12073,19 @@ export const skep = $root.skep = (() => {
 
             Actor.prototype.kind = "";
             Actor.prototype.name = null;
+            Actor.prototype.stack = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Actor.prototype, "_name", {
                 get: $util.oneOfGetter($oneOfFields = ["name"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Actor.prototype, "_stack", {
+                get: $util.oneOfGetter($oneOfFields = ["stack"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -11826,6 +12104,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(10).string(message.kind);
                 if (message.name != null)
                     writer.uint32(18).string(message.name);
+                if (message.stack != null)
+                    writer.uint32(82).string(message.stack);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11873,6 +12153,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.name = reader.stringVerify();
                             message._name = "name";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.stack = reader.stringVerify();
+                            message._stack = "stack";
                             continue;
                         }
                     }
