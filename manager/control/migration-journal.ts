@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
-import { journalName, migrationStates, type MigrationState } from '#model/hosts/migration.js'
+import { journalName } from '#model/hosts/migration.js'
+import { migrationStates, type MigrationState } from '#model/hosts/migration-entry.js'
 import type { ConfigSpec } from '#model/secret.js'
 
 /** Throws `invalid` for the config in which `skep migrate` records stacks, unless all of them are back in Docker. */

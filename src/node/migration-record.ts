@@ -1,5 +1,6 @@
 import type { KeyValueStore } from '#base/key-value.js'
-import { isSameSocket, type MigrationState } from '#model/hosts/migration.js'
+import { isSameSocket } from '#model/hosts/migration.js'
+import type { Entry, MigrationState } from '#model/hosts/migration-entry.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 
@@ -12,6 +13,13 @@ export interface MigrationRecord {
   states: MigrationState[]
 }
 
+/** The migrations of this host's Compose projects and containers that share nothing with a swarm. */
+export interface HostJournal {
+  dockerSocket: string
+  ownSocket: string
+  states: Entry[]
+}
+
 export function readMigrationRecord(db: KeyValueStore): MigrationRecord | undefined {
   return db.bucket<MigrationRecord>('migration').get('record')
 }
@@ -20,13 +28,26 @@ export function writeMigrationRecord(db: KeyValueStore, record: MigrationRecord)
   return db.bucket<MigrationRecord>('migration').put('record', record)
 }
 
-/**
- * The path that a task gets for the source of a bind mount. A proxy that has come from Docker has to see skep's
- * services, while its Compose file still names Docker's socket.
- */
+export function readHostJournal(db: KeyValueStore): HostJournal | undefined {
+  return db.bucket<HostJournal>('migration').get('journal')
+}
+
+export function writeHostJournal(db: KeyValueStore, journal: HostJournal): Promise<void> {
+  return db.bucket<HostJournal>('migration').put('journal', journal)
+}
+
+/** The path that a task gets for the source of a bind mount. */
 export function resolveBindSource(db: KeyValueStore, { serviceAnnotations }: Task, source: string): string {
-  const record = readMigrationRecord(db)
-  if (!record || !isSameSocket(source, record.dockerSocket)) return source
-  const name = serviceAnnotations.labels[stackLabel] ?? serviceAnnotations.name
-  return record.states.some(({ Names }) => Names.includes(name)) ? record.ownSocket : source
+  return resolveSocket(db, serviceAnnotations.labels[stackLabel] ?? serviceAnnotations.name, source)
+}
+
+/**
+ * Replaces Docker's socket by skep's for a stack, project or container that has moved. A proxy that has come from Docker
+ * has to see what skep runs, while its Compose file still names Docker's socket.
+ */
+export function resolveSocket(db: KeyValueStore, name: string, source: string): string {
+  const record = [readMigrationRecord(db), readHostJournal(db)].find(
+    (one) => one && isSameSocket(source, one.dockerSocket) && one.states.some(({ Names }) => Names.includes(name)),
+  )
+  return record?.ownSocket ?? source
 }

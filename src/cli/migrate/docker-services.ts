@@ -2,6 +2,7 @@
  * Stops and starts services in Docker's swarm. A constraint that no node meets stops them in any mode, outlasts reboots
  * and `docker service scale`, and leaves their containers with the logs.
  */
+import { movedSuffix } from '#model/hosts/moved-containers.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { defined } from '../compose/defined.js'
@@ -23,11 +24,6 @@ import { waitWithProgress } from './wait.js'
 type Spec = Service['Spec']
 
 const nowhere = 'node.id==moved-to-skep'
-/**
- * Ends the stack's name in the label of a stopped service. `docker stack deploy` would replace the spec with its
- * constraint. Now it does not find the service, and fails to create another of that name. `docker stack rm` spares it.
- */
-const movedSuffix = '-moved-to-skep'
 /** On a service in Docker: how to undo what the migration has changed in its spec. */
 const undoLabel = 'skep.migration.undo'
 /** A rolling update would wait for its first new task for ever. */
@@ -84,6 +80,8 @@ function restrict(spec: Spec, added: string[], replicas?: number): Spec {
     EndpointSpec: closesPorts ? EndpointSpec : undefined,
   })
   const undo: Undo = { added, replaced }
+  // `docker stack deploy` would replace the spec with its constraint. In another stack it does not find the service, and
+  // fails to create a second of that name. `docker stack rm` spares it.
   const stack = added.includes(nowhere) ? spec.Labels?.[stackLabel] : undefined
   return {
     ...withConstraints(spec, [...(spec.TaskTemplate?.Placement?.Constraints ?? []), ...added]),

@@ -18,12 +18,15 @@ import { DockerManagers } from './docker-managers.js'
 
 export const usualSocket = '/var/run/docker.sock'
 const answerTimeoutMs = 20_000
+/** Stands for a host in its own journal, which stays valid when the host joins or leaves a swarm. */
+const localId = 'local'
 
-/** A node of skep's swarm, with which the command has a session. */
+/** A host with skepd, with which the command has a session. */
 export interface Member {
   /** The node's id in skep. */
   id: string
   name: string
+  /** Empty in a local session. */
   node: Node
   socket: string
   skep: EngineApi
@@ -31,8 +34,9 @@ export interface Member {
   run<Step extends MigrationStep>(step: Step): Promise<MigrationAnswers[Step['Kind']]>
 }
 
-/** A host that is in both swarms. */
+/** A host with both engines. It is in both swarms, unless the session is local. */
 export interface Host extends Member {
+  /** Empty in a local session. */
   dockerNode: Node
   dockerInfo: SystemInfo
 }
@@ -44,7 +48,9 @@ export function movedLabelsOf({ dockerNode }: Host): Record<string, string> {
 
 export interface Swarms {
   context: Context
-  /** A manager of each. */
+  /** Whether the session is with one host and its two engines. It then sees no swarm, even if the host is in one. */
+  isLocal: boolean
+  /** A manager of each swarm, or the engines of the one host. */
   skep: EngineApi
   docker: EngineApi
   members: Member[]
@@ -69,22 +75,7 @@ export class Sessions implements Disposable {
   /** `from` has the values of `--from`. Throws if no manager of Docker's swarm answers. */
   async connect(from: readonly string[]): Promise<Swarms> {
     const { context } = this
-    // Sessions are exclusive. With a fixed order, two commands cannot each lock some of the nodes.
-    const nodes = (await context.api.nodes.list()).sort((a, b) => ((a.ID ?? '') < (b.ID ?? '') ? -1 : 1))
-    const sockets = parseSockets(from, nodes.map(nameOf))
-    const members: Member[] = []
-    const reasons: string[] = []
-    for (const node of nodes) {
-      try {
-        members.push(
-          await inTime(context.clock, this.open(node, sockets.get(nameOf(node)) ?? sockets.get('') ?? usualSocket)),
-        )
-      } catch (thrown) {
-        if (kindOf(thrown) === 'conflict' || kindOf(thrown) === 'forbidden') throw thrown
-        const reason = kindOf(thrown) === 'notFound' ? 'its skepd is too old: upgrade it' : messageOf(thrown)
-        reasons.push(`${nameOf(node)}: ${reason}`)
-      }
-    }
+    const { members, reasons } = await this.openMembers(from)
     const asked = await Promise.all(
       members.map((member) =>
         inTime(context.clock, readDockerInfo(member)).then(
@@ -118,7 +109,50 @@ export class Sessions implements Disposable {
         faults.push(`${name} is in another Docker swarm than ${manager.name}: move one swarm at a time`)
     if (hosts.length < dockerNodes.length) faults.push(...reasons.sort())
     hosts.sort((a, b) => a.name.localeCompare(b.name))
-    return { context, skep: context.api, docker, members, hosts, faults }
+    return { context, isLocal: false, skep: context.api, docker, members, hosts, faults }
+  }
+
+  /** Opens a local session with the daemon of the command. Throws if Docker does not answer on its host. */
+  async connectHost(from: readonly string[]): Promise<Swarms> {
+    const { context } = this
+    const member = await this.openLocal(from)
+    const dockerInfo = await inTime(context.clock, readEngineInfo(member))
+    const hosts = [{ ...member, dockerNode: {}, dockerInfo }]
+    return { context, isLocal: true, skep: member.skep, docker: member.docker, members: hosts, hosts, faults: [] }
+  }
+
+  /** Opens a session with the daemon of the command. It needs no swarm, and does not ask Docker. */
+  async openLocal(from: readonly string[]): Promise<Member> {
+    const { api: skep, clock } = this.context
+    const { Name: name = '' } = await skep.system.info()
+    const sockets = parseSockets(from)
+    const socket = sockets.get(name) ?? sockets.get('')
+    if (socket === undefined && from.length > 0)
+      throw invalid(`invalid --from: it has no path for this host, whose name is ${name}`)
+    return inTime(clock, this.open({ id: localId, name, node: {}, socket: socket ?? usualSocket, skep }))
+  }
+
+  /** Opens a session with each node of skep's swarm, and does not ask Docker. `reasons` name the nodes that have none. */
+  async openMembers(from: readonly string[]): Promise<{ members: Member[]; reasons: string[] }> {
+    const { api, clock } = this.context
+    // Sessions are exclusive. With a fixed order, two commands cannot each lock some of the nodes.
+    const nodes = (await api.nodes.list()).sort((a, b) => ((a.ID ?? '') < (b.ID ?? '') ? -1 : 1))
+    const sockets = parseSockets(from, nodes.map(nameOf))
+    const members: Member[] = []
+    const reasons: string[] = []
+    for (const node of nodes) {
+      const [id, name] = [node.ID ?? '', nameOf(node)]
+      const socket = sockets.get(name) ?? sockets.get('') ?? usualSocket
+      try {
+        if (node.Status?.State !== 'ready') throw unavailable('it is down in skep: start skepd there')
+        members.push(await inTime(clock, this.open({ id, name, node, socket, skep: api.onNode(id) })))
+      } catch (thrown) {
+        if (kindOf(thrown) === 'conflict' || kindOf(thrown) === 'forbidden') throw thrown
+        const reason = kindOf(thrown) === 'notFound' ? 'its skepd is too old: upgrade it' : messageOf(thrown)
+        reasons.push(`${name}: ${reason}`)
+      }
+    }
+    return { members, reasons }
   }
 
   [Symbol.dispose](): void {
@@ -126,16 +160,14 @@ export class Sessions implements Disposable {
     for (const connection of this.connections) connection.destroy()
   }
 
-  private async open(node: Node, socket: string): Promise<Member> {
-    if (node.Status?.State !== 'ready') throw unavailable('it is down in skep: start skepd there')
-    const { ID: id = '' } = node
-    const skep = this.context.api.onNode(id)
+  private async open(host: Omit<Member, 'docker' | 'run'>): Promise<Member> {
+    const { skep, socket } = host
     const connection = await skep.migration.open(this.id, { socket, exclusive: this.isExclusive })
     // The node refuses the next step of a session that has ended.
     this.connections.push(connection.on('error', () => undefined).resume())
     const dial = (): Promise<Duplex> => skep.migration.connectDocker(this.id)
     const docker = new EngineApi(new Client({ host: `unix://${socket}`, dial }))
-    return { id, name: nameOf(node), node, socket, skep, docker, run: (step) => skep.migration.runStep(this.id, step) }
+    return { ...host, docker, run: (step) => skep.migration.runStep(this.id, step) }
   }
 
   private sendHeartbeats(): void {
@@ -162,23 +194,32 @@ export async function onEach<H extends Member, T>(hosts: readonly H[], work: (ho
 const nameOf = (node: Node): string => node.Description?.Hostname ?? node.ID ?? ''
 
 /** The paths by the names of nodes. The empty name stands for all others. */
-function parseSockets(from: readonly string[], nodes: readonly string[]): Map<string, string> {
+function parseSockets(from: readonly string[], nodes?: readonly string[]): Map<string, string> {
   return new Map(
     from.map((given) => {
       const [, node = '', path] = /^(?:([^=/]+)=)?(?:unix:\/\/)?(\/.+)$/.exec(given) ?? []
       const subject = `invalid --from ${JSON.stringify(given)}`
       if (path === undefined)
         throw invalid(`${subject}: give the path of Docker's socket on the hosts, or NODE=PATH for one of them`)
-      if (node !== '' && !nodes.includes(node)) throw invalid(`${subject}: "skep node ls" has no node ${node}`)
+      if (node !== '' && nodes?.includes(node) === false)
+        throw invalid(`${subject}: "skep node ls" has no node ${node}`)
       return [node, path]
     }),
   )
 }
 
+async function readEngineInfo({ skep, docker, socket }: Member): Promise<SystemInfo> {
+  const [own, info] = await Promise.all([skep.system.info(), docker.system.info()])
+  if (own.DockerRootDir === info.DockerRootDir) throw ownSocketError(socket)
+  return info
+}
+
+const ownSocketError = (socket: string): Error => invalid(`${socket} is skep's own socket: name Docker's with --from`)
+
 async function readDockerInfo({ id, docker, socket }: Member): Promise<SystemInfo> {
   const info = await docker.system.info()
   const { NodeID: nodeId, LocalNodeState: state, Error: error } = info.Swarm ?? {}
-  if (nodeId === id) throw invalid(`${socket} is skep's own socket: name Docker's with --from`)
+  if (nodeId === id) throw ownSocketError(socket)
   if (state === 'locked') throw conflict('Docker\'s swarm is locked: run "docker swarm unlock" there')
   if (state !== 'active' || error) throw conflict(`Docker is not active in a swarm: ${error || state}`)
   return info

@@ -1,51 +1,15 @@
-import { conflict, messageOf } from '#base/errors.js'
+import { conflict, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Config } from '#model/engine-api/secret.js'
-import { complete, count, flag, listOf, mapOf, maybe, oneOf, text } from '#model/schema/json-check.js'
-import {
-  describeRecovery,
-  journalName,
-  migrationStateFields,
-  type MigrationPhase,
-  type MigrationState,
-} from '#model/hosts/migration.js'
-import { inTime, onEach, type Swarms } from './hosts.js'
-import type { Place } from './services.js'
+import { describeRecovery, journalName } from '#model/hosts/migration.js'
+import { migrationEntries, type Entry, type MigrationPhase } from '#model/hosts/migration-entry.js'
+import { inTime, onEach, type Member, type Swarms } from './hosts.js'
 
-/** All that the next command needs to finish or undo a migration. Hosts are named by their ids in skep. */
-export interface Entry extends MigrationState {
-  /** Where the tasks were in the swarm that was left last. */
-  Places: Place[]
-  /** The copied volumes of each host. */
-  Volumes: Record<string, string[]>
-  /** Set by a return: Docker's volumes of each host whose data is on another host by now. */
-  Outdated?: Record<string, string[]>
-  /** When each host took Docker's volumes, by its own clock. */
-  TakenAtMs: Record<string, number>
-  /** By the names of services: a digest of what skep was given to run. */
-  Digests: Record<string, string>
-  /** The ids of the services that are being removed from skep. */
-  Removed: string[]
-  /** Set if the user has chosen to return without skep's data. */
-  KeepsDockersData?: boolean
-}
-
-const place = complete<Place>({ Service: text, Slot: count, Host: text, State: oneOf('running', 'complete', 'down') })
-const entries = listOf(
-  complete<Entry>({
-    ...migrationStateFields,
-    Places: listOf(place),
-    Volumes: mapOf(listOf(text)),
-    Outdated: maybe(mapOf(listOf(text))),
-    TakenAtMs: mapOf(count),
-    Digests: mapOf(text),
-    Removed: listOf(text),
-    KeepsDockersData: maybe(flag),
-  }),
-)
+export type { Entry }
 
 /**
- * The state of all migrations, in a config of skep's swarm. It outlives any command and host there, and no deployment
- * to Docker can erase it. Each node gets the phases too, for its own checks.
+ * The state of migrations. That of stacks is in a config of skep's swarm. It outlives any command and host there, and no
+ * deployment to Docker can erase it. Each node gets the phases too, for its own checks. Containers that move without a
+ * swarm are in the journal of their host.
  */
 export class Journal {
   private constructor(
@@ -55,11 +19,12 @@ export class Journal {
   ) {}
 
   static async read(swarms: Swarms): Promise<Journal> {
+    if (swarms.isLocal) return new Journal(swarms, undefined, (await onEach(swarms.hosts, readHostJournal)).flat())
     const configs = await swarms.skep.configs.list({ name: [journalName] })
     const config = configs.find(({ Spec }) => Spec?.Name === journalName)
     try {
       const json: unknown = config ? JSON.parse(Buffer.from(config.Spec?.Data ?? '', 'base64').toString()) : []
-      return new Journal(swarms, config, entries(json, ''))
+      return new Journal(swarms, config, migrationEntries(json, ''))
     } catch (thrown) {
       throw conflict(`the config ${journalName} is no record of migrations: ${messageOf(thrown)}`)
     }
@@ -72,15 +37,15 @@ export class Journal {
 
   /** Fails if another command has written since this one has read. */
   async write(entry: Entry, phase: MigrationPhase): Promise<void> {
-    const { configs } = this.swarms.skep
+    const { skep, hosts, isLocal } = this.swarms
     const others = this.entries.filter(({ Names }) => !Names.some((name) => entry.Names.includes(name)))
-    const json = JSON.stringify([...others, { ...entry, Phase: phase }])
-    const spec = { Name: journalName, Data: Buffer.from(json).toString('base64') }
-    const { ID: id, Version: version } = this.config ?? {}
-    const written = await (id === undefined ? configs.create(spec) : configs.change(id, version?.Index ?? 0, spec))
+    const Entries = [...others, { ...entry, Phase: phase }]
+    let configId: string | undefined
+    if (isLocal) await onEach(hosts, (host) => host.run({ Kind: 'write-journal', Entries }))
+    else configId = await this.writeConfig(Entries)
     entry.Phase = phase
     this.entries = [...others, entry]
-    this.config = await configs.inspect(written)
+    if (configId !== undefined) this.config = await skep.configs.inspect(configId)
     await this.sendPhasesToNodes().catch((thrown: unknown) => {
       // A host that has failed must not keep the others from serving.
       if (phase === 'leaving-docker' || phase === 'leaving-skep') throw thrown
@@ -100,11 +65,29 @@ export class Journal {
   }
 
   async sendPhasesToNodes(): Promise<void> {
-    const { context, members, hosts } = this.swarms
+    const { context, members, hosts, isLocal } = this.swarms
+    if (isLocal) return
     const states = this.entries.map(({ Names, Services, Phase }) => ({ Names, Services, Phase }))
     await onEach(members, (member) => {
       const dockerNodeId = hosts.find(({ id }) => id === member.id)?.dockerNode.ID ?? ''
       return inTime(context.clock, member.run({ Kind: 'record', DockerNodeId: dockerNodeId, States: states }))
     })
+  }
+
+  private writeConfig(entries: readonly Entry[]): Promise<string> {
+    const { configs } = this.swarms.skep
+    const spec = { Name: journalName, Data: Buffer.from(JSON.stringify(entries)).toString('base64') }
+    const { ID: id, Version: version } = this.config ?? {}
+    return id === undefined ? configs.create(spec) : configs.change(id, version?.Index ?? 0, spec)
+  }
+}
+
+/** The migrations of the host's own projects and containers. Throws `unsupported` if its skepd cannot move any. */
+export async function readHostJournal(host: Member): Promise<Entry[]> {
+  try {
+    return (await host.run({ Kind: 'read-journal' })).Entries
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'invalid') throw thrown
+    throw new StatusError('unsupported', 'its skepd is too old to move containers: upgrade it')
   }
 }

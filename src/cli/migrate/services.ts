@@ -4,18 +4,13 @@ import type { Mount } from '#model/engine-api/container.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { chosenPortsLabel } from '#model/hosts/migration.js'
+import type { Place } from '#model/hosts/migration-entry.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { fillIn } from '#model/services/task-template-values.js'
 
 export type Service = SwarmService & { ID: string; Spec: ServiceSpec & { Name: string } }
 
-/** The host of a slot's last task, by its id in skep. A global service has slot 0 on each. */
-export interface Place {
-  Service: string
-  Slot: number
-  Host: string
-  State: 'running' | 'complete' | 'down'
-}
+export type { Place }
 
 /** The name by which a service moves: that of its stack, or its own if it was made by hand. */
 export const unitOf = ({ Spec }: Service): string => Spec.Labels?.[stackLabel] ?? Spec.Name

@@ -1,7 +1,8 @@
 import { listSome } from '#base/list-some.js'
 import { capitalize } from '#base/sentence.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
-import { describeRecovery, type MigrationState } from '#model/hosts/migration.js'
+import { describeRecovery } from '#model/hosts/migration.js'
+import type { MigrationState } from '#model/hosts/migration-entry.js'
 import { problem, withCode } from './finding.js'
 
 /** Finds problems of migrations that no command is working on. `inDocker` are the services that Docker runs here. */

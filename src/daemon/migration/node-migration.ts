@@ -8,7 +8,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { parseReference } from '#model/images/image-reference.js'
 import { serviceNameLabel, type MigrationAnswers, type MigrationStep } from '#model/hosts/migration.js'
-import { readMigrationRecord, writeMigrationRecord } from '#node/migration-record.js'
+import { readHostJournal, readMigrationRecord, writeHostJournal, writeMigrationRecord } from '#node/migration-record.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { migrationFindings } from '../doctor/migration-findings.js'
 import type { HostParts } from '../host-parts.js'
@@ -82,8 +82,13 @@ export class NodeMigration implements MigrationBackend {
     const { volumes, docker, signal } = session
     if (step.Kind === 'examine')
       return { ...(await volumes.examine(step.Side, step.Volumes)), ProgramFolders: programFolders.filter(existsSync) }
+    if (step.Kind === 'read-journal') return { Entries: readHostJournal(parts.db)?.states ?? [] }
     if (!session.isExclusive) throw conflict(`the step ${step.Kind} needs an exclusive session`)
-    if (step.Kind === 'copy-image') return this.copyImage(session, step.Id, step.Name).then(() => ({}))
+    if (step.Kind === 'copy-image') return { Id: await this.copyImage(session, step.Id, step.Name) }
+    if (step.Kind === 'write-journal') {
+      await writeHostJournal(parts.db, { dockerSocket: docker.socket, ownSocket, states: step.Entries })
+      return {}
+    }
     if (step.Kind === 'record') {
       const { DockerNodeId: dockerNodeId, States: states } = step
       // A Docker that is down at the moment has to be watched again when it is back.
@@ -126,8 +131,8 @@ export class NodeMigration implements MigrationBackend {
     return session
   }
 
-  /** Docker saves an image that it has pulled by digest only under its id, so the name is set here. */
-  private async copyImage({ docker, signal }: Session, id: string, name: string): Promise<void> {
+  /** Docker saves an image that it has pulled by digest only under its id, so the name is set here. Returns skep's id. */
+  private async copyImage({ docker, signal }: Session, id: string, name: string): Promise<string> {
     const { images } = this.deps.parts
     // With containerd's image store, Docker's id is not skep's.
     let ownId = images.has(id) ? id : undefined
@@ -138,6 +143,7 @@ export class NodeMigration implements MigrationBackend {
     if (ownId === undefined) throw internal(`Docker's archive of ${name} has no image`)
     if (!images.store.isIdReference(name) && images.store.lookUp(name)?.id !== ownId)
       await images.store.setName(parseReference(name.replace(/:[^:/@]+@/, '@')), images.store.target(ownId))
+    return ownId
   }
 }
 

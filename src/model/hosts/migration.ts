@@ -1,28 +1,8 @@
 /** The messages between `skep migrate` and the nodes. */
-import { complete, flag, listOf, oneOf, text, variants } from '../schema/json-check.js'
+import { flag, listOf, oneOf, text, variants } from '../schema/json-check.js'
+import { migrationEntries, migrationStates, type Entry, type MigrationState } from './migration-entry.js'
 
 export type Side = 'docker' | 'skep'
-
-/**
- * The way of a stack to skep and back. Each phase is stored before its work begins, and that work can be repeated.
- * Docker has the current data until `starting-in-skep`, and again from `starting-in-docker` on.
- */
-export const migrationPhases = [
-  'leaving-docker',
-  'starting-in-skep',
-  'in-skep',
-  'leaving-skep',
-  'starting-in-docker',
-  'in-docker',
-] as const
-export type MigrationPhase = (typeof migrationPhases)[number]
-
-/** Stacks and hand-made services that move together. */
-export interface MigrationState {
-  Names: string[]
-  Services: string[]
-  Phase: MigrationPhase
-}
 
 export type MigrationStep =
   /** Changes nothing. `Side` has the data. */
@@ -33,6 +13,9 @@ export type MigrationStep =
   /** Turns volumes into old copies. */
   | { Kind: 'set-aside'; Side: Side; Volumes: string[] }
   | { Kind: 'record'; DockerNodeId: string; States: MigrationState[] }
+  /** The host's own journal, of the containers that move without a swarm. */
+  | { Kind: 'read-journal' }
+  | { Kind: 'write-journal'; Entries: Entry[] }
 
 export interface MigrationAnswers {
   examine: {
@@ -43,17 +26,18 @@ export interface MigrationAnswers {
     /** The host's directories with programs and their libraries. */
     ProgramFolders: string[]
   }
-  'copy-image': object
+  /** The image's id in skep. Release 0.3.0 leaves it out. */
+  'copy-image': { Id?: string }
   /** `Kept` names the old copies of what was replaced. The time is the host's. */
   'copy-volumes': { Kept: string[]; TimeMs: number }
   'set-aside': { Kept: string[] }
   record: object
+  'read-journal': { Entries: Entry[] }
+  'write-journal': object
 }
 
 const side = oneOf('docker', 'skep')
 const names = listOf(text)
-export const migrationStateFields = { Names: names, Services: names, Phase: oneOf(...migrationPhases) }
-export const migrationStates = listOf(complete<MigrationState>(migrationStateFields))
 
 export const migrationStep = variants<MigrationStep, 'Kind'>('Kind', {
   examine: { Side: side, Volumes: names },
@@ -61,9 +45,11 @@ export const migrationStep = variants<MigrationStep, 'Kind'>('Kind', {
   'copy-volumes': { To: side, Volumes: names, IsLast: flag },
   'set-aside': { Side: side, Volumes: names },
   record: { DockerNodeId: text, States: migrationStates },
+  'read-journal': {},
+  'write-journal': { Entries: migrationEntries },
 })
 
-/** The config of skep's swarm that has the state of all migrations. */
+/** The config of skep's swarm that has the state of all migrations of stacks. */
 export const journalName = 'skep-migration'
 
 /** A node ends the session of a command that has sent nothing for so long, such as one on a sleeping laptop. */
@@ -86,10 +72,16 @@ export function isSameSocket(a: string, b: string): boolean {
   return a.replace(/^\/var\/run\//, '/run/') === b.replace(/^\/var\/run\//, '/run/')
 }
 
+/** The command that moves these names to skep, in quotes. */
+export function describeMove({ Names, IsLocal }: Pick<MigrationState, 'Names' | 'IsLocal'>): string {
+  return `"skep migrate ${IsLocal ? 'compose' : 'stack'} ${Names.join(' ')}"`
+}
+
 /** The commands that end an interrupted migration. */
-export function describeRecovery({ Names, Phase }: MigrationState): string {
+export function describeRecovery(state: MigrationState): string {
+  const { Names, Phase } = state
   const back = `"skep migrate back ${Names.join(' ')}"`
   return Phase === 'leaving-skep' || Phase === 'starting-in-docker'
     ? `go on with ${back}`
-    : `go on with "skep migrate stack ${Names.join(' ')}", or return to Docker with ${back}`
+    : `go on with ${describeMove(state)}, or return to Docker with ${back}`
 }
